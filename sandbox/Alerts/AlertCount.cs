@@ -14,6 +14,9 @@ public sealed record AlertCount(
     int Notifications
 )
 {
+    /// <summary>When each notification arrived and who sent it, oldest first.</summary>
+    public IReadOnlyList<AlertArrival> Arrivals { get; init; } = [];
+
     /// <summary>The alerts of one notification, once each.</summary>
     /// <param name="notification">As https://prometheus.io/docs/alerting/latest/configuration/#webhook_config has it.</param>
     /// <exception cref="KeyNotFoundException">A field is missing.</exception>
@@ -21,6 +24,8 @@ public sealed record AlertCount(
     internal static IReadOnlyList<AlertCount> Of(JsonElement notification)
     {
         var receiver = Text(notification, "receiver");
+        var sender = notification.TryGetProperty("externalURL", out var url) ? url.GetString() : null;
+        var arrival = new AlertArrival(TimeProvider.System.GetUtcNow(), sender ?? "");
         return
         [
             .. notification
@@ -32,7 +37,10 @@ public sealed record AlertCount(
                     Text(alert, "fingerprint"),
                     alert.GetProperty("labels").EnumerateObject().ToDictionary(label => label.Name, label => label.Value.GetString() ?? ""),
                     1
-                )),
+                )
+                {
+                    Arrivals = [arrival],
+                }),
         ];
     }
 

@@ -24,7 +24,8 @@ internal sealed class AlertCounts
             foreach (var alert in alerts)
             {
                 var key = (alert.Receiver, alert.Status, alert.Fingerprint);
-                _counts[key] = alert with { Notifications = alert.Notifications + (_counts.GetValueOrDefault(key)?.Notifications ?? 0) };
+                IReadOnlyList<AlertArrival> arrivals = [.. _counts.GetValueOrDefault(key)?.Arrivals ?? [], .. alert.Arrivals];
+                _counts[key] = alert with { Notifications = arrivals.Count, Arrivals = arrivals };
             }
         }
     }
