@@ -1,0 +1,67 @@
+using GitOpsOperator.Sandbox.Alerts;
+
+namespace GitOpsOperator.EndToEnd.Tests;
+
+/// <summary>What <see cref="MonitoringStormTests"/> lets pass, and what it does not.</summary>
+public sealed class StormJudgeTests
+{
+    /// <summary>The one alert is due at second 1000. An Alertmanager is silent for a minute from the given second.</summary>
+    [Theory]
+    [InlineData(0, "", 1002)]
+    [InlineData(0, "lost")]
+    [InlineData(990, "lost")]
+    [InlineData(990, "lost", 1181)]
+    [InlineData(0, "repeated", 1002, 1017)]
+    [InlineData(990, "gossip", 1002, 1051)]
+    [InlineData(990, "repeated", 1002, 1051, 1171)]
+    [InlineData(1020, "repeated", 1002, 1081)]
+    [InlineData(900, "repeated", 1002, 1017)]
+    public void A_repetition_is_excused_only_if_a_silent_replica_missed_the_first_notification(
+        int silent,
+        string verdict,
+        params int[] sent
+    )
+    {
+        var received = new AlertCount(StormDocuments.Pager, "firing", "", new Dictionary<string, string> { ["tick"] = "100" }, sent.Length)
+        {
+            Arrivals = [.. sent.Select(second => new AlertArrival(At(second), ""))],
+        };
+
+        var alerts = new StormAlerts(At(995), At(1005), [received], [(At(silent), At(silent + 60))]);
+
+        string[] found =
+        [
+            .. alerts.Lost.Select(_ => "lost"),
+            .. alerts.Repeated.Select(_ => "repeated"),
+            .. alerts.RepeatedByGossip.Select(_ => "gossip"),
+        ];
+        Assert.Equal(verdict, string.Concat(found));
+
+        static DateTimeOffset At(int second) => DateTimeOffset.FromUnixTimeSeconds(second);
+    }
+
+    /// <summary>Versions 1 to 3 were committed, and 2 ran at the last rest.</summary>
+    [Theory]
+    [InlineData(false, 3, 3, true)]
+    [InlineData(false, 2, 2, false)]
+    [InlineData(true, 2, 2, true)]
+    [InlineData(true, 2, 3, false)]
+    [InlineData(true, 1, 1, false)]
+    [InlineData(true, StormFile.Absent, StormFile.Absent, false)]
+    public void Replicas_agree_on_the_last_good_version_or_stay_as_a_typo_found_them(bool hasTypo, int first, int second, bool passes)
+    {
+        var file = new StormFile("sums", StormDocuments.Prometheus, _ => "");
+        file.AddGood(1);
+        file.AddGood(2);
+        file.NoteRunning(2);
+        file.AddGood(3);
+        file.Flaw = hasTypo ? StormFlaw.Typo : StormFlaw.None;
+
+        var differences = StormReplica.Differences([Running(first), Running(second)], [file]);
+
+        Assert.Equal(passes, !differences.Any());
+
+        static StormReplica Running(int version) =>
+            new("pod", StormDocuments.Prometheus, version == StormFile.Absent ? "" : $"\"test:sums\",\"query\":\"vector({version})\"");
+    }
+}

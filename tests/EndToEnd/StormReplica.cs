@@ -1,0 +1,85 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace GitOpsOperator.EndToEnd.Tests;
+
+/// <summary>What a process of the storm says that it runs.</summary>
+/// <param name="Answers">The answers of its API, one after the other.</param>
+internal sealed record StormReplica(string Pod, string Server, string Answers)
+{
+    private const string Silent = "<no answer>";
+
+    private static readonly string[] PrometheusPaths =
+    [
+        "-/ready",
+        "api/v1/status/flags",
+        "api/v1/status/config",
+        "api/v1/rules?type=record",
+    ];
+    private static readonly string[] AlertmanagerPaths = ["-/ready", "debug/pprof/cmdline", "api/v2/status"];
+
+    public static async Task<IReadOnlyList<StormReplica>> AskAllAsync(PrometheusRun run, CancellationToken cancellationToken)
+    {
+        var pods = await run.KubectlAsync(
+            ["get", "pods", "-o", "jsonpath={range .items[*]}{.metadata.name}={.status.podIP} {end}"],
+            cancellationToken
+        );
+        var replicas = new List<StormReplica>();
+        foreach (var pod in pods.Split(' ').Select(pod => pod.Split('=')).Where(pod => pod[0].Contains("-main-", StringComparison.Ordinal)))
+        {
+            var server = pod[0].Split('-')[0];
+            var answers = pod[1].Length == 0 ? Silent : await run.ExecuteAsync(["sh", "-c", Script(server, pod[1])], cancellationToken);
+            replicas.Add(new(pod[0], server, answers));
+        }
+
+        return replicas;
+    }
+
+    /// <summary>Returns each way in which the replicas do not run what git says. Replicas of one server also have to agree.</summary>
+    public static IEnumerable<string> Differences(IReadOnlyList<StormReplica> replicas, IReadOnlyList<StormFile> files)
+    {
+        foreach (var server in files.GroupBy(file => file.Server))
+        {
+            var serving = replicas.Where(replica => replica.Server == server.Key && replica.IsServing).ToList();
+            if (serving.Count != StormDocuments.Replicas(server.Key))
+            {
+                yield return $"{serving.Count} replicas of {server.Key} serve";
+                continue;
+            }
+
+            foreach (var replica in serving.Where(replica => replica.Answers.Contains("query_log_file", StringComparison.Ordinal)))
+            {
+                yield return $"{replica.Pod} runs a refused configuration";
+            }
+
+            foreach (var file in server)
+            {
+                var running = serving.Select(replica => replica.VersionOf(file)).ToList();
+                if (running.Distinct().Count() > 1 || !file.Allowed(files).Contains(running[0]))
+                {
+                    yield return $"{file.Name} runs as {string.Join('/', running)}, git says {string.Join(" or ", file.Allowed(files))}";
+                }
+            }
+        }
+    }
+
+    private bool IsServing => !Answers.Contains(Silent, StringComparison.Ordinal);
+
+    public int VersionOf(StormFile file)
+    {
+        var pattern = file.IsServer
+            ? """(?:"query\.max-concurrency":"|--web\.get-concurrency=)(\d+)"""
+            : $"""(?:"test:{file.Name}","query":"vector\(|job_name: serviceMonitor/default/{file.Name}/0.*?sample_limit: """
+                + $"""|- name: default/{file.Name}/web.*?max_alerts: )(\d+)""";
+        return Regex.Match(Answers, pattern) is { Success: true } match
+            ? int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture)
+            : StormFile.Absent;
+    }
+
+    private static string Script(string server, string address)
+    {
+        var (port, paths) = server == StormDocuments.Prometheus ? (9090, PrometheusPaths) : (9093, AlertmanagerPaths);
+        var urls = string.Join(' ', paths.Select(path => $"'http://{address}:{port}/{path}'"));
+        return $"curl -sf --fail-early --max-time 10 {urls} || echo '{Silent}'";
+    }
+}
