@@ -32,6 +32,12 @@ internal sealed class EtcdHistory
     /// <summary>What could not be done for the cluster lately.</summary>
     public required RememberedRefusals Refusals { get; init; }
 
+    /// <summary>How old the snapshot is that was kept last.</summary>
+    public SnapshotAge Kept { get; } = new();
+
+    /// <summary>How old the snapshot is that was restored.</summary>
+    public SnapshotAge Restored { get; } = new();
+
     /// <summary>Addresses of the members of a cluster that is taken over, as in <see cref="ForeignQuestions"/>.</summary>
     public Dictionary<ulong, string> ForeignAddresses { get; } = [];
 

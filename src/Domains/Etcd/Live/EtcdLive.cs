@@ -108,6 +108,14 @@ public sealed record EtcdLive
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SnapshotLive? Restore { get; init; }
 
+    /// <summary>The snapshot that was kept last is too old to be the way back from a change.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsSnapshotOld { get; init; }
+
+    /// <summary>What <see cref="Restore"/> has restored was read as long ago.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRestoreOld { get; init; }
+
     /// <summary>What the cluster's Secrets hold of certificates; null where this operator does not look at Secrets.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CertificatesLive? Certificates { get; init; }

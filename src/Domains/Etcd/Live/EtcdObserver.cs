@@ -144,6 +144,8 @@ public sealed class EtcdObserver(
             ListOfOne = listOfOne,
             Snapshot = history.WithPatience(names.SnapshotPod, objects.Snapshot, grace, time),
             Restore = history.WithPatience(names.RestorePod, objects.Restore, grace, time),
+            IsSnapshotOld = history.Kept.IsOld(record?.Snapshot?.Taken, time),
+            IsRestoreOld = history.Restored.IsOld(objects.Restore is { State: SnapshotState.Verified } done ? done.Taken : null, time),
             SnapshotClaim = objects.SnapshotClaim,
             RefusedClientService = history.Refusals.FindClientService(),
             AskedSnapshot =

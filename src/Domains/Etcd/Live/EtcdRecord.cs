@@ -66,7 +66,7 @@ public sealed record EtcdRecord
     /// <summary>What was about to be done when the record was last written.</summary>
     public EtcdIntent? Intent { get; init; }
 
-    /// <summary>Another version was accepted, and no snapshot has been taken before going to it.</summary>
+    /// <summary>Another version or a hibernation was accepted, and no recent snapshot has been taken before it.</summary>
     public bool SnapshotDue { get; init; }
 
     /// <summary>The snapshot that was kept last.</summary>

@@ -139,7 +139,7 @@ internal static class AcceptanceRules
 
     /// <summary>
     /// Returns the newest document with the version that members are restarted with meanwhile. What belongs to the newer version waits with
-    /// it: an image that is named by its tag or digest, and flags that the version meanwhile does not have.
+    /// it: an image that is named by its tag or digest, and flags that the version meanwhile does not take.
     /// </summary>
     public static EtcdSpec WithVersion(EtcdPlanningContext s, EtcdVersion version)
     {
@@ -156,7 +156,7 @@ internal static class AcceptanceRules
                 ImageRepository = former.ImageRepository,
                 ImageDetails = former.ImageDetails,
             };
-        return spec.Options.ExtraFlags.Keys.All(flag => EtcdFlags.Refusal(flag, spec.Version) is null)
+        return EtcdFlags.TakenBy(spec.Version, spec.Options.ExtraFlags).Count == spec.Options.ExtraFlags.Count
             ? spec
             : spec with
             {

@@ -151,6 +151,30 @@ internal static class AlarmRules
             );
     }
 
+    /// <summary>Refuses a smaller quota that the data fills: the first member that is restarted with it would stop all writes.</summary>
+    public static Refused? QuotaRefused(EtcdPlanningContext s)
+    {
+        var quota = EtcdRoom.QuotaOf(s.Desired.Spec);
+        if (quota >= QuotaOf(s))
+        {
+            return null;
+        }
+
+        var largest = s.Live.Members.MaxBy(member => MemberHealth.Status(member)?.DbSizeBytes);
+        if (largest is null || MemberHealth.Status(largest) is not { } status || status.DbSizeBytes < quota * FreeAgain)
+        {
+            return null;
+        }
+
+        return new(
+            EtcdBlockers.QuotaTooSmall,
+            $"the quota would go from {QuotaOf(s) >> 20}Mi to {quota >> 20}Mi, and {s.Name(largest.Index)} has stored "
+                + $"{status.DbSizeBytes >> 20}Mi: etcd would soon take no writes; nothing of this commit is applied",
+            $"Give options.quotaBackendBytes: {QuotaOf(s) >> 20}Mi; or delete keys, compact and defragment (etcdctl compaction, etcdctl "
+                + $"defrag --cluster) until each member has less than {(long)(quota * FreeAgain) >> 20}Mi, and it resumes automatically"
+        );
+    }
+
     public static bool IsCorrupt(MemberLive member) => Has(member, MemberAlarm.Corrupt);
 
     /// <summary>Whether etcd says that the members' data differs, and not whose is wrong.</summary>

@@ -97,7 +97,9 @@ internal static class AskedSnapshotRules
     {
         if (pod.State == SnapshotState.Verified)
         {
-            var of = context.Voters.Select(MemberHealth.VersionOf).OfType<EtcdVersion>().Append(context.Accepted.Spec.Version).Min();
+            // The data is of the oldest release that a member runs. The accepted one may still wait for its restarts.
+            var versions = VersionChangeRules.Listed(context).Select(member => VersionChangeRules.LastVersionOf(context, member));
+            var of = versions.OfType<EtcdVersion>().DefaultIfEmpty(context.Accepted.Spec.Version).Min();
             return Answer(context, KeptSnapshots.WithKept(context, pod, of), file, fault: null);
         }
 

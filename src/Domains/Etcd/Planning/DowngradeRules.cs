@@ -64,11 +64,21 @@ internal static class DowngradeRules
     /// </summary>
     /// <inheritdoc cref="EtcdRecord.DowngradedFrom"/>
     public static FormerRelease? From(EtcdPlanningContext s) =>
-        new[] { FormerRelease.Of(s.Accepted.Spec), s.Record.DowngradedFrom }.FirstOrDefault(former =>
+        new[] { FormerRelease.Of(Reached(s)), s.Record.DowngradedFrom }.FirstOrDefault(former =>
             former?.Version is { } version
             && version.IsOfNewerMinorThan(s.Desired.Spec.Version)
             && EtcdReleases.Of(version)?.Downgrade is not null
         );
+
+    /// <summary>Returns the accepted document, or the one before it where no member has been given the accepted minor release.</summary>
+    private static EtcdSpec Reached(EtcdPlanningContext s)
+    {
+        var accepted = s.Accepted.Spec;
+        var isUntouched = s.Live.Members.All(member =>
+            VersionChangeRules.LastVersionOf(s, member) is { } last && accepted.Version.IsOfNewerMinorThan(last)
+        );
+        return isUntouched && s.Record is { Intent: not EtcdIntent.Update, Waiting: { } waiting } ? s.Desired.Ran(waiting) : accepted;
+    }
 
     /// <summary>Why members cannot go back though the releases could; null where they can.</summary>
     /// <param name="running">What the members run.</param>

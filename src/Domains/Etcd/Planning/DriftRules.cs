@@ -19,6 +19,7 @@ internal static class DriftRules
     [
         "certificates",
         "snapshot-over",
+        "size-reached",
         "room-meanwhile",
         "make-room",
         "space-again",

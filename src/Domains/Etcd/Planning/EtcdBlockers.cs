@@ -370,6 +370,12 @@ internal static class EtcdBlockers
     /// </remarks>
     public static readonly BlockerRule NoSpace = new("no-space");
 
+    /// <summary>A commit lowers the quota, and the data of a member fills nine tenths of the new one or more.</summary>
+    /// <remarks>
+    /// Put <c>options.quotaBackendBytes</c> back; or delete keys, compact and defragment, and it resumes automatically.
+    /// </remarks>
+    public static readonly BlockerRule QuotaTooSmall = new("quota-too-small");
+
     /// <summary>etcd finds the data of members to differ and takes no writes, and it cannot be told which of them is right.</summary>
     /// <remarks>
     /// Save a snapshot of each member and decide which data is right; take each member that is wrong out by <c>etcdctl member remove</c>,

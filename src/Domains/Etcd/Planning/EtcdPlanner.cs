@@ -32,7 +32,7 @@ public static class EtcdPlanner
         new("other-cluster-id", SafetyRules.OtherClusterId),
         new("accepted-edited", SafetyRules.AcceptedEdited),
         new("tombstone", DeletionRules.Tombstone),
-        new("successor", SuccessionRules.Succeed),
+        new(SuccessorRule, Successor),
         // Before any rule that acts for the accepted document, waits for it or is blocked by it: the next commit corrects it.
         new("accept-desired", AcceptanceRules.AcceptDesired),
         new("two-histories", HistoryRules.TwoHistories),
@@ -78,6 +78,7 @@ public static class EtcdPlanner
         new("addition-in-flight", InFlightRules.AdditionInFlight),
         new("removal-in-flight", InFlightRules.RemovalInFlight),
         new("departed-member", DepartureRules.DepartedMember),
+        new("size-reached", ScalingRules.SizeReached),
         new("client-labels", ObjectRules.ClientLabels),
         // The desired state now, one member at a time: the version and the rest of the pods before the size.
         new("downgrade-over", DowngradeRules.Over),
@@ -108,10 +109,12 @@ public static class EtcdPlanner
         new(ReconcileBlockers.WorseThanReviewed.Id, ReviewRules.WorseThanReviewed),
         new(EtcdBlockers.VolumeNotEnlarged.Id, VolumeRules.Grown),
         new("client-service-refused", ObjectRules.ClientServiceRefused),
-        new("authority-spoilt", CertificateRules.AuthoritySpoilt)
+        new("authority-spoilt", CertificateRules.AuthoritySpoilt),
+        new("hibernation-awaited", HibernationRules.HibernationAwaited)
     );
 
     private const string SuspendedRule = "suspended";
+    private const string SuccessorRule = "successor";
     private const string CertificatesRule = "certificates";
 
     /// <summary>
@@ -165,11 +168,26 @@ public static class EtcdPlanner
         }
 
         var context = Context(desired, live, hashes, QuorumGateChecks.Check);
+        if (CertificateRules.Renewal(context) is { } renewal)
+        {
+            return (renewal, CertificatesRule);
+        }
+
         var postponed = Rules.Decide(context).Rule;
-        return CertificateRules.Renewal(context) is { } renewal
-            ? (renewal, CertificatesRule)
-            : PostponedRules.Decide(context, postponed, Rules.DecisionsAfter(postponed, context), mayRun);
+        if (postponed != SuccessorRule)
+        {
+            return PostponedRules.Decide(context, postponed, Rules.DecisionsAfter(postponed, context), mayRun);
+        }
+
+        var upkeep = UpkeepRules.Next(context, AfterSuccessor);
+        return upkeep?.Decision is Decision<EtcdStep>.Act { Step: var step } && !mayRun(step) ? null : upkeep;
     }
+
+    private static Decision<EtcdStep>? Successor(EtcdPlanningContext context) =>
+        SuccessionRules.Succeed(context) is { } next ? UpkeepRules.Before(context, next, AfterSuccessor) ?? next : null;
+
+    private static IEnumerable<(Decision<EtcdStep> Decision, string Rule)> AfterSuccessor(EtcdPlanningContext context) =>
+        Rules.DecisionsAfter(SuccessorRule, context);
 
     /// <summary>Desired and live as the rules see them.</summary>
     internal static EtcdPlanningContext Context(EtcdDesired desired, EtcdLive live) =>

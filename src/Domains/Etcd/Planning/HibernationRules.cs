@@ -24,15 +24,27 @@ internal static class HibernationRules
                 ?? (Decision<EtcdStep>?)SuccessionRules.RestoreRefused(s)
                 ?? new Converged(),
 
-            // What is broken or half done would be so in the end as well, and nobody would see it.
-            _ when s.Record is not { ClusterId: not null, Intent: null, Import: null }
-                    || s.Live.Membership is null
-                    || s.Leader is null
-                    || s.HealthyVoters < s.Record.Voters
-                    || s.Learners.Length > 0
-                    || s.Voters.Any(s.IsOutdated) => null,
-            _ => Begin(s),
+            _ => MayBegin(s) ? Begin(s) : null,
         };
+
+    /// <summary>Waits where nothing else is left to do and the members still run, although git says that they are to stop.</summary>
+    public static Progress? HibernationAwaited(EtcdPlanningContext s) =>
+        s.Desired.Spec.Hibernate && !s.Record.Hibernates
+            ? new("the members to agree on a leader and to say their version, before they are stopped")
+            : null;
+
+    /// <summary>
+    /// A document that is refused or held back stops nobody. What is broken or half done would be so in the end as well, and nobody would
+    /// see it.
+    /// </summary>
+    private static bool MayBegin(EtcdPlanningContext s) =>
+        s.Accepted.Spec.Hibernate
+        && s.Record is { ClusterId: not null, Intent: null, Import: null, DowngradedFrom: null }
+        && s.Live.Membership is not null
+        && s.Leader is not null
+        && s.HealthyVoters >= s.Record.Voters
+        && s.Learners.IsEmpty
+        && !s.Voters.Any(s.IsOutdated);
 
     /// <summary>A document of which a part is refused wakes nobody: nothing of it is applied.</summary>
     private static Decision<EtcdStep> Wake(EtcdPlanningContext s)
@@ -42,7 +54,13 @@ internal static class HibernationRules
             return refused;
         }
 
-        var awake = s.Record with { Hibernates = false, Unreached = s.Desired.Mode == DriftMode.Report };
+        // All members ran the accepted release when they were stopped, whatever the record of an earlier operator says.
+        var awake = s.Record with
+        {
+            Hibernates = false,
+            Unreached = s.Desired.Mode == DriftMode.Report,
+            DowngradedFrom = null,
+        };
         if (awake.Accepted is { Spec: { Hibernate: true } spec } accepted)
         {
             // Else the cluster would fall asleep again if the operator were started anew and could not use the document.
@@ -59,18 +77,22 @@ internal static class HibernationRules
     private static Decision<EtcdStep>? Begin(EtcdPlanningContext s)
     {
         var purpose = $"{PlanText.ShortCommit(s.Desired.Source.Commit)}-before-hibernation";
+        if (s.Record.Snapshot?.For == purpose && !s.Record.SnapshotDue)
+        {
+            return SnapshotRules.TakeAgain(s)
+                ?? Write(s, s.Record with { Hibernates = true }, "the members are stopped, as git says; their volumes are kept");
+        }
+
         var member = s.Voters.OrderBy(voter => voter.Index == s.Leader?.Index).First();
-        return s.Record.Snapshot?.For == purpose
-                ? Write(s, s.Record with { Hibernates = true }, "the members are stopped, as git says; their volumes are kept")
-            : member is { Pod.Image: { } image } && MemberHealth.VersionOf(member) is { } of
-                ? KeptSnapshots.Keep(
-                    s,
-                    $"{purpose}.db",
-                    "the snapshot before hibernation",
-                    "or put spec.hibernate back",
-                    KeptSnapshots.Take(s, $"{purpose}.db", member.Index, of, image),
-                    kept => KeptSnapshots.WithKept(s, kept, of)
-                )
+        return member is { Pod.Image: { } image } && MemberHealth.VersionOf(member) is { } of
+            ? KeptSnapshots.Keep(
+                s,
+                $"{purpose}.db",
+                "the snapshot before hibernation",
+                "or put spec.hibernate back",
+                KeptSnapshots.Take(s, $"{purpose}.db", member.Index, of, image),
+                kept => KeptSnapshots.WithKept(s, kept, of) with { SnapshotDue = false }
+            )
             : null;
     }
 }

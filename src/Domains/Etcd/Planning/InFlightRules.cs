@@ -163,7 +163,7 @@ internal static class InFlightRules
             return spared;
         }
 
-        if (remove.Reason == RemovalReason.Lost && member.Entry is { IsLearner: true } && !MemberHealth.IsSilent(member))
+        if (remove.Reason == RemovalReason.Lost && MayJoinAfterAll(s, member))
         {
             return Write(
                 s,
@@ -219,6 +219,13 @@ internal static class InFlightRules
                 : new EtcdStep.RemoveMember(member.Index, remove.MemberId)
         );
     }
+
+    /// <summary>Whether a learner that was given up answers, and no member can hand it corrupt data.</summary>
+    private static bool MayJoinAfterAll(EtcdPlanningContext s, MemberLive member) =>
+        member.Entry is { IsLearner: true }
+        && !MemberHealth.IsSilent(member)
+        && !s.Voters.Any(AlarmRules.IsCorrupt)
+        && !AlarmRules.IsSomebodyCorrupt(s);
 
     /// <summary>
     /// Why a voter was to be replaced is looked at again before it is: an operator that has just started has seen no silence yet, and

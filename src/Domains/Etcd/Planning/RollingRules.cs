@@ -26,7 +26,7 @@ internal static class RollingRules
             return unhealthy;
         }
 
-        if (SnapshotRules.SnapshotFirst(s) is { } snapshot)
+        if ((SnapshotRules.SnapshotFirst(s) ?? SnapshotRules.TakeAgainBeforeVersion(s)) is { } snapshot)
         {
             return snapshot;
         }

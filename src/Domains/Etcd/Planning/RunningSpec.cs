@@ -20,7 +20,7 @@ internal static class RunningSpec
 
     /// <summary>
     /// A document with the oldest release that a member runs, where that is not its own. The image belongs to it, and flags that it does
-    /// not have would keep a member from starting.
+    /// not take would keep a member from starting.
     /// </summary>
     private static EtcdSpec WithReleaseOf(MemberLive[] left, EtcdSpec asked)
     {
@@ -30,14 +30,10 @@ internal static class RunningSpec
             return asked;
         }
 
-        var flags = asked.Options.ExtraFlags;
         var former = asked with
         {
             Version = version,
-            Options = asked.Options with
-            {
-                ExtraFlags = flags.RemoveRange(flags.Keys.Where(flag => EtcdFlags.Refusal(flag, version) is not null)),
-            },
+            Options = asked.Options with { ExtraFlags = EtcdFlags.TakenBy(version, asked.Options.ExtraFlags) },
         };
         if ((oldest.Pod?.Image ?? oldest.StatefulSet?.Image) is not { } image)
         {

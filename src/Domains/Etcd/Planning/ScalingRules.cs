@@ -46,6 +46,12 @@ internal static class ScalingRules
             );
     }
 
+    /// <summary>Notes that no voter is missing where the size was reached by members that were lost, and not by removing any.</summary>
+    public static Decision<EtcdStep>? SizeReached(EtcdPlanningContext s) =>
+        s.Record is { Intent: null, Import: null } && s.Voters.Length == s.Size && s.Record.Voters > s.Size
+            ? Write(s, s.Record with { Voters = s.Size }, $"no voter is missing: the size is {s.Size}")
+            : null;
+
     public static Decision<EtcdStep>? Shrink(EtcdPlanningContext s)
     {
         if (s.Voters.Length <= s.Size)

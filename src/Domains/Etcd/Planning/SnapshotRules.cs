@@ -69,6 +69,35 @@ internal static class SnapshotRules
             );
     }
 
+    /// <summary>Has the snapshot before another version taken again where it has become old before the first restart.</summary>
+    public static Act? TakeAgainBeforeVersion(EtcdPlanningContext s) =>
+        s.Accepted.Spec.Storage is EtcdStorage.Persistent
+        && s.Record is { SnapshotDue: false, HasBegun: false }
+        && s.Voters.All(voter => MemberHealth.VersionOf(voter) is { } runs && runs != s.Accepted.Spec.Version)
+            ? TakeAgain(s)
+            : null;
+
+    /// <summary>
+    /// Has a snapshot taken again that has become old while the step after it waited, such as for a maintenance window: it would lack what
+    /// was written since. Null where it is recent.
+    /// </summary>
+    public static Act? TakeAgain(EtcdPlanningContext s)
+    {
+        if (!s.Live.IsSnapshotOld)
+        {
+            return null;
+        }
+
+        // The pod of the old one would be taken for that of the new one.
+        if (s.Live.Snapshot is { State: SnapshotState.Verified, Terminating: false, Uid: var uid })
+        {
+            return new(new EtcdStep.EndSnapshot(uid));
+        }
+
+        const string Why = "the last snapshot is old, and another one is taken right before the change";
+        return new(new EtcdStep.WriteRecord(s.Record with { SnapshotDue = true }, Why) { PrecedesDisruption = true });
+    }
+
     /// <summary>
     /// What git asks for is started on a copy of the data first: whatever is wrong with it is known before a member has it. Null where
     /// nothing is.

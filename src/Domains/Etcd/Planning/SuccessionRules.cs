@@ -40,6 +40,7 @@ internal static class SuccessionRules
             .OrderByDescending(member => member.Index)
             .ToArray();
         return RestoreRules.Over(context)
+            ?? EndSnapshot(context)
             ?? ObjectRules.DeleteObjects(context, members, withClaims: false)
             ?? TakeOver(context, successor, members);
     }
@@ -58,8 +59,11 @@ internal static class SuccessionRules
         var (was, newest) = (successor.Accepted.Spec, context.Desired.Source);
         var isSame = from.IsSameDataAs(newest.Spec.Restore);
 
-        // Without a majority nobody can judge another version. Another snapshot is approved by itself, once the cluster is back.
-        var spec = successor.OnlyWithoutQuorum ? AcceptanceRules.WithVersion(context, was.Version) : newest.Spec;
+        // Without a majority only the snapshot can say whether another version fits, which Unfit has asked if the record lists it.
+        var isVersionJudged = !successor.OnlyWithoutQuorum || KeptSnapshots.Find(context, from) is not null;
+        var spec = isVersionJudged ? newest.Spec : AcceptanceRules.WithVersion(context, was.Version);
+
+        // Another snapshot is approved by itself, once the cluster is back.
         spec = isSame ? spec : spec with { Restore = was.Restore };
         if (spec == was || spec.Storage is not EtcdStorage.Persistent)
         {
@@ -92,27 +96,44 @@ internal static class SuccessionRules
             return SaveSurvivor(context, successor, successor.Survivor!.Value);
         }
 
-        if (context.Live.Snapshot is { Terminating: false, Uid: var done })
-        {
-            return new Act(new EtcdStep.EndSnapshot(done));
-        }
-
-        return RestoreRules.Restore(
+        var next = RestoreRules.Restore(
             context,
             successor.Seed,
             successor.Incarnation,
             from,
             "or take the approval back, and all stays as it is",
-            () =>
-                CertificateRules.SuccessorRefused(context, successor.Accepted.Spec)
-                ?? Write(
-                    context,
-                    context.Record with
-                    {
-                        Successor = successor with { IsRestored = true },
-                    },
-                    $"{from.Describe(context.Names.SnapshotClaim)} is restored, and the members that there are make way for it"
-                )
+            () => PutInPlace(context, successor, from)
+        );
+
+        // The claim of snapshots may be on one node at a time, so a backup goes on only while nothing is read from it.
+        var isReading = next is Progress or Act { Step: EtcdStep.RestoreSnapshot };
+        var isBackup = AskedSnapshotRules.IsAsked(context) && context.Live.Snapshot?.File == context.Live.AskedSnapshot;
+        return isBackup && !isReading && !successor.OnlyWithoutQuorum ? next : EndSnapshot(context) ?? next;
+    }
+
+    private static Act? EndSnapshot(EtcdPlanningContext context) =>
+        context.Live.Snapshot is { Terminating: false, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid)) : null;
+
+    private static Decision<EtcdStep> PutInPlace(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore from)
+    {
+        if (CertificateRules.SuccessorRefused(context, successor.Accepted.Spec) is { } refused)
+        {
+            return refused;
+        }
+
+        // The other etcd has gone on to take writes while its copy waited.
+        if (from.Etcd is not null && context.Live is { IsRestoreOld: true, Restore.Uid: var old })
+        {
+            return new Act(new EtcdStep.EndRestore(old) { PrecedesDisruption = true });
+        }
+
+        return Write(
+            context,
+            context.Record with
+            {
+                Successor = successor with { IsRestored = true },
+            },
+            $"{from.Describe(context.Names.SnapshotClaim)} is restored, and the members that there are make way for it"
         );
     }
 

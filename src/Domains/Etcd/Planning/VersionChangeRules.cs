@@ -13,15 +13,20 @@ internal static class VersionChangeRules
     public static Refused? ChangeRefused(EtcdPlanningContext s)
     {
         var (was, desired) = (s.Accepted.Spec, s.Desired.Spec);
-        return SuccessionRules.RestoreRefused(s) is { } restore ? restore
-            : ImportRules.IntoExisting(s) is { } import ? import
-            : VolumeRules.Refusal(s, was.Storage, desired.Storage) is { } storage ? storage
-            : was.Version != desired.Version && VersionRefusal(s, desired.Version) is { } refusal
-                ? new(refusal with { Reason = $"{refusal.Reason}; nothing of this commit is applied" })
-            : CutOff(was.Tls?.Clients ?? TlsMode.Disabled, desired.Tls?.Clients ?? TlsMode.Disabled)
-                ?? AuthenticationRules.CutOff(s, was, desired)
-                ?? NotManaged(s, was, desired);
+        return SuccessionRules.RestoreRefused(s)
+            ?? ImportRules.IntoExisting(s)
+            ?? VolumeRules.Refusal(s, was.Storage, desired.Storage)
+            ?? VersionRefused(s, was.Version, desired.Version)
+            ?? AlarmRules.QuotaRefused(s)
+            ?? CutOff(s, ClientsOf(was), ClientsOf(desired))
+            ?? AuthenticationRules.CutOff(s, was, desired)
+            ?? NotManaged(s, was, desired);
     }
+
+    private static Refused? VersionRefused(EtcdPlanningContext s, EtcdVersion was, EtcdVersion desired) =>
+        was != desired && VersionRefusal(s, desired) is { } refusal
+            ? new(refusal with { Reason = $"{refusal.Reason}; nothing of this commit is applied" })
+            : null;
 
     /// <summary>
     /// Returns what this operator cannot carry out, as it is configured. A cluster that runs stays as it is, and is repaired as ever.
@@ -39,17 +44,43 @@ internal static class VersionChangeRules
     /// Who connects in one way only has to be given time to change it. Members move to the other way without a pause, one by one, but
     /// clients are other people's.
     /// </summary>
-    private static Refused? CutOff(TlsMode was, TlsMode desired) =>
-        (was, desired) is (TlsMode.Disabled, TlsMode.Required) or (TlsMode.Required, TlsMode.Disabled)
-            ? new(
-                EtcdBlockers.ClientsCutOff,
-                $"spec.tls.client {was} -> {desired} in one step would cut off every client that connects as it does now; nothing of this "
-                    + "commit is applied",
-                "Give tls: {client: {mode: Allowed}} first, which takes connections of both kinds; once the clients have changed over, "
-                    + "give "
-                    + $"{(desired == TlsMode.Required ? "Required" : "Disabled, or remove tls")}"
-            )
-            : null;
+    private static Refused? CutOff(EtcdPlanningContext s, TlsMode accepted, TlsMode desired)
+    {
+        if (desired == accepted || desired == TlsMode.Allowed)
+        {
+            return null;
+        }
+
+        // What is accepted may wait for its restarts for days, so the members are judged by what they run.
+        var opposite = desired == TlsMode.Required ? TlsMode.Disabled : TlsMode.Required;
+        if (!Listed(s).Select(member => ClientsOf(s, member)).DefaultIfEmpty(accepted).Contains(opposite))
+        {
+            return null;
+        }
+
+        return new(
+            EtcdBlockers.ClientsCutOff,
+            $"spec.tls.client {opposite} -> {desired} in one step would cut off every client that connects as it does now; nothing of "
+                + "this commit is applied",
+            "Give tls: {client: {mode: Allowed}} first, which takes connections of both kinds; once all members run with it and the "
+                + $"clients have changed over, give {(desired == TlsMode.Required ? "Required" : "Disabled, or remove tls")}"
+        );
+    }
+
+    /// <summary>Returns how clients connect to a member, or did before it was stopped.</summary>
+    private static TlsMode ClientsOf(EtcdPlanningContext s, MemberLive member)
+    {
+        if (member.StatefulSet is { } set)
+        {
+            return set.Clients;
+        }
+
+        return ClientsOf(
+            s.Record.Waiting is { } waiting && waiting.Indexes.Contains(member.Index) ? s.Desired.Ran(waiting) : s.Accepted.Spec
+        );
+    }
+
+    private static TlsMode ClientsOf(EtcdSpec spec) => spec.Tls?.Clients ?? TlsMode.Disabled;
 
     /// <summary>
     /// Judged again before every restart: a member that was half way when git changed its mind may have come back with what nobody
@@ -73,7 +104,7 @@ internal static class VersionChangeRules
         s.Accepted.Spec.Version == s.Desired.Spec.Version ? [] : [.. Listed(s).Where(m => VersionOfData(s, m) is null)];
 
     /// <summary>The voters; where the list cannot be read, every member that has objects.</summary>
-    private static ImmutableArray<MemberLive> Listed(EtcdPlanningContext s) => s.Live.Membership is null ? s.Live.Members : s.Voters;
+    public static ImmutableArray<MemberLive> Listed(EtcdPlanningContext s) => s.Live.Membership is null ? s.Live.Members : s.Voters;
 
     public static Blocker? VersionRefusal(EtcdPlanningContext s, EtcdVersion desired) =>
         Versions(s) is { Length: > 0 } known ? EtcdVersionRules.Check(known, desired) ?? DowngradeRules.NoWay(s, known, desired) : null;

@@ -80,14 +80,29 @@ internal static class VolumeRules
         );
 
     /// <summary>Null where the change can be made, or there is none.</summary>
-    public static Refused? Refusal(EtcdPlanningContext s, EtcdStorage was, EtcdStorage desired) =>
-        was == desired ? null
-        : desired is EtcdStorage.Ephemeral ? Refuse($"{Text(was)} -> {Text(desired)} would have every member lose its data with its pod")
-        : desired is EtcdStorage.Persistent { Size: var size }
-        && s.Voters.FirstOrDefault(m => MemberHealth.Status(m) is { } status && status.DbSizeBytes + EtcdRoom.Log > (long)size.Units)
-            is { } large
-            ? Refuse($"{Text(was)} -> {Text(desired)} has no room for what {s.Name(large.Index)} has stored, and for etcd's log")
-        : null;
+    public static Refused? Refusal(EtcdPlanningContext s, EtcdStorage was, EtcdStorage desired)
+    {
+        if (was == desired)
+        {
+            return null;
+        }
+
+        var change = $"{Text(was)} -> {Text(desired)}";
+        if (desired is not EtcdStorage.Persistent { Size: var size })
+        {
+            return AreAllEphemeral(s) ? null : Refuse($"{change} would have every member lose its data with its pod");
+        }
+
+        var large = s.Voters.FirstOrDefault(m => MemberHealth.Status(m)?.DbSizeBytes + EtcdRoom.Log > (long)size.Units);
+        return large is null ? null : Refuse($"{change} has no room for what {s.Name(large.Index)} has stored, and for etcd's log");
+    }
+
+    /// <summary>Whether no voter has a volume yet, so that a change to volumes can be taken back.</summary>
+    private static bool AreAllEphemeral(EtcdPlanningContext s)
+    {
+        var voters = VersionChangeRules.Listed(s);
+        return voters.Any(m => m.StatefulSet is not null) && voters.All(m => m.Claim is null && m.StatefulSet?.ClaimSize is null);
+    }
 
     private static Refused Refuse(string why) =>
         new(

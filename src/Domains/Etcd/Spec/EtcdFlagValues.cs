@@ -8,12 +8,13 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 internal static partial class EtcdFlagValues
 {
     private const string V2Deprecation = "v2-deprecation";
+    private const string LogLevel = "log-level";
 
-    /// <summary>Flags that take one of some words. Zap knows levels in capitals, too.</summary>
+    /// <summary>Flags that take one of some words, written just so. Only zap knows its levels in capitals, too.</summary>
     private static readonly ImmutableDictionary<string, ImmutableArray<string>> Words = new Dictionary<string, ImmutableArray<string>>
     {
         ["log-format"] = ["json", "console"],
-        ["log-level"] = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"],
+        [LogLevel] = ["debug", "info", "warn", "error", "dpanic", "panic", "fatal"],
         ["tls-min-version"] = ["TLS1.2", "TLS1.3"],
         ["tls-max-version"] = ["TLS1.2", "TLS1.3"],
     }.ToImmutableDictionary();
@@ -26,6 +27,7 @@ internal static partial class EtcdFlagValues
             V2Deprecation => OneOf(StagesOf(version), value),
             "compact-hash-check-time" or "experimental-compact-hash-check-time" when IsNothing(value) =>
                 "give a duration above 0, such as 1m",
+            LogLevel when Words[name].Contains(value, StringComparer.OrdinalIgnoreCase) => null,
             _ when Words.GetValueOrDefault(name) is { IsDefault: false } words => value.Length == 0 ? null : OneOf(words, value),
             _ => RefusalByType(EtcdFlags.TypeOf(name), value),
         };
@@ -75,7 +77,7 @@ internal static partial class EtcdFlagValues
         };
 
     private static string? OneOf(ImmutableArray<string> words, string value) =>
-        words.Contains(value, StringComparer.OrdinalIgnoreCase) ? null : $"give one of {string.Join(", ", words)}";
+        words.Contains(value) ? null : $"give one of {string.Join(", ", words)}";
 
     private static bool IsNothing(string value) => Duration().IsMatch(value) && !value.Any(digit => digit is >= '1' and <= '9');
 

@@ -52,6 +52,20 @@ internal static partial class EtcdFlags
             : $"{missing} any more, and would not start; remove it ({EtcdReleases.Of(version)?.Source})";
     }
 
+    /// <summary>Returns flags without those that keep a release from starting: by name, by value, or beside another one.</summary>
+    public static ImmutableSortedDictionary<string, string> TakenBy(EtcdVersion version, ImmutableSortedDictionary<string, string> flags)
+    {
+        var taken = flags.RemoveRange(
+            flags.Keys.Where(name => !Has(version, name) || EtcdFlagValues.Refusal(name, flags[name], version) is not null)
+        );
+        while (EtcdFlagPairs.Conflict(taken, version) is { } conflict && taken.ContainsKey(conflict.Flag))
+        {
+            taken = taken.Remove(conflict.Flag);
+        }
+
+        return taken;
+    }
+
     /// <summary>Returns the type of a flag's value, such as <c>boolean</c>; null where no release has the flag.</summary>
     public static string? TypeOf(string name) => Known.GetValueOrDefault(name)?.Type;
 

@@ -8,6 +8,9 @@ public abstract partial record EtcdStep
     /// <summary>Delete the pod that restored a snapshot. What it has written stays.</summary>
     public sealed record EndRestore(string PodUid) : EtcdStep
     {
+        /// <summary>The copy is too old to be put in place, and is made again once that may follow: it waits for the same time.</summary>
+        public bool PrecedesDisruption { get; init; }
+
         public override StepDescription Describe(EtcdLive before) =>
             new()
             {
@@ -18,7 +21,7 @@ public abstract partial record EtcdStep
                 Risk = RiskClass.None,
                 Undo = "the snapshot is restored again",
                 IsMinor = true,
-                IsDisruptive = false,
+                IsDisruptive = PrecedesDisruption,
             };
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
@@ -33,6 +36,6 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => live with { Restore = null };
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => live with { Restore = null, IsRestoreOld = false };
     }
 }

@@ -13,9 +13,12 @@ public abstract partial record EtcdStep
         /// <summary>Another operator that is told by it that both write the record; null where there is none.</summary>
         public string? Contender { get; init; }
 
-        /// <summary>It announces that a member is restarted with another version.</summary>
+        /// <summary>It has the snapshot before a disruptive step taken again, so it waits for the same time as that step.</summary>
+        public bool PrecedesDisruption { get; init; }
+
+        /// <summary>It announces that a member is restarted with another version, or the snapshot right before that.</summary>
         internal bool BeginsAnotherVersion =>
-            Record is { Intent: EtcdIntent.Update { From: { } from }, Accepted.Spec.Version: var to } && from != to;
+            PrecedesDisruption || (Record is { Intent: EtcdIntent.Update { From: { } from }, Accepted.Spec.Version: var to } && from != to);
 
         public override StepDescription Describe(EtcdLive before)
         {
@@ -41,7 +44,7 @@ public abstract partial record EtcdStep
                 Undo = "the former objects are applied again",
                 IsMinor = true,
                 // What is announced takes effect before its own step, so that it waits for the same time.
-                IsDisruptive = announced is not null || BeginsDeletion(before),
+                IsDisruptive = announced is not null || BeginsDeletion(before) || PrecedesDisruption,
             };
         }
 
@@ -158,6 +161,7 @@ public abstract partial record EtcdStep
                     MissingConnections = Record.Intent == live.Record?.Intent ? live.MissingConnections : null,
                     JoinIsDue = live.JoinIsDue && live.Record?.FailedJoins == Record.FailedJoins,
                     AskedSnapshot = Asked(live),
+                    IsSnapshotOld = live.IsSnapshotOld && Record.Snapshot == live.Record?.Snapshot,
                     MaintenanceDue = IsMaintained(live.MaintenanceDue) ? null : live.MaintenanceDue,
                 }
             );

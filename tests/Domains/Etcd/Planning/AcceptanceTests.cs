@@ -1,4 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -138,6 +140,37 @@ public sealed class AcceptanceTests
 
         Assert.Equal(3, awake.Voters.Count(MemberHealth.IsHealthyVoter));
         Assert.All(awake.Members, member => Assert.Equal(Three.Spec.Image, member.Pod!.Image));
+    }
+
+    [Theory]
+    [InlineData("3.6.17", "3.7.4", "feature-gates", "PriorityRequest=true")]
+    [InlineData("3.6.12", "3.6.17", "v2-deprecation", "write-only-skip-check")]
+    public void Values_of_flags_that_only_the_newer_version_takes_wait_with_it(string runs, string version, string flag, string value)
+    {
+        var options = new EtcdOptions { ExtraFlags = EtcdOptions.None.ExtraFlags.Add(flag, value) };
+        var desired = Scene.Desired(5, version: version).Changed(spec => spec with { Options = options });
+
+        var accepted = Accepted(desired, Scene.Running(3, version: runs).With(1, OnNoNode));
+
+        Assert.Equal(Scene.Desired(5, version: runs).Spec, accepted);
+    }
+
+    /// <summary>The restarts for the mode in between wait, such as for a maintenance window.</summary>
+    [Fact]
+    public void How_clients_connect_is_judged_by_what_the_members_run()
+    {
+        var allowed = Commit(spec => spec with { Tls = new() { Clients = TlsMode.Allowed } });
+        var required = Commit(spec => spec with { Tls = new() { Clients = TlsMode.Required } });
+        var waiting = Scene.Accepting(allowed, Scene.AtRestAsRendered(Three), EtcdHashes.Rendered);
+
+        Assert.Equal("clients-cut-off", Refusal(required, waiting));
+        Assert.Null(Refusal(required, Scene.Until(allowed, waiting, _ => false, EtcdHashes.Rendered)));
+
+        // An earlier operator has accepted both.
+        Assert.Null(Refusal(Three, waiting with { Record = waiting.Record! with { Accepted = required.Source } }));
+
+        static string? Refusal(EtcdDesired desired, EtcdLive live) =>
+            VersionChangeRules.ChangeRefused(EtcdPlanner.Context(desired, live))?.By.Rule;
     }
 
     private static EtcdSpec Accepted(EtcdDesired desired, EtcdLive live) =>

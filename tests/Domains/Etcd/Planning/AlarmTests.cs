@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Reporting;
+using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 
@@ -156,6 +157,43 @@ public sealed class AlarmTests
 
         var blocked = Assert.IsType<Decision<EtcdStep>.Blocked>(Scene.Next(Scene.Desired(3), refusing));
         Assert.Contains("orders-2 does not say the hash of its data: permission denied", blocked.By.Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_learner_that_answers_leaves_before_the_corrupt_member_does(bool isNamed)
+    {
+        var desired = Scene.Desired(5);
+        var joining = Scene.Until(desired, Scene.Running(3), live => live.Members is [_, _, _, { Entry.Started: true, Boot.Sealed: true }]);
+        Assert.True(joining.Members[3].Entry!.IsLearner);
+        var live = isNamed
+            ? Alarmed(joining, MemberAlarm.Corrupt, 1) with
+            {
+                Hashes = Hashes(7, 8, 7),
+            }
+            : CorruptSomewhere(joining, 7, 8, 7);
+
+        var after = Scene.AtRest(desired, live);
+
+        Assert.Equal([0, 2, 4, 5, 6], after.Voters.Select(voter => voter.Index));
+        Assert.Empty(after.Alarms);
+    }
+
+    /// <summary>Such as by the revert of the commit that has raised it.</summary>
+    [Theory]
+    [InlineData(3000, "quota-too-small")]
+    [InlineData(1900, "quota-too-small")]
+    [InlineData(1000, null)]
+    public void A_quota_that_the_data_fills_is_refused(long mebibytes, string? rule)
+    {
+        var usual = Scene
+            .Desired(3)
+            .Changed(spec => spec with { Storage = new EtcdStorage.Persistent(Specs.Quantity.OfMebibytes(16384), null) });
+        var raised = usual.Changed(spec => spec with { Options = new() { QuotaBackendBytes = 8L << 30 } });
+        var live = Scene.AtRest(raised, Scene.Nothing).With(1, m => Answering(m, status => status with { DbSizeBytes = mebibytes << 20 }));
+
+        Assert.Equal(rule, Scene.Next(usual, live).Blocker?.Rule);
     }
 
     private static EtcdLive CorruptSomewhere(EtcdLive live, params uint[] hashes) =>

@@ -187,6 +187,31 @@ public sealed class DowngradeTests
         Assert.IsType<EtcdStep.WriteRecord>(Act(Older, restarting));
     }
 
+    /// <summary>Else members whose StatefulSets are made again while none answers would start with the release that git has left.</summary>
+    [Theory]
+    [InlineData("3.6.12", null)]
+    [InlineData("3.5.33", "3.6.12")]
+    public void A_release_that_no_member_was_given_is_not_gone_back_from(string version, string? from)
+    {
+        var untried = Scene.Accepting(Scene.Desired(3, version: "3.7.4"), Scene.Running(3, version: "3.6.12"));
+        var desired = Scene.Desired(3, version: version);
+
+        var back = Scene.Accepting(desired, untried);
+
+        Assert.Equal(desired.Source, back.Record!.Accepted);
+        Assert.Equal(from, back.Record.DowngradedFrom?.Version.ToString());
+    }
+
+    [Fact]
+    public void A_backup_is_of_the_release_that_runs_while_the_way_back_waits()
+    {
+        var asked = Scene.Accepting(Older, Scene.Running(3, version: "3.6.12")) with { AskedSnapshot = "asked.db" };
+
+        var answered = Scene.Until(Older, asked, live => live.Record!.Answered is not null);
+
+        Assert.Equal(Newer.Spec.Version, answered.Record!.Snapshot!.Of);
+    }
+
     private static bool IsReady(EtcdLive live) => live.Members.All(m => MemberHealth.Status(m)?.StorageVersion is { Minor: 5 });
 
     private static EtcdStep Act(EtcdDesired desired, EtcdLive live) =>

@@ -726,6 +726,8 @@ public sealed class EtcdPlannerTests
                 "successor",
                 "make-room",
                 "hibernate",
+                "hibernation-awaited",
+                "size-reached",
                 "maintain",
                 "snapshot-asked",
                 "discard-history",

@@ -131,6 +131,65 @@ public sealed class HibernationTests
         Assert.Null(EtcdReport.Of(backed, asleep, new Decision<EtcdStep>.Converged(), null).Backup);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Members_that_fall_asleep_after_a_way_back_wake_with_the_older_release(bool hasRun)
+    {
+        var (older, newer) = (Scene.Desired(3, version: "3.6.17"), Scene.Desired(3, version: "3.7.4"));
+        var before = hasRun ? Scene.AtRest(newer, Scene.Nothing) : Scene.Accepting(newer, Scene.AtRest(older, Scene.Nothing));
+
+        var asleep = SeenWalk.Until(older.Changed(spec => spec with { Hibernate = true }), before, Scene.Hashes);
+
+        Assert.True(asleep.Record is { Hibernates: true, DowngradedFrom: null });
+
+        // As an earlier operator has left it.
+        asleep = asleep with
+        {
+            Record = asleep.Record with { DowngradedFrom = FormerRelease.Of(newer.Spec) },
+        };
+        var started = SeenWalk.Until(older, asleep, Scene.Hashes, live => live.Members.All(member => member.StatefulSet is not null));
+        Assert.All(started.Members, member => Assert.Equal(older.Spec.Image, member.StatefulSet!.Image));
+    }
+
+    [Fact]
+    public void A_document_that_is_refused_stops_nobody()
+    {
+        var jump = Scene.Desired(3, version: "3.7.4").Changed(spec => spec with { Hibernate = true });
+
+        Assert.Equal("version-jump", Scene.Next(jump, Scene.Running(3, version: "3.5.32")).Blocker?.Rule);
+    }
+
+    [Fact]
+    public void A_size_that_is_reached_by_members_that_were_lost_misses_no_voter()
+    {
+        var left = Scene.AtRest(Scene.Desired(3), Scene.Running(5).With(3, member => member.Wiped()).With(4, member => member.Wiped()));
+
+        Assert.Equal(3, left.Record!.Voters);
+        Assert.True(Scene.AtRest(Sleeping, left).Record!.Hibernates);
+    }
+
+    [Fact]
+    public void A_cluster_that_is_to_sleep_and_runs_has_not_converged()
+    {
+        var unsaid = Scene.Accepting(Sleeping, Scene.Running(3)).With(1, member => member with { Pod = member.Pod! with { Image = null } });
+
+        Assert.IsType<Decision<EtcdStep>.Progress>(Scene.Next(Sleeping, unsaid));
+    }
+
+    /// <summary>It has waited for its maintenance window since.</summary>
+    [Fact]
+    public void An_old_snapshot_is_taken_again_right_before_the_members_stop()
+    {
+        var ready = Scene.Until(Sleeping, Scene.Running(3), live => live.Record!.Snapshot is not null) with { IsSnapshotOld = true };
+
+        var steps = RestoreTests.Steps(Sleeping, ready, out var end);
+
+        Assert.True(steps.OfType<EtcdStep.WriteRecord>().First().Describe(ready).IsDisruptive);
+        Assert.Single(steps.OfType<EtcdStep.TakeSnapshot>());
+        Assert.True(end.Record is { Hibernates: true, SnapshotDue: false, Snapshot.File: "snapshot-2.db" });
+    }
+
     private static EtcdLive Until(EtcdDesired desired, EtcdLive live, Func<EtcdLive, bool> stop) =>
         SeenWalk.Until(desired, live, EtcdHashes.Rendered, stop);
 

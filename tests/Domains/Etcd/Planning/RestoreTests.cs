@@ -578,6 +578,102 @@ public sealed partial class RestoreTests
         }
     }
 
+    /// <summary>The accepted version has failed its trial, or is the older one of a downgrade that has not begun.</summary>
+    [Theory]
+    [InlineData("3.7.4")]
+    [InlineData("3.5.33")]
+    public void A_way_on_takes_the_version_that_git_puts_back(string accepted)
+    {
+        var (former, other) = (Scene.Desired(3, version: "3.6.17"), Scene.Desired(3, version: accepted));
+        var lost = WithoutMajority(Scene.Accepting(other, Scene.Running(3, version: "3.6.17")));
+        var approved = other with { Approvals = [Digest(Reason(other, lost))], NewIncarnation = "incarnation-2" };
+        var saved = Scene.Until(approved, lost, live => live.Record!.Successor is { From: not null });
+
+        var restoring = Scene.Until(approved with { Source = former.Source }, saved, live => live.Restore is not null);
+
+        Assert.NotNull(restoring.Restore);
+        Assert.Equal(former.Source, restoring.Record!.Successor!.Accepted);
+    }
+
+    [Fact]
+    public void A_cluster_is_repaired_and_backed_up_while_its_restore_has_failed()
+    {
+        var (approved, failed) = Restored(new(null, "nosuch.db"), SnapshotState.Failed);
+        var broken = failed.With(1, member => member.Wiped()) with { AskedSnapshot = "asked.db", Shared = new(null, null, null) };
+
+        var end = Scene.AtRest(approved, broken);
+
+        Assert.Equal([0, 2, 4], end.Voters.Where(MemberHealth.IsHealthyVoter).Select(voter => voter.Index));
+        Assert.Equal(failed.Shared, end.Shared);
+        Assert.Equal(new("asked.db", null) { Place = "snapshot-1.db" }, end.Record!.Answered);
+        Assert.Equal(failed.Record!.Successor, end.Record.Successor);
+        Assert.NotNull(end.Members.Single(member => member.Index == 3).Claim);
+        Assert.Equal("restore-failed", Scene.Next(approved, end).Blocker?.Rule);
+
+        // The member that has joined meanwhile is of the life before, though its index is higher than the seed's.
+        _ = Steps(approved, end with { Restore = null }, out var restored);
+        Assert.Equal([3, 5, 6], restored.Voters.Select(voter => voter.Index));
+        Assert.Equal([0, 2, 4], restored.FormerVolumes.Select(kept => kept.Index));
+    }
+
+    [Fact]
+    public void No_backup_is_written_over_the_file_that_is_restored()
+    {
+        var (approved, failed) = Restored(Backup, SnapshotState.Failed);
+
+        var end = Scene.AtRest(approved, failed with { AskedSnapshot = "asked.db" });
+
+        Assert.Contains("written over snapshot-1.db", end.Record!.Answered!.Fault, StringComparison.Ordinal);
+    }
+
+    /// <summary>Admission lets each step pass while a removal or a restart is announced.</summary>
+    [Fact]
+    public void A_cluster_is_repaired_while_its_restore_waits_and_no_repair_lets_the_restore_in()
+    {
+        var (approved, waiting) = Restored(Backup, SnapshotState.Verified);
+        var (live, model) = (waiting.With(1, member => member.Wiped()), new EtcdModel(approved, Scene.Hashes));
+
+        for (var round = 0; round < 100; round++)
+        {
+            var decision = Scene.Next(approved, live);
+            if (decision is Decision<EtcdStep>.Act { Step: var first } && !MayRun(first))
+            {
+                decision = EtcdPlanner.DecideMeanwhile(approved, live, Scene.Hashes, MayRun)?.Decision;
+            }
+
+            live = decision is Decision<EtcdStep>.Act { Step: var step } ? model.ApplyTo(live, step) : model.Advance(live);
+        }
+
+        Assert.Equal([0, 2, 4], live.Voters.Where(MemberHealth.IsHealthyVoter).Select(voter => voter.Index));
+        Assert.False(live.Record!.Successor!.IsRestored);
+        Assert.Empty(UpkeepRules.Changing.Except(EtcdPlanner.RuleIds));
+
+        bool MayRun(EtcdStep step) => !step.Describe(live).IsDisruptive || live.Record!.Intent is EtcdIntent.Remove;
+    }
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void An_old_copy_of_a_running_etcd_is_made_again_right_before_it_is_put_in_place(bool isCopy, int again)
+    {
+        var (approved, waiting) = Restored(isCopy ? new(null, "copy.db") { Etcd = Scene.Shop } : Backup, SnapshotState.Verified);
+
+        var steps = Steps(approved, waiting with { IsRestoreOld = true }, out var end);
+
+        Assert.True(steps[0].Describe(waiting).IsDisruptive);
+        Assert.Equal(again, steps.Count(step => step is EtcdStep.RestoreSnapshot));
+        Assert.Equal([3, 4, 5], end.Voters.Select(voter => voter.Index));
+    }
+
+    /// <summary>A running cluster beside which the pod of an approved restore has ended.</summary>
+    private static (EtcdDesired Approved, EtcdLive Live) Restored(EtcdRestore from, SnapshotState state)
+    {
+        var running = Scene.Running(3) with { SnapshotClaim = Snapshots };
+        var approved = Restoring(3, from) with { Approvals = [Digest(Reason(Restoring(3, from), running))] };
+        var restoring = Scene.Until(approved, running, live => live.Restore is not null);
+        return (approved, restoring with { Restore = restoring.Restore! with { State = state } });
+    }
+
     /// <summary>Of three members the first alone answers.</summary>
     internal static EtcdLive WithoutMajority(EtcdLive live) =>
         live.With(1, member => member.Silent(beyondGrace: true))

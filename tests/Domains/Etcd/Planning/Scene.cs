@@ -54,6 +54,21 @@ internal static class Scene
             "incarnation-1"
         );
 
+    /// <summary>The same after a commit that changes the document.</summary>
+    public static EtcdDesired Changed(this EtcdDesired desired, Func<EtcdSpec, EtcdSpec> change) =>
+        desired with
+        {
+            Source = desired.Source with
+            {
+                BlobId = $"{desired.Source.BlobId}+{change(desired.Spec).GetHashCode()}",
+                Spec = change(desired.Spec),
+            },
+        };
+
+    /// <summary>Where the cluster is right after a document is accepted.</summary>
+    public static EtcdLive Accepting(EtcdDesired desired, EtcdLive live, EtcdHashes? hashes = null) =>
+        Until(desired, live, at => at.Record!.Accepted == desired.Source, hashes);
+
     /// <summary>What <see cref="Foreign"/> is found at.</summary>
     public static readonly OtherEtcd Shop = new("http://shop.default.svc:2379", null);
 

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
@@ -134,6 +135,36 @@ public sealed class SnapshotFirstTests
         Assert.Equal(("snapshot-1.db", "snapshot-2.db"), (first, second));
         Assert.Equal(first, KeptSnapshot.FileAfter(new(second, Newer.Spec.Version), 2));
         Assert.Equal(first, KeptSnapshot.FileAfter(new("c0ffee03-before-3.5.30.db", Newer.Spec.Version), 2));
+    }
+
+    /// <summary>The first restart has waited for its maintenance window since.</summary>
+    [Fact]
+    public void An_old_one_is_taken_again_right_before_the_first_restart_and_before_no_other()
+    {
+        var old = Scene.Until(Newer, Scene.Running(3), live => live is { Record.Snapshot: not null, Snapshot: null });
+        old = old with { IsSnapshotOld = true };
+
+        var steps = RestoreTests.Steps(Newer, old, out _);
+
+        Assert.True(steps[0].Describe(old).IsDisruptive);
+        Assert.IsType<EtcdStep.TakeSnapshot>(steps[1]);
+        Assert.Single(steps.OfType<EtcdStep.TakeSnapshot>());
+
+        var begun = Scene.Until(Newer, old, live => live.Record!.HasBegun) with { IsSnapshotOld = true };
+        Assert.Empty(RestoreTests.Steps(Newer, begun, out _).OfType<EtcdStep.TakeSnapshot>());
+    }
+
+    [Fact]
+    public void One_is_old_by_its_own_time_at_the_first_look_and_never_when_it_has_just_appeared()
+    {
+        var time = new FakeTimeProvider();
+        var (age, yesterday) = (new SnapshotAge(), time.GetUtcNow().AddDays(-1));
+
+        Assert.True(age.IsOld(yesterday, time));
+        Assert.False(age.IsOld(yesterday.AddMinutes(1), time));
+        time.Advance(TimeSpan.FromMinutes(16));
+        Assert.True(age.IsOld(yesterday.AddMinutes(1), time));
+        Assert.False(age.IsOld(null, time));
     }
 
     private static EtcdDesired OfOtherImage(int size, string version)

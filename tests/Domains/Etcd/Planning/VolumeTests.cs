@@ -187,6 +187,27 @@ public sealed class VolumeTests
         Assert.All(end.Members, member => Assert.Equal(storageClass, member.StatefulSet!.StorageClass));
     }
 
+    [Fact]
+    public void Volumes_that_no_voter_has_got_are_taken_back()
+    {
+        var (ephemeral, persistent) = (Scene.Desired(3, ephemeral: true), Of("8Gi"));
+        var before = Scene.AtRestAsRendered(ephemeral);
+        var joining = Scene.Until(persistent, before, live => live.Members is [_, _, _, { Pod: not null }], EtcdHashes.Rendered);
+        var pending = joining.With(
+            3,
+            m => m.HeldUp(pod => pod with { Phase = PodPhase.Pending, NodeNotReadyReason = "no claim is bound" })
+        );
+
+        var end = Scene.Until(ephemeral, pending, _ => false, EtcdHashes.Rendered);
+
+        Assert.Equal(ephemeral.Source, end.Record!.Accepted);
+        Assert.Equal([0, 1, 2], end.Members.Select(member => member.Index));
+
+        var joined = Scene.Until(persistent, before, live => live.Voters.Count() == 4, EtcdHashes.Rendered);
+        var refused = Scene.Until(ephemeral, joined, _ => false, EtcdHashes.Rendered);
+        Assert.Equal("storage-change", EtcdPlanner.Next(ephemeral, refused).Blocker?.Rule);
+    }
+
     private static EtcdLive Refusing(EtcdLive live, string size) =>
         live.Members.Aggregate(
             live,

@@ -113,6 +113,7 @@ internal sealed record World(
                 .Append((char)('0' + record.Reconnects));
             key.Append(record.DowngradedFrom is null ? ' ' : 'd')
                 .Append(record.SnapshotDue ? 'q' : ' ')
+                .Append(record.Voters > Voters.Length && Voters.Length == record.Accepted?.Spec.Size ? "m" : "")
                 .Append(IsOverwriteAnnounced(record) ? "" : "o")
                 .Append(
                     Truth.Snapshot switch
