@@ -89,41 +89,57 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
         while (true)
         {
             var seen = _changed.Count;
-            if (Next() is not var (key, version))
+            var desired = ListDesired();
+            var isAllRead = true;
+            foreach (var (key, version) in desired)
             {
-                await _changed.WaitAsync(seen, cancellationToken);
+                // One that cannot be read does not keep the others waiting.
+                isAllRead &= await TryReadAsync(key, version, cancellationToken);
+            }
+
+            if (!isAllRead)
+            {
+                await Task.Delay(Pause.After(++failures), reflectors.Time, cancellationToken);
                 continue;
             }
 
-            try
+            failures = 0;
+            lock (_lock)
             {
-                Take(key, version, await reflectors.Reader.FindAsync<T>(resource, key, cancellationToken));
-                failures = 0;
+                _error = null;
             }
-            catch (Exception e) when (!cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(e))
-            {
-                LogFailed(resource.Kind, key, e.Message);
-                lock (_lock)
-                {
-                    _error = (_error?.Since ?? reflectors.Time.GetTimestamp(), e.Message);
-                }
 
-                await Task.Delay(Pause.After(++failures), reflectors.Time, cancellationToken);
+            if (desired.Count == 0)
+            {
+                await _changed.WaitAsync(seen, cancellationToken);
             }
         }
     }
 
-    private (ObjectKey Key, string Version)? Next()
+    private List<KeyValuePair<ObjectKey, string>> ListDesired()
     {
         lock (_lock)
         {
-            foreach (var (key, version) in _desired)
+            return [.. _desired];
+        }
+    }
+
+    private async Task<bool> TryReadAsync(ObjectKey key, string version, CancellationToken cancellationToken)
+    {
+        try
+        {
+            Take(key, version, await reflectors.Reader.FindAsync<T>(resource, key, cancellationToken));
+            return true;
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(e))
+        {
+            LogFailed(resource.Kind, key, e.Message);
+            lock (_lock)
             {
-                return (key, version);
+                _error = (_error?.Since ?? reflectors.Time.GetTimestamp(), $"{key} cannot be read: {e.Message}");
             }
 
-            _error = null;
-            return null;
+            return false;
         }
     }
 
@@ -132,7 +148,6 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
     {
         lock (_lock)
         {
-            _error = null;
             if (item is not null && _desired.ContainsKey(key))
             {
                 _read[key] = new(Pruning.Whole(item), version);

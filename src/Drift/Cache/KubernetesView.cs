@@ -117,6 +117,9 @@ public sealed class KubernetesView
     /// <summary>Returns the signal that is notified when an object of the cluster has changed.</summary>
     public ChangeSignal ChangesOf(string @namespace, string cluster) => _changes.GetOrAdd(new(@namespace, cluster), _ => new());
 
+    /// <summary>How many clusters have a signal.</summary>
+    internal int Signals => _changes.Count;
+
     /// <summary>The StatefulSets and DaemonSets of this operator.</summary>
     public IEnumerable<IKubernetesObject<V1ObjectMeta>> Sets =>
         StatefulSets
@@ -143,9 +146,11 @@ public sealed class KubernetesView
     private void Announce(IKubernetesObject<V1ObjectMeta> item)
     {
         NoteUnreadable(item);
-        if (ClusterOf(item) is { } cluster)
+
+        // Anybody's objects have these labels: only a cluster that somebody waits for has a signal.
+        if (ClusterOf(item) is { } cluster && _changes.TryGetValue(new(item.Metadata.NamespaceProperty, cluster), out var signal))
         {
-            ChangesOf(item.Metadata.NamespaceProperty, cluster).Notify();
+            signal.Notify();
         }
     }
 

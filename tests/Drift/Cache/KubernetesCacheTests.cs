@@ -108,6 +108,32 @@ public sealed class KubernetesCacheTests
         await Eventually.TrueAsync(() => world.Calls.Watches.Length == 11, () => string.Join('\n', world.Calls.Watches), Token);
     }
 
+    [Fact]
+    public async Task Names_that_nobody_waits_for_leave_nothing_behind()
+    {
+        await using var server = await ApiServer.StartAsync(new(), Token);
+        using var admin = new Kubernetes(server.ClientConfiguration());
+        await using var world = World.Start(server);
+        var view = new KubernetesView(world.Cache);
+        await world.RunAsync();
+        await view.WaitSyncedAsync(Token);
+        var orders = view.ChangesOf("default", "orders");
+        var seen = orders.Count;
+
+        foreach (var name in (string[])["preview-1", "preview-2", "orders"])
+        {
+            var labels = new Dictionary<string, string> { [ObjectLabels.Instance] = name, [ObjectLabels.Owner] = Owner.Label };
+            var map = new V1ConfigMap
+            {
+                Metadata = new() { Name = name, Labels = labels },
+            };
+            await admin.CoreV1.CreateNamespacedConfigMapAsync(map, "default", cancellationToken: Token);
+        }
+
+        await orders.WaitAsync(seen, Token);
+        Assert.Equal(1, view.Signals);
+    }
+
     private static Task<V1ConfigMap> CreateAsync(
         Kubernetes admin,
         string name,

@@ -1,0 +1,52 @@
+using System.Collections.Concurrent;
+using System.Net;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Sandbox.Api;
+using GitOpsOperator.TestKit;
+using k8s;
+using k8s.Models;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace GitOpsOperator.Drift.Tests.Cache;
+
+public sealed class BodyReaderTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task An_object_that_cannot_be_read_is_named_and_the_others_are_read()
+    {
+        await using var server = await ApiServer.StartAsync(new(), Token);
+        using var admin = new Kubernetes(server.ClientConfiguration());
+        await admin.CoreV1.CreateNamespacedConfigMapAsync(
+            new() { Metadata = new() { Name = "good" } },
+            "default",
+            cancellationToken: Token
+        );
+        var maxAge = TimeSpan.FromSeconds(30);
+        using var connection = ApiConnection.Open(server.ClientConfiguration(), maxAge, TimeProvider.System, new BrokenObject());
+        var reflectors = new ReflectorFactory(connection.Reader, connection.Liveness, maxAge, TimeProvider.System, NullLogger.Instance);
+        var arrived = new ConcurrentQueue<string>();
+        var reader = new BodyReader<V1ConfigMap>(reflectors, ApiResources.ConfigMaps, (key, _) => arrived.Enqueue(key.Name));
+        reader.FindOrRead(new("default", "broken"), "1");
+        reader.FindOrRead(new("default", "good"), "1");
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
+
+        var running = reader.RunAsync(stop.Token);
+
+        await Eventually.TrueAsync(() => arrived.Contains("good"), "the second object is read", Token);
+        Assert.Contains("default/broken cannot be read", $"{reader.Age}", StringComparison.Ordinal);
+        reader.Forget(new("default", "broken"));
+        await Eventually.TrueAsync(() => reader.Age is null, "the view is current again", Token);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    }
+
+    private sealed class BrokenObject : DelegatingHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            request.RequestUri!.AbsolutePath.EndsWith("/broken", StringComparison.Ordinal)
+                ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.InternalServerError) { RequestMessage = request })
+                : base.SendAsync(request, cancellationToken);
+    }
+}
