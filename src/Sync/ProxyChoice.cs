@@ -4,7 +4,7 @@ namespace GitOpsOperator.Sync;
 
 /// <summary>
 /// Which proxy leads to a URL, decided once for git and forges alike: libraries differ in which variables of the environment they read, and
-/// how. It is for https alone: libgit2 reaches http:// directly, whatever it is told.
+/// how. It is for https alone: a proxy would read the token of a call over plain http.
 /// </summary>
 public static class ProxyChoice
 {
@@ -33,11 +33,16 @@ public static class ProxyChoice
             return TryParse(configured, out var own) ? own : null;
         }
 
-        var named = Variable("https_proxy") ?? Variable("all_proxy");
-        return TryParse(named, out var proxy) && !IsExempt(url, Variable("no_proxy") ?? "") ? proxy : null;
+        return TryParse(FromEnvironment(url, environment), out var proxy) ? proxy : null;
+    }
 
-        string? Variable(string name) =>
-            (environment(name) ?? environment(name.ToUpperInvariant())) is { Length: > 0 } value ? value : null;
+    /// <summary>Returns a sentence, after a space, where the environment names a proxy of another kind than http; else nothing.</summary>
+    public static string NoteOnIgnored(Uri url, string configured, Func<string, string?> environment)
+    {
+        var named = url.Scheme == "https" && configured.Length == 0 ? FromEnvironment(url, environment) : null;
+        return named is null || TryParse(named, out _)
+            ? ""
+            : " The proxy in HTTPS_PROXY or ALL_PROXY was not used, since it is no http:// URL; name one that is, there or as proxy.";
     }
 
     /// <summary>For a client of .NET, which would ask the environment by itself, in its own way.</summary>
@@ -46,6 +51,15 @@ public static class ProxyChoice
         : proxy.UserInfo.Split(':', 2) is [{ Length: > 0 } user, var password]
             ? new WebProxy(proxy) { Credentials = new NetworkCredential(Uri.UnescapeDataString(user), Uri.UnescapeDataString(password)) }
         : new WebProxy(proxy);
+
+    /// <summary>Returns the proxy as the environment names it; null where it names none for this URL.</summary>
+    private static string? FromEnvironment(Uri url, Func<string, string?> environment)
+    {
+        return IsExempt(url, Variable("no_proxy") ?? "") ? null : Variable("https_proxy") ?? Variable("all_proxy");
+
+        string? Variable(string name) =>
+            (environment(name) ?? environment(name.ToUpperInvariant())) is { Length: > 0 } value ? value : null;
+    }
 
     /// <param name="exempt">Names with all below them, with or without a dot before, addresses and networks, each with a port or without;
     /// <c>*</c> for all.</param>

@@ -101,7 +101,7 @@ public sealed class CheckRunTests : IDisposable
     {
         await using var repository = await StartAsync();
         var forge = repository.NewForge();
-        var pull = Assert.Single(await forge.OpenAsync(TestContext.Current.CancellationToken));
+        var pull = Assert.Single((await forge.ListOpenAsync("main", TestContext.Current.CancellationToken)).Into("main"));
         var status = new CommitStatus(Name, CommitState.Success, "Safe", null);
         ImmutableArray<Finding> findings = [new(FindingSeverity.Warning, new(File, 3, 1), "", "Careful", "a-rule")];
 

@@ -112,9 +112,26 @@ public sealed class EveryForgeTests
         }
 
         SetRows(repository, 7);
-        var open = await repository.NewForge().OpenAsync(TestContext.Current.CancellationToken);
+        var open = await repository.NewForge().ListOpenAsync("main", TestContext.Current.CancellationToken);
 
-        Assert.Equal(Enumerable.Range(1, 23), open.Select(pull => pull.Number));
+        Assert.Equal(Enumerable.Range(1, 23), open.Into("main").Select(pull => pull.Number));
+    }
+
+    /// <summary>Before it are pages of which none can be used, as when their forks were deleted, and those into another branch.</summary>
+    [Theory]
+    [MemberData(nameof(Forges))]
+    public async Task The_newest_of_more_than_a_thousand_is_reviewed(string kind)
+    {
+        await using var repository = await StartAsync(kind);
+        var head = repository.Propose(1201, files: (File, ReviewedRepository.Document(5)));
+        for (var number = 1; number <= 1200; number++)
+        {
+            repository.StandIn.Open(number, number <= 200 ? "" : head, target: "release");
+        }
+
+        await repository.PassAsync();
+
+        Assert.Contains("3 → 5", repository.Comment(1201), StringComparison.Ordinal);
     }
 
     private static async Task<ReviewedRepository> StartAsync(string kind) =>

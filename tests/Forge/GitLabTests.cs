@@ -110,21 +110,21 @@ public sealed class GitLabTests
         try
         {
             var file = Path.Combine(folder.FullName, "ca.pem");
-            var error = await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api).OpenAsync(Token));
+            var error = await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api).ListOpenAsync("main", Token));
             Assert.Contains("caFile if the certificate is private", error.Message, StringComparison.Ordinal);
 
             await File.WriteAllTextAsync(file, another.ExportCertificatePem(), Token);
-            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api, file).OpenAsync(Token));
+            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api, file).ListOpenAsync("main", Token));
 
             await File.WriteAllTextAsync(file, "nothing", Token);
-            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api, file).OpenAsync(Token));
+            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, forge.Api, file).ListOpenAsync("main", Token));
 
             await File.WriteAllTextAsync(file, certificate.ExportCertificatePem(), Token);
-            Assert.Single(await Open(forge, forge.Api, file).OpenAsync(Token));
+            Assert.Single((await Open(forge, forge.Api, file).ListOpenAsync("main", Token)).Into("main"));
 
             // A name that the certificate is not for.
             var named = new UriBuilder(forge.Api) { Host = "localhost" }.Uri;
-            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, named, file).OpenAsync(Token));
+            await Assert.ThrowsAsync<ForgeException>(() => Open(forge, named, file).ListOpenAsync("main", Token));
         }
         finally
         {

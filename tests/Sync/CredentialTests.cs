@@ -85,6 +85,21 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Fact]
+    public async Task An_archived_repository_is_not_taken_for_wrong_credentials()
+    {
+        var archived = _repository.Program(
+            "case \"$QUERY_STRING\" in *receive-pack) printf 'Status: 403 Forbidden\\r\\nContent-Type: text/plain\\r\\n\\r\\n"
+                + "This repository was archived so it is read-only.';; *) exec git \"$@\";; esac"
+        );
+        await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root, GitProgram = archived }, Token);
+        using var branch = StatusBranch.Open(_repository.Folder("status"), new() { Url = Url(server) }, _network, "default");
+
+        var error = Expect.Is<StatusWriteResult.Failed>(await branch.WriteAsync(Status(), Token)).Error;
+
+        Assert.Contains("Take it out of the archive, or set writeBack to false", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Without_a_token_the_message_says_to_set_one()
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root, Token = () => "x" }, Token);

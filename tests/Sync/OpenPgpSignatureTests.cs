@@ -125,6 +125,23 @@ public sealed class OpenPgpSignatureTests : IDisposable
     }
 
     [Fact]
+    public async Task The_end_beside_a_revoked_name_does_not_count()
+    {
+        var ours = Generate("ours", "ed25519", "2d");
+        var commit = Signed("one", ours);
+        Gpg("--quick-add-uid", ours, "new@example.org");
+        Gpg("--quick-revoke-uid", ours, "ours@example.org");
+        Gpg("--quick-set-expire", ours, "never");
+
+        // The signature that the revoked name had stays in an export.
+        await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
+        _time.Advance(TimeSpan.FromDays(3));
+        using var mirror = Open();
+
+        Assert.Equal(commit, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
+    }
+
+    [Fact]
     public async Task A_subkey_has_an_end_and_a_revocation_of_its_own()
     {
         var ours = Generate("ours", "ed25519");

@@ -44,6 +44,42 @@ public sealed class PollTests : IDisposable
         Assert.Equal("a: 2\n"u8, files.Files[0].Content.Span);
     }
 
+    [Theory]
+    [InlineData("main"), InlineData("v1")]
+    public async Task A_folder_in_which_nothing_has_changed_starts_no_process(string name)
+    {
+        var revision = _repository.Commit("one", ("a.yaml", "a: 1\n"));
+        _repository.Git(_repository.Bare, "tag", "--annotate", "-m", "first", "v1", revision);
+        using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = _repository.FileUrl, Ref = name }, _network);
+        Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token));
+        var last = _network.LastChild;
+
+        Assert.Equal(new PollResult.Unchanged(revision), await mirror.PollAsync(Token));
+        _repository.Git(_repository.Bare, "pack-refs", "--all");
+        Assert.Equal(new PollResult.Unchanged(revision), await mirror.PollAsync(Token));
+
+        Assert.Equal(last, _network.LastChild);
+        Directory.Delete(_repository.Bare, recursive: true);
+        Assert.Equal(SyncErrorKind.NotFound, Expect.Is<PollResult.Failed>(await mirror.PollAsync(Token)).Error.Kind);
+    }
+
+    [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task A_repository_with_SHA_256_is_told_as_not_supported(bool http)
+    {
+        var bare = Path.Combine(_repository.Root, "new.git");
+        _repository.Git(_repository.Root, "init", "--quiet", "--bare", "--object-format=sha256", bare);
+        var tree = _repository.Git(bare, "mktree");
+        _repository.Git(bare, "update-ref", "refs/heads/main", _repository.Git(bare, "commit-tree", "-m", "one", tree));
+        await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
+        using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = http ? $"{server.Address}new.git" : bare }, _network);
+
+        var error = Expect.Is<PollResult.Failed>(await mirror.PollAsync(Token)).Error;
+
+        Assert.Equal(SyncErrorKind.Unsupported, error.Kind);
+        Assert.Contains("only SHA-1 is supported", error.Message, StringComparison.Ordinal);
+    }
+
     /// <summary>Also of a server that knows only the first protocol, which names all of them.</summary>
     [Theory]
     [InlineData("exec git \"$@\"", 2)]

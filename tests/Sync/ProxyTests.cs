@@ -43,6 +43,22 @@ public sealed class ProxyTests
         Assert.Equal(proxy, ProxyChoice.For(new(url), configured, variables.GetValueOrDefault)?.AbsoluteUri);
     }
 
+    [Theory]
+    [InlineData("", "ALL_PROXY=socks5://ana:hush@p:1", true)]
+    [InlineData("", "HTTPS_PROXY=https://p:1", true)]
+    [InlineData("", "ALL_PROXY=socks5://p:1;HTTPS_PROXY=http://p:1", false)]
+    [InlineData("", "ALL_PROXY=socks5://p:1;NO_PROXY=example", false)]
+    [InlineData("none", "ALL_PROXY=socks5://p:1", false)]
+    public void A_proxy_of_another_kind_than_http_is_said_to_be_left_out(string configured, string environment, bool isSaid)
+    {
+        var variables = environment.Split(';').Select(entry => entry.Split('=', 2)).ToDictionary(entry => entry[0], entry => entry[1]);
+
+        var note = ProxyChoice.NoteOnIgnored(new("https://git.example/a"), configured, variables.GetValueOrDefault);
+
+        Assert.Equal(isSaid, note.Contains("was not used", StringComparison.Ordinal));
+        Assert.DoesNotContain("hush", note, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Git_and_forges_go_through_the_configured_proxy()
     {

@@ -1,3 +1,4 @@
+using GitOpsOperator.Sandbox.Git;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
@@ -125,6 +126,35 @@ public sealed class RefTests : IDisposable
     }
 
     [Theory]
+    [InlineData(false), InlineData(true)]
+    public async Task A_name_may_have_letters_of_any_language_and_the_signs_of_prose(bool http)
+    {
+        const string Name = "größe/(3,5)!100%";
+        var revision = _repository.Commit("one", ("a.yaml", "a: 1\n"));
+        _repository.Git(_repository.Bare, "branch", Name, revision);
+        await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
+        var url = http ? $"{server.Address}repo.git" : _repository.FileUrl;
+        using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = url, Ref = Name }, _network);
+
+        Assert.Equal(revision, Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision);
+        Assert.Equal(new PollResult.Unchanged(revision), await mirror.PollAsync(Token));
+    }
+
+    [Theory]
+    [InlineData("main^{tree}", "--annotate"), InlineData("main:a.yaml", "--annotate"), InlineData("main^{tree}", "--no-sign")]
+    public async Task A_tag_of_a_tree_or_a_file_is_told_and_is_no_damage(string target, string kind)
+    {
+        _repository.Commit("one", ("a.yaml", "a: 1\n"));
+        _repository.Git(_repository.Bare, ["tag", kind, .. kind == "--annotate" ? (string[])["-m", "no commit"] : [], "v1", target]);
+        using var mirror = Open("refs/tags/v1");
+
+        var error = Expect.Is<PollResult.Failed>(await mirror.PollAsync(Token)).Error;
+
+        Assert.Equal(SyncErrorKind.Unsupported, error.Kind);
+        Assert.Contains("names a tree or a file, and no commit", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("https://user:hush@example.org/x.git")]
     [InlineData("https://example.org/x.git?token=hush")]
     [InlineData("ssh://example.org/x.git")]
@@ -148,6 +178,7 @@ public sealed class RefTests : IDisposable
     [InlineData("+refs/heads/main")]
     [InlineData("refs/heads/*")]
     [InlineData("a b")]
+    [InlineData("a@{1}")]
     [InlineData("a.lock")]
     [InlineData("a\n")]
     [InlineData("")]

@@ -106,7 +106,9 @@ public sealed class SshTests : IDisposable
             },
             _network
         );
-        Assert.Equal(SyncErrorKind.NotFound, Error(await missing.PollAsync(Token)).Kind);
+        var notFound = Error(await missing.PollAsync(Token));
+        Assert.Equal(SyncErrorKind.NotFound, notFound.Kind);
+        Assert.Contains("home folder begins with ~/", notFound.Message, StringComparison.Ordinal);
 
         var options = Options(server);
         await server.DisposeAsync();
@@ -174,6 +176,13 @@ public sealed class SshTests : IDisposable
         }.Validate();
         Assert.Contains("sshKeyFile", Assert.Single(errors), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("git@host:~/repos/x.git", "'~/repos/x.git'")]
+    [InlineData("ssh://git@host/~ana/x.git", "'~ana/x.git'")]
+    [InlineData("git@host:team/x.git", "'/team/x.git'")]
+    public void A_path_in_a_home_folder_reaches_the_server_without_a_slash_before_it(string url, string path) =>
+        Assert.Equal(path, SshCommand.Of(new() { Url = RepositoryUrl.Normalize(url) })[^1]);
 
     private Task<SshServer> StartAsync() => SshServer.StartAsync(_repository.Folder("sshd"), Token);
 

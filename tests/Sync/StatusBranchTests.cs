@@ -284,7 +284,8 @@ public sealed class StatusBranchTests : IDisposable
             Status(("status/a", "1")) with
             {
                 Subject = "one\n\nSource-Commit: forged",
-            }
+            },
+            new()
         )!;
         Assert.StartsWith($"one  Source-Commit: forged\n\nSource-Commit: {Source}\n", commit.Message, StringComparison.Ordinal);
     }
@@ -297,15 +298,15 @@ public sealed class StatusBranchTests : IDisposable
         var random = new Random(1);
         string[] paths = ["status/a", "status/b/c", "status/b/d", "status/e", "status/e/f", "drift/a", "drift/b/c"];
         var before = Status(("status/a", "0"));
-        var tip = StatusCommitBuilder.Build(repository, null, before)!;
+        var tip = StatusCommitBuilder.Build(repository, null, before, new())!;
         for (var round = 0; round < 200; round++)
         {
             var some = paths.Where(_ => random.Next(3) > 0).Select(path => (Path: path, Content: $"{random.Next(3)}")).ToList();
             some.RemoveAll(file => file.Path == (round % 2 == 0 ? "status/e" : "status/e/f"));
             var status = Status([.. some]);
 
-            var whole = StatusCommitBuilder.Build(repository, tip, status);
-            var known = StatusCommitBuilder.Build(repository, tip, status, before);
+            var whole = StatusCommitBuilder.Build(repository, tip, status, new());
+            var known = StatusCommitBuilder.Build(repository, tip, status, new(), before);
 
             Assert.Equal(whole?.Sha, known?.Sha);
             (tip, before) = (known ?? tip, status);
@@ -316,12 +317,13 @@ public sealed class StatusBranchTests : IDisposable
     public void Of_a_status_that_follows_a_known_one_only_what_differs_is_written()
     {
         using var repository = new LibGit2Sharp.Repository(_repository.Bare);
-        var tip = StatusCommitBuilder.Build(repository, null, Status(("status/a", "as it is there"), ("status/b", "1")))!;
+        var tip = StatusCommitBuilder.Build(repository, null, Status(("status/a", "as it is there"), ("status/b", "1")), new())!;
 
         var next = StatusCommitBuilder.Build(
             repository,
             tip,
             Status(("status/a", "1"), ("status/b", "2")),
+            new(),
             ofTip: Status(("status/a", "1"), ("status/b", "1"))
         )!;
 

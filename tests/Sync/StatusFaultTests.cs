@@ -86,6 +86,21 @@ public sealed class StatusFaultTests : IDisposable
     }
 
     [Fact]
+    public async Task Of_a_long_history_only_the_tip_is_fetched_and_the_rest_stays_on_the_server()
+    {
+        using var first = Open("first");
+        var oldest = Expect.Is<StatusWriteResult.Written>(await first.WriteAsync(Status("1"), Token)).Commit;
+        Expect.Is<StatusWriteResult.Written>(await first.WriteAsync(Status("2"), Token));
+        using var restarted = Open("restarted");
+
+        Expect.Is<StatusWriteResult.Written>(await restarted.WriteAsync(Status("3"), Token));
+
+        var fetched = _repository.Git(_repository.Folder("restarted"), "cat-file", "--batch-all-objects", "--batch-check");
+        Assert.DoesNotContain(oldest, fetched, StringComparison.Ordinal);
+        Assert.Equal("3", _repository.Git(_repository.Bare, "rev-list", "--count", Branch));
+    }
+
+    [Fact]
     public async Task A_folder_that_takes_nothing_is_a_result()
     {
         await File.WriteAllTextAsync(_repository.Folder("full"), "a file where the folder should be", Token);

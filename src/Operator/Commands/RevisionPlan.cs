@@ -30,7 +30,7 @@ internal static class RevisionPlan
         using var loggers = OperatorLogging.ForReading();
         var chosen = Choose(configuration, repository);
         using var network = new GitNetwork(TimeProvider.System);
-        using var mirror = GitMirror.Open(Path.Combine(scratch.Path, "proposal"), chosen.Remote, network);
+        using var mirror = GitMirror.Open(Path.Combine(scratch.Path, "proposal"), chosen.OpenRemote(TimeProvider.System), network);
         var proposal = await ReadAsync(mirror, configuration.KindsOf(chosen), configuration.PolicyOf(chosen), revision, cancellationToken);
         var ignored = FindIgnored(mirror, proposal, configuration);
         if (documentsOnly)

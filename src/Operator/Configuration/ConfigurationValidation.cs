@@ -204,6 +204,7 @@ internal static partial class ConfigurationValidation
                     ("sshKeyFile", repository.SshKeyFile),
                     ("knownHostsFile", repository.KnownHostsFile),
                     ("caFile", repository.CaFile),
+                    ("statusAuthor.signingKeyFile", repository.StatusAuthor.SigningKeyFile),
                     ("verify.keys", repository.Verify?.Keys ?? ""),
                     ("verify.openPgpKeys", repository.Verify?.OpenPgpKeys ?? ""),
                 ]

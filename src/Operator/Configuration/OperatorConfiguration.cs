@@ -4,6 +4,7 @@ using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git;
 using YamlDotNet.Serialization;
 
@@ -159,7 +160,7 @@ public sealed class RepositoryConfiguration
 
     /// <summary>
     /// Where the repository was before, or another one whose clusters this one takes over: live clusters belong to the repository that they
-    /// were made from. Not needed where only the way to it has changed, as from https to ssh.
+    /// were made from. Not needed between https and ssh where host and path stay and the port is the usual one, nor on the public forges.
     /// </summary>
     public IList<string> FormerUrls
     {
@@ -187,7 +188,7 @@ public sealed class RepositoryConfiguration
         set => field = value ?? [];
     } = [];
 
-    /// <summary>Sent with the token. The large forges take any name.</summary>
+    /// <summary>Sent with the token. Some servers expect a certain name: docs/install.md.</summary>
     public string Username { get; set; } = "git";
 
     /// <summary>File with the token, read again at each use, so that it may be rotated. Empty: no authentication.</summary>
@@ -278,6 +279,13 @@ public sealed class RepositoryConfiguration
     /// </summary>
     public string StatusBranch { get; set; } = "";
 
+    /// <summary>Who the commits of the status branch are by, and the key that signs them.</summary>
+    public StatusAuthor StatusAuthor
+    {
+        get;
+        set => field = value ?? new();
+    } = new();
+
     /// <summary>By whom a commit has to be signed to be followed; absent: nobody has to.</summary>
     [ThereWhenEmpty]
     public VerifyConfiguration? Verify { get; set; }
@@ -294,6 +302,15 @@ public sealed class RepositoryConfiguration
     internal Waves InWaves => new(Waves.Select(wave => wave.Wave), StopAfterFailures);
 
     internal IEnumerable<MaintenanceWindow> Windows => MaintenanceWindows.Select(window => window.Window);
+
+    /// <summary>Returns <see cref="Remote"/> for calls: with the tokens of the app, where that is used for git.</summary>
+    internal RepositoryOptions OpenRemote(TimeProvider time) =>
+        PullRequests is { App.UseForGit: true } pulls && PullRequestValidation.Options(this, pulls) is { } forge
+            ? Remote with
+            {
+                Tokens = ForgeFactory.OpenAppTokens(forge, time),
+            }
+            : Remote;
 
     /// <summary>How the remote is reached, and what of it is read.</summary>
     internal RepositoryOptions Remote =>
@@ -315,6 +332,7 @@ public sealed class RepositoryConfiguration
             AllowRewrite = AllowRewrite,
             Limits = Limits,
             NetworkTimeout = Timeout,
+            StatusAuthor = StatusAuthor,
         };
 }
 

@@ -49,4 +49,10 @@ public sealed class ForgeAppConfiguration
 
     /// <summary>The App's private key, PEM.</summary>
     public string PrivateKeyFile { get; set; } = "";
+
+    /// <summary>
+    /// Whether the repository is read, and its status pushed, as the App too, instead of by a <c>tokenFile</c>. It needs an https
+    /// <c>url</c> and the permission contents: write, or read without <c>writeBack</c>.
+    /// </summary>
+    public bool UseForGit { get; set; }
 }

@@ -36,7 +36,7 @@ internal static class PullRequestValidation
         }
         else
         {
-            if (!IsApi(options.Api))
+            if (!MayGetToken(options.Api))
             {
                 yield return $"{where}.api: '{pulls.Api}' is no API that a token may be sent to; give an https:// URL (http:// only "
                     + "for this machine), without credentials or query";
@@ -62,6 +62,11 @@ internal static class PullRequestValidation
             {
                 yield return MissingFile.Error($"{where}.tokenFile", options.TokenFile);
             }
+        }
+
+        if (pulls.App is { UseForGit: true } && AppForGitError(repository) is { } forGit)
+        {
+            yield return $"{where}.app.useForGit: {forGit}";
         }
 
         foreach (var error in ConfigurationValidation.AtLeast($"{where}.interval", pulls.Interval, TimeSpan.FromSeconds(1)))
@@ -104,7 +109,19 @@ internal static class PullRequestValidation
     private static IForgeKind? KindOf(PullRequestConfiguration pulls, IReadOnlyList<IForgeKind> kinds) =>
         kinds.FirstOrDefault(kind => kind.Name == pulls.Forge);
 
-    private static bool IsApi(Uri api) =>
+    private static string? AppForGitError(RepositoryConfiguration repository)
+    {
+        if (repository.TokenFile.Length > 0)
+        {
+            return "the repository has a tokenFile as well; leave one of them out";
+        }
+
+        return Uri.TryCreate(repository.Url, UriKind.Absolute, out var url) && MayGetToken(url)
+            ? null
+            : "an app's token is sent over https alone; give the repository's https:// URL";
+    }
+
+    private static bool MayGetToken(Uri api) =>
         (api.Scheme == Uri.UriSchemeHttps || (api.Scheme == Uri.UriSchemeHttp && api.IsLoopback))
         && api.UserInfo.Length == 0
         && api.Query.Length == 0

@@ -9,8 +9,8 @@ namespace GitOpsOperator.Operator.Configuration;
 public sealed class WebhookConfiguration
 {
     /// <summary>
-    /// Who calls: <c>github</c>, <c>gitlab</c>, or <c>gitea</c>, which is also Forgejo. Empty: whose pull requests are commented, or else
-    /// <c>github</c>.
+    /// Who calls: <c>github</c>, <c>gitlab</c>, <c>bitbucket</c>, or <c>gitea</c>, which is also Forgejo. Empty: whose pull requests are
+    /// commented, or else <c>github</c>.
     /// </summary>
     public string Forge { get; set; } = "";
 

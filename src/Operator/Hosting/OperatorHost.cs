@@ -8,6 +8,9 @@ namespace GitOpsOperator.Operator.Hosting;
 /// <summary>The program that follows repositories until it is told to stop.</summary>
 internal static class OperatorHost
 {
+    /// <summary>Its poll, its upkeep and its pull requests.</summary>
+    private const int JobsOfRepository = 3;
+
     /// <param name="clock">Null for that of the machine.</param>
     public static IHost Build(OperatorConfiguration configuration, Action<ILoggingBuilder> logging, TimeProvider? clock = null)
     {
@@ -34,6 +37,9 @@ internal static class OperatorHost
     private static void Schedule(IQuartzBuilder quartz, OperatorConfiguration configuration, TimeProvider time)
     {
         quartz.UseTimeProvider(time);
+
+        // Room for every job, so that those which wait for a silent server keep no other waiting.
+        quartz.UseDefaultThreadPool(Math.Max(1, JobsOfRepository * configuration.Repositories.Count));
         var now = time.GetUtcNow();
         foreach (var (index, repository) in configuration.Repositories.Index())
         {

@@ -91,7 +91,7 @@ internal static class OutputServices
                 (provider, _) =>
                     StatusBranch.Open(
                         configuration.FolderOf(repository, "status"),
-                        repository.Remote,
+                        repository.OpenRemote(provider.GetRequiredService<TimeProvider>()),
                         provider.GetRequiredService<GitNetwork>(),
                         configuration.StatusIdOf(repository)
                     )

@@ -43,7 +43,7 @@ internal static class RepositoryServices
                 (provider, _) =>
                     GitMirror.Open(
                         configuration.FolderOf(repository, "mirror"),
-                        repository.Remote,
+                        repository.OpenRemote(provider.GetRequiredService<TimeProvider>()),
                         provider.GetRequiredService<GitNetwork>()
                     )
             );
@@ -124,7 +124,7 @@ internal static class RepositoryServices
             }
         }
 
-        return services.AddSingleton<PullRequestRegistry>();
+        return services.AddSingleton<ForgeAccounts>().AddSingleton<PullRequestRegistry>();
     }
 
     private static PullRequestPass PassOf(
@@ -136,6 +136,7 @@ internal static class RepositoryServices
     {
         var state = provider.GetRequiredService<OperatorState>();
         var mirror = provider.GetRequiredKeyedService<GitMirror>(repository.Name);
+        var forge = PullRequestValidation.Options(repository, pulls)! with { Accounts = provider.GetRequiredService<ForgeAccounts>() };
         var clusters = new LiveClusters(
             provider.GetServices<IClusterDomain>(),
             provider.GetRequiredService<ClusterSupervisor>(),
@@ -154,7 +155,7 @@ internal static class RepositoryServices
                 Links = ForgeLinks.Of(repository.Url, pulls.Forge),
                 PageUrl = configuration.Http.PageUrl is { Length: > 0 } page ? page : null,
             },
-            ForgeFactory.Open(PullRequestValidation.Options(repository, pulls)!, provider.GetRequiredService<TimeProvider>()),
+            ForgeFactory.Open(forge, provider.GetRequiredService<TimeProvider>()),
             mirror,
             new(mirror, configuration.KindsOf(repository), configuration.PolicyOf(repository)),
             clusters,

@@ -33,6 +33,7 @@ internal sealed partial class PullRequestPass(
     private readonly ProposedHeads _heads = new(forge, mirror, proposals);
     private readonly MergeQueue _queue = new(settings, forge, mirror, new(forge, mirror, proposals), reviewer, time, logger);
     private string? _error;
+    private bool _isListCut;
 
     /// <summary>Whether each merge of before the start was taken up, or has nothing left to tell.</summary>
     private bool _resumed;
@@ -74,7 +75,7 @@ internal sealed partial class PullRequestPass(
 
         await _queue.LookAsync(target, cancellationToken);
         await ResumeAsync(target, cancellationToken);
-        var open = (await forge.OpenAsync(cancellationToken)).Where(pull => pull.Target == settings.Branch).ToList();
+        var open = await ListOpenAsync(cancellationToken);
         if (
             open.Where(pull => _known.Find(pull.Number) is { } known && _comments.IsToBeChecked(known))
                 .MinBy(pull => _known.Find(pull.Number)!.CommentSeen) is
@@ -105,6 +106,18 @@ internal sealed partial class PullRequestPass(
         {
             await _known.LookAsync(number, null, known => FollowUpAsync(number, known, cancellationToken));
         }
+    }
+
+    private async Task<IReadOnlyList<PullRequest>> ListOpenAsync(CancellationToken cancellationToken)
+    {
+        var listed = await forge.ListOpenAsync(settings.Branch, cancellationToken);
+        if (listed.IsCut && !_isListCut)
+        {
+            LogTooMany(settings.Repository, OpenPulls.MaxRows);
+        }
+
+        _isListCut = listed.IsCut;
+        return listed.Into(settings.Branch);
     }
 
     /// <summary>After a start, takes up the merges whose comment does not tell their end yet.</summary>
@@ -290,6 +303,12 @@ internal sealed partial class PullRequestPass(
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: {Error}")]
     private partial void LogForge(string repository, string error);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "repository {Repository}: only the oldest {Count} open pull requests are reviewed; close those that are not needed"
+    )]
+    private partial void LogTooMany(string repository, int count);
 
     [LoggerMessage(
         Level = LogLevel.Information,

@@ -11,7 +11,12 @@ namespace GitOpsOperator.Operator.Webhooks;
 internal sealed record WebhookSignature(string Forge, string Header, string? Prefix)
 {
     public static ImmutableArray<WebhookSignature> All { get; } =
-    [new("github", "X-Hub-Signature-256", "sha256="), new("gitlab", "X-Gitlab-Token", null), new("gitea", "X-Gitea-Signature", "")];
+    [
+        new("github", "X-Hub-Signature-256", "sha256="),
+        new("gitlab", "X-Gitlab-Token", null),
+        new("gitea", "X-Gitea-Signature", ""),
+        new("bitbucket", "X-Hub-Signature", "sha256="),
+    ];
 
     /// <summary>Why a call is refused, as a sentence without a full stop.</summary>
     public string Refusal =>

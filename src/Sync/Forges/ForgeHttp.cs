@@ -15,8 +15,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
 {
     private readonly ForgeBackoff _backoff = new(time);
     private readonly ResponseCache _remembered = new();
-    private readonly SemaphoreSlim _writing = new(1, 1);
-    private long? _lastWrite;
+    private readonly ForgeAccounts _accounts = options.Accounts ?? new(time);
 
     /// <summary>Follows no redirect by itself, since it would take the token along.</summary>
     public static HttpMessageHandler Network(ForgeOptions options)
@@ -39,37 +38,24 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         RequireConfiguredHost(request.RequestUri!);
-        if (request.Method == HttpMethod.Get || request.Method == HttpMethod.Head)
-        {
-            return await ExchangeAsync(request, cancellationToken);
-        }
-
-        await _writing.WaitAsync(cancellationToken);
-        try
-        {
-            await AwaitWriteIntervalAsync(cancellationToken);
-            return await ExchangeAsync(request, cancellationToken);
-        }
-        finally
-        {
-            _lastWrite = time.GetTimestamp();
-            _writing.Release();
-        }
+        var account = _accounts.Find(options, request);
+        return request.Method == HttpMethod.Get || request.Method == HttpMethod.Head
+            ? await ExchangeAsync(request, account, cancellationToken)
+            : await account.WriteAsync(
+                () => ExchangeAsync(request, account, cancellationToken),
+                options.MinWriteInterval,
+                cancellationToken
+            );
     }
 
-    protected override void Dispose(bool disposing)
-    {
-        if (disposing)
-        {
-            _writing.Dispose();
-        }
-
-        base.Dispose(disposing);
-    }
-
-    private async Task<HttpResponseMessage> ExchangeAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> ExchangeAsync(
+        HttpRequestMessage request,
+        ForgeAccount account,
+        CancellationToken cancellationToken
+    )
     {
         var failures = _backoff.Begin();
+        account.Backoff.Begin();
         var remembered = _remembered.Ask(request);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(options.Timeout);
@@ -82,6 +68,11 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
             if (ForgePause.After(response, body, options.Api.Host, rateLimitHeaders, failures, time.GetUtcNow()) is { } pause)
             {
                 _backoff.Keep(pause);
+                if (pause.Kind is ForgeErrorKind.RateLimited or ForgeErrorKind.Auth)
+                {
+                    account.Backoff.Keep(pause);
+                }
+
                 throw pause.ToException();
             }
 
@@ -125,14 +116,6 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
         return read.ToArray();
     }
 
-    private async Task AwaitWriteIntervalAsync(CancellationToken cancellationToken)
-    {
-        if (_lastWrite is { } last && options.MinWriteInterval - time.GetElapsedTime(last) is { Ticks: > 0 } pause)
-        {
-            await Task.Delay(pause, time, cancellationToken);
-        }
-    }
-
     private void RequireConfiguredHost(Uri uri)
     {
         if (uri.Scheme != options.Api.Scheme || uri.Host != options.Api.Host || uri.Port != options.Api.Port)
@@ -155,7 +138,8 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     {
         var pause = ForgePause.Unanswered(
             $"{options.Api.Host} cannot be reached ({why.TrimEnd('.')}); it is tried again by itself. Check pullRequests.api, "
-                + "DNS and the network, and caFile if the certificate is private.",
+                + "DNS and the network, and caFile if the certificate is private."
+                + ProxyChoice.NoteOnIgnored(options.Api, options.Proxy, Environment.GetEnvironmentVariable),
             failures,
             time.GetUtcNow()
         );

@@ -32,6 +32,9 @@ public sealed record ForgeOptions
     /// </summary>
     public string? CaFile { get; init; }
 
+    /// <summary>Shared with other repositories, so that all keep to the limits of their token. Null: this one counts alone.</summary>
+    public ForgeAccounts? Accounts { get; init; }
+
     /// <summary>Deadline of one request.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(20);
 

@@ -19,8 +19,9 @@ public interface IForge
     /// <summary>The ref under which the forge offers a pull request's head in the repository itself, forks included.</summary>
     string HeadRef(int number);
 
-    /// <summary>The open pull requests, oldest first; at most 1,000 of them.</summary>
-    Task<IReadOnlyList<PullRequest>> OpenAsync(CancellationToken cancellationToken);
+    /// <summary>Lists the open pull requests into a branch; where the forge cannot select by branch, those into others as well.</summary>
+    /// <param name="target">Short name of the branch.</param>
+    Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken);
 
     /// <summary>
     /// A few of the pull requests that were merged, perhaps among others that are closed; those first in which something happened last.

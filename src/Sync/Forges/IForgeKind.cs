@@ -1,3 +1,5 @@
+using GitOpsOperator.Sync.Git;
+
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
@@ -31,4 +33,7 @@ public interface IForgeKind
     IEnumerable<string> AppErrors(ForgeAppOptions app) => [$"id: a forge of kind {Name} has no apps; leave app out, and give a tokenFile"];
 
     IForge Open(ForgeOptions options, TimeProvider time);
+
+    /// <summary>Returns the tokens of the app in the options, for the git server; null where there is no app.</summary>
+    ITokenSource? OpenAppTokens(ForgeOptions options, TimeProvider time) => null;
 }

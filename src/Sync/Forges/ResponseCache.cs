@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net;
 using System.Net.Http.Headers;
 
@@ -9,8 +10,11 @@ namespace GitOpsOperator.Sync.Forges;
 /// </summary>
 internal sealed class ResponseCache
 {
-    private const int MaxResponses = 16;
-    private const int MaxResponseBytes = 8 * 1024 * 1024;
+    /// <summary>All pages of the longest list of pull requests, and some other answers.</summary>
+    private const int MaxResponses = 256;
+
+    /// <summary>Of all bodies together. They are kept compressed: the rows of a list repeat each other.</summary>
+    private const int MaxBytes = 16 * 1024 * 1024;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Uri, Known> _answers = [];
@@ -37,7 +41,7 @@ internal sealed class ResponseCache
         if (response.StatusCode == HttpStatusCode.NotModified && asked is not null)
         {
             response.StatusCode = HttpStatusCode.OK;
-            response.Content = new ByteArrayContent(asked.Body) { Headers = { ContentType = asked.Type } };
+            response.Content = new ByteArrayContent(Decompress(asked.Body)) { Headers = { ContentType = asked.Type } };
             foreach (var link in asked.Link)
             {
                 response.Headers.TryAddWithoutValidation("Link", link);
@@ -66,23 +70,35 @@ internal sealed class ResponseCache
 
     private void Remember(Uri uri, EntityTagHeaderValue tag, HttpResponseMessage response)
     {
-        using var body = new MemoryStream();
-        response.Content.CopyTo(body, null, CancellationToken.None);
+        var body = Compress(response.Content);
         var link = response.Headers.TryGetValues("Link", out var links) ? links.ToArray() : [];
         lock (_lock)
         {
-            if (body.Length > MaxResponseBytes)
-            {
-                _answers.Remove(uri);
-                return;
-            }
-
-            _answers[uri] = new(tag, body.ToArray(), response.Content.Headers.ContentType, link, ++_clock);
-            if (_answers.Count > MaxResponses)
+            _answers[uri] = new(tag, body, response.Content.Headers.ContentType, link, ++_clock);
+            while (_answers.Count > MaxResponses || _answers.Values.Sum(answer => answer.Body.Length) > MaxBytes)
             {
                 _answers.Remove(_answers.MinBy(answer => answer.Value.Used).Key);
             }
         }
+    }
+
+    private static byte[] Compress(HttpContent content)
+    {
+        using var packed = new MemoryStream();
+        using (var packing = new BrotliStream(packed, CompressionLevel.Fastest))
+        {
+            content.CopyTo(packing, null, CancellationToken.None);
+        }
+
+        return packed.ToArray();
+    }
+
+    private static byte[] Decompress(byte[] packed)
+    {
+        using var unpacking = new BrotliStream(new MemoryStream(packed), CompressionMode.Decompress);
+        using var body = new MemoryStream();
+        unpacking.CopyTo(body);
+        return body.ToArray();
     }
 
     internal sealed record Known(EntityTagHeaderValue Tag, byte[] Body, MediaTypeHeaderValue? Type, string[] Link, long Used);

@@ -16,7 +16,10 @@ internal static partial class RefSelector
     [GeneratedRegex(@"\A[0-9a-f]{40}\z", RegexOptions.CultureInvariant)]
     private static partial Regex CommitPattern();
 
-    // What git check-ref-format allows, less what would be a refspec or an option.
-    [GeneratedRegex(@"\A(?!.*(\.\.|//|@\{|\.lock(/|\z)|/\.))[A-Za-z0-9_][A-Za-z0-9._/+=@#-]*(?<![./])\z", RegexOptions.CultureInvariant)]
+    // What git check-ref-format allows, less what would be a refspec, an option or a quotation.
+    [GeneratedRegex(
+        @"\A(?!.*(\.\.|//|\.lock(/|\z)|/\.))[\p{L}\p{N}_][\p{L}\p{M}\p{N}._/+=@#(),!%-]*(?<![./])\z",
+        RegexOptions.CultureInvariant
+    )]
     private static partial Regex NamePattern();
 }

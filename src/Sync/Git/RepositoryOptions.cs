@@ -14,11 +14,14 @@ public sealed record RepositoryOptions
     /// <summary>The folder (or the one file) under which documents are read; empty for the whole repository.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>Sent with the token. The large forges take any name with a token.</summary>
+    /// <summary>Sent with the token of <see cref="TokenFile"/>.</summary>
     public string Username { get; init; } = "git";
 
     /// <summary>Holds the token or password. Read anew for every call that needs it, so a rotated token is used at once.</summary>
     public string? TokenFile { get; init; }
+
+    /// <summary>Gives the token instead of a file; null where there is none.</summary>
+    public ITokenSource? Tokens { get; init; }
 
     /// <summary>Private key for ssh, without a passphrase; read by ssh at each call. Needed for ssh, and of no use for others.</summary>
     public string? SshKeyFile { get; init; }
@@ -54,6 +57,8 @@ public sealed record RepositoryOptions
 
     public RepositoryLimits Limits { get; init; } = new();
 
+    public StatusAuthor StatusAuthor { get; init; } = new();
+
     /// <summary>Every error of these options, each a sentence that names the option; empty when they can be used.</summary>
     public IReadOnlyList<string> Validate()
     {
@@ -70,8 +75,8 @@ public sealed record RepositoryOptions
         if (!RefSelector.IsUsable(Ref))
         {
             errors.Add(
-                $"ref '{Redaction.Printable(Ref)}' is not a name that git allows; give a branch such as main, a tag such as "
-                    + "refs/tags/v1, or 40 hexadecimal digits"
+                $"ref '{Redaction.Printable(Ref)}' is no name that can be followed; give a branch such as main or a tag such as "
+                    + "refs/tags/v1, of letters, digits and the signs . _ / + = @ # ( ) , ! % -, or 40 hexadecimal digits"
             );
         }
 
@@ -106,6 +111,7 @@ public sealed record RepositoryOptions
         }
 
         errors.AddRange(Limits.Validate());
+        errors.AddRange(StatusAuthor.Validate());
         return errors;
     }
 

@@ -2,31 +2,51 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>Which repositories may be named. An allowlist: libgit2 would also take git's own protocol and scp-like forms.</summary>
+/// <summary>Which repositories may be named. An allowlist: git would also take its own protocol, and commands to run.</summary>
 public static partial class RepositoryUrl
 {
+    /// <summary>Azure DevOps gives URLs to copy that begin with the organisation as a user name, which says nothing.</summary>
+    private const string AzureHost = "dev.azure.com";
+
+    /// <summary>The public forges by each of their names. None of them tells upper from lower case in a path.</summary>
+    private static readonly Dictionary<string, string> PublicServers = new(StringComparer.Ordinal)
+    {
+        ["github.com"] = "github.com",
+        ["ssh.github.com:443"] = "github.com",
+        ["gitlab.com"] = "gitlab.com",
+        ["altssh.gitlab.com:443"] = "gitlab.com",
+        ["bitbucket.org"] = "bitbucket.org",
+        ["altssh.bitbucket.org:443"] = "bitbucket.org",
+        [AzureHost] = AzureHost,
+        [$"ssh.{AzureHost}"] = AzureHost,
+    };
+
     /// <summary>
-    /// What two URLs of the same repository have in common: host and path, however it is reached. A port counts where it is not the
+    /// Returns what two URLs of the same repository have in common: host and path, however it is reached. A port counts where it is not the
     /// scheme's own, since another server may listen there.
     /// </summary>
     public static string IdentityOf(string url)
     {
         url = Normalize(url);
-        var (place, path) =
-            Uri.TryCreate(url, UriKind.Absolute, out var parsed) && !parsed.IsFile
-                ? (
-                    parsed.IsDefaultPort || parsed is { Scheme: "ssh", Port: 22 or -1 }
-                        ? parsed.Host
-                        : parsed.Authority[(parsed.Authority.IndexOf('@', StringComparison.Ordinal) + 1)..],
-                    parsed.AbsolutePath
-                )
-                : ("", parsed?.LocalPath ?? url);
-        path = path.Trim('/');
-        return $"{place}/{(path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path)}";
-    }
+        if (!Uri.TryCreate(url, UriKind.Absolute, out var parsed) || parsed.IsFile)
+        {
+            return $"/{Trimmed(parsed?.LocalPath ?? url)}";
+        }
 
-    /// <summary>Azure DevOps gives URLs to copy that begin with the organisation as a user name, which says nothing.</summary>
-    private const string AzureHost = "dev.azure.com";
+        var server = parsed is { Scheme: "ssh", Port: 22 } ? parsed.Host : parsed.Authority;
+        var path = Trimmed(parsed.AbsolutePath);
+        if (!PublicServers.TryGetValue(server, out var forge))
+        {
+            return $"{server}/{path}";
+        }
+
+        if (forge == AzureHost && path.Split('/') is ["v3", var organisation, var project, var name] && IsSsh(url))
+        {
+            path = $"{organisation}/{project}/_git/{name}";
+        }
+
+        return $"{forge}/{path.ToLowerInvariant()}";
+    }
 
     /// <summary>
     /// The one form of a URL that people write in several: <c>USER@HOST:PATH</c> becomes <c>ssh://USER@HOST/PATH</c>. What is no URL
@@ -94,6 +114,18 @@ public static partial class RepositoryUrl
         }
 
         return parsed.Scheme != "file" && parsed.Host.Length == 0 ? "url names no host" : null;
+    }
+
+    /// <summary>Returns host and port; empty for a folder.</summary>
+    internal static string ServerOf(string url) => Uri.TryCreate(url, UriKind.Absolute, out var parsed) ? parsed.Authority : "";
+
+    /// <summary>Returns the path of a repository that is a folder on this side.</summary>
+    internal static string FolderOf(string url) => url.StartsWith('/') ? url : new Uri(url).LocalPath;
+
+    private static string Trimmed(string path)
+    {
+        path = path.Trim('/');
+        return path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;
     }
 
     /// <summary>True where the ssh client makes the connection.</summary>

@@ -20,6 +20,12 @@ internal static class SyncErrors
                 + $"the line \"{RewriteTrailer}{accepted[..12]}\", or set allowRewrite for this repository."
         );
 
+    public static SyncError NoCommit(RepositoryOptions options) =>
+        new(
+            SyncErrorKind.Unsupported,
+            $"{options.Ref} of {options.Url} names a tree or a file, and no commit. Nothing is changed; tag a commit, or correct ref."
+        );
+
     public static SyncError Distrusted(RepositoryOptions options, string commit, string reason) =>
         new(
             SyncErrorKind.Distrusted,
@@ -34,10 +40,14 @@ internal static class SyncErrors
         {
             SyncErrorKind.Unreachable =>
                 $"{what}: no git server answers there{why}. It is tried again at the next sync; check the URL, DNS, the "
-                    + "network and proxy, and caFile if the certificate is private.",
+                    + $"network and proxy, and caFile if the certificate is private.{IgnoredProxy(options)}",
             SyncErrorKind.TimedOut =>
                 $"{what}: {(reason.Length == 0 ? "no answer in time" : reason)}; the call was ended. It is tried again at the "
-                    + "next sync; see whether the server hangs, or raise timeout.",
+                    + $"next sync; see whether the server hangs, or raise timeout.{IgnoredProxy(options)}",
+            SyncErrorKind.Auth or SyncErrorKind.Refused when reason.Contains("archived", StringComparison.OrdinalIgnoreCase) =>
+                $"{what}: the repository is archived{why}. Take it out of the archive, or set writeBack to false.",
+            SyncErrorKind.Auth when options.Tokens is { } tokens =>
+                $"{what}: {tokens.Name} did not get in{why}. {tokens.Remedy}; it is tried again after some minutes.",
             SyncErrorKind.Auth when RepositoryUrl.IsSsh(options.Url) =>
                 $"{what}: ssh did not get in{why}. Check the key in {options.SshKeyFile}, which the server has to know, and the "
                     + $"server's own key in {options.KnownHostsFile}; new ones there are used at the next sync.",
@@ -45,6 +55,9 @@ internal static class SyncErrors
                 ? $"{what}: the server asks for credentials{why}. Set username and tokenFile."
                 : $"{what}: the credentials were not accepted{why}. Check user '{options.Username}' and the token in "
                     + $"{options.TokenFile}; a new token there is used at the next sync, and the same one again after some minutes.",
+            SyncErrorKind.NotFound when RepositoryUrl.IsSsh(options.Url) =>
+                $"{what}: no repository was found{why}. Check the URL, and that the key may see the repository. The path is absolute; "
+                    + "one in the user's home folder begins with ~/.",
             SyncErrorKind.NotFound =>
                 $"{what}: no repository was found{why}. Check the URL, and that the credentials may see the repository.",
             SyncErrorKind.RefMissing =>
@@ -67,4 +80,9 @@ internal static class SyncErrors
             _ => $"{what}{why}.",
         };
     }
+
+    private static string IgnoredProxy(RepositoryOptions options) =>
+        Uri.TryCreate(options.Url, UriKind.Absolute, out var url)
+            ? ProxyChoice.NoteOnIgnored(url, options.Proxy, Environment.GetEnvironmentVariable)
+            : "";
 }

@@ -8,6 +8,12 @@ namespace GitOpsOperator.Operator.Tests.Image;
 /// </summary>
 public sealed class ImageRoot : IAsyncLifetime
 {
+    /// <summary>The id of the user that the image has.</summary>
+    public const string User = "1654";
+
+    /// <summary>Key id and secret that programs have for an object store.</summary>
+    public const string StoreLogin = "image";
+
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("gitops-image-");
 
     private string? _missing;
@@ -21,16 +27,17 @@ public sealed class ImageRoot : IAsyncLifetime
             return;
         }
 
-        (code, said) = await RunAsync("/usr/bin/git", ["--version"], _root.FullName, CancellationToken.None);
+        (code, said) = await RunAsync("/usr/bin/git", ["--version"], _root.FullName, User, CancellationToken.None);
         _missing = code == 0 ? null : $"this machine does not start a program in another root: {said}";
     }
 
-    /// <summary>Runs a program with these files alone, as the user that the image has.</summary>
+    /// <summary>Runs a program with these files alone.</summary>
     /// <param name="shared">A folder that it finds as /test. Authorities in its file authorities.pem are trusted.</param>
     public async Task<(int Code, string Text)> RunAsync(
         string program,
         IReadOnlyList<string> arguments,
         string shared,
+        string user,
         CancellationToken cancellationToken
     )
     {
@@ -44,9 +51,11 @@ public sealed class ImageRoot : IAsyncLifetime
         ];
         string[] process =
         [
-            .. (string[])["--unshare-user", "--unshare-pid", "--uid", "1654", "--gid", "1654", "--die-with-parent", "--clearenv"],
+            .. (string[])["--unshare-user", "--unshare-pid", "--uid", user, "--gid", "1654", "--die-with-parent", "--clearenv"],
             .. (string[])["--setenv", "PATH", "/usr/bin", "--setenv", "DOTNET_ROOT", "/usr/share/dotnet"],
             .. (string[])["--setenv", "SSL_CERT_FILE", "/test/authorities.pem"],
+            .. (string[])["--setenv", "AWS_ACCESS_KEY_ID", StoreLogin, "--setenv", "AWS_SECRET_ACCESS_KEY", StoreLogin],
+            .. (string[])["--setenv", "AWS_EC2_METADATA_DISABLED", "true"],
         ];
         return await Programs.RunAsync(
             Path.Combine(Binaries.Folder, "tools", "bwrap"),

@@ -1,4 +1,10 @@
+using System.Text.Json;
+using Amazon.Runtime;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Stores;
+using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Git;
+using GitOpsOperator.Sandbox.Objects;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Git;
 
@@ -20,7 +26,13 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
         var document = (await File.ReadAllTextAsync(Checkout.File("examples", "repo", "clusters", "orders.yaml"), Token)).TrimEnd();
         await WriteAsync("clusters/orders.yaml", $"{document}\n  backup: {{schedule: \"54 * * * *\", timeZone: Europe/Berlin}}\n");
 
-        var (code, text) = await image.RunAsync("/app/gitops-operator", ["validate", "/test/clusters"], _repository.Work, Token);
+        var (code, text) = await image.RunAsync(
+            "/app/gitops-operator",
+            ["validate", "/test/clusters"],
+            _repository.Work,
+            ImageRoot.User,
+            Token
+        );
 
         Assert.True(code == 0, text);
         await WriteAsync(
@@ -87,8 +99,100 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
         Assert.Matches($"ok +repository by-https: .* is at {revision}", text);
     }
 
+    [Fact]
+    public async Task A_signed_commit_is_followed_and_its_status_is_signed()
+    {
+        await using var api = await ApiServer.StartAsync(new(), Token);
+        await api.WriteKubeconfigAsync(Path.Combine(_repository.Work, "kubeconfig"), Token);
+        var bare = await SignedRepositoryAsync();
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        string[] run = ["run", "--config", "/test/config.yaml", "--kubeconfig", "/test/kubeconfig", "--state-directory", "/tmp/state"];
+
+        var running = image.RunAsync("/app/gitops-operator", run, _repository.Work, ImageRoot.User, stop.Token);
+        var branch = Path.Combine(bare, "refs", "heads", "gitops-status", "default");
+        await Eventually.TrueAsync(() => File.Exists(branch) || running.IsCompleted, "the status is written", Token);
+
+        if (running.IsCompleted)
+        {
+            Assert.Fail((await running).Text);
+        }
+
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+        var signers = $"gpg.ssh.allowedSignersFile={Path.Combine(_repository.Work, "signers")}";
+        _repository.Git(bare, "-c", signers, "verify-commit", "gitops-status/default");
+        Assert.Equal("bot@example.org", _repository.Git(bare, "log", "-1", "--format=%ce", "gitops-status/default"));
+    }
+
+    [Fact]
+    public async Task A_backup_comes_back_from_an_object_store_with_a_private_authority()
+    {
+        using var certificate = SelfSignedCertificate.Create();
+        Directory.CreateDirectory(_repository.Folder("store/backups"));
+        var options = new ObjectServerOptions(_repository.Folder("store"), ImageRoot.StoreLogin, ImageRoot.StoreLogin);
+        await using var server = await ObjectServer.StartAsync(options with { Certificate = certificate }, Token);
+        var store = new EtcdObjectStore("backups") { Endpoint = server.Address, Authorities = certificate.ExportCertificatePem() };
+        using var snapshots = new SnapshotStore(store, TimeProvider.System, new BasicAWSCredentials(options.KeyId, options.Secret));
+        await WriteAsync("snapshot.db", "all keys");
+        var name = await snapshots.PutAsync(
+            Path.Combine(_repository.Work, "snapshot.db"),
+            "orders",
+            "by-hand.db",
+            1,
+            SnapshotRetention.None,
+            Assert.Fail,
+            Token
+        );
+
+        string[] fetch = ["fetch-snapshot", name, "/test/fetched.db", "--store", JsonSerializer.Serialize(store)];
+        var (code, text) = await image.RunAsync("/app/gitops-operator", fetch, _repository.Work, ImageRoot.User, Token);
+
+        Assert.True(code == 0, text);
+        Assert.Equal("all keys", await File.ReadAllTextAsync(Path.Combine(_repository.Work, "fetched.db"), Token));
+    }
+
+    /// <summary>As where a platform gives each namespace user ids of its own.</summary>
+    [Fact]
+    public async Task A_user_that_the_image_does_not_have_is_not_taken_for_a_bad_signature()
+    {
+        await SignedRepositoryAsync();
+
+        var text = await CheckAsync(user: "4242");
+
+        Assert.Matches("error +repository platform: .*could not check a signature: No user exists for uid 4242; OpenSSH needs", text);
+        Assert.Matches("error +status of platform: .*cannot sign .No user exists for uid 4242; OpenSSH needs", text);
+    }
+
+    /// <summary>Makes a repository with a signed commit, and a configuration that checks it and signs the status.</summary>
+    /// <returns>The folder of the repository.</returns>
+    private async Task<string> SignedRepositoryAsync()
+    {
+        var key = _repository.Folder("key");
+        await SshServer.KeyAsync(key, Token);
+        await WriteAsync("signers", $"bot@example.org {await File.ReadAllTextAsync(key + ".pub", Token)}");
+        _repository.Git(_repository.Work, "config", "gpg.format", "ssh");
+        _repository.Git(_repository.Work, "config", "user.signingkey", key);
+        _repository.Git(_repository.Work, "config", "commit.gpgsign", "true");
+        _repository.Commit("one", ("clusters/README.yaml", "# no document\n"));
+        var bare = Path.Combine(_repository.Work, "repo.git");
+        Directory.Move(_repository.Bare, bare);
+        File.Move(key, Path.Combine(_repository.Work, "key"));
+        await WriteAsync(
+            "config.yaml",
+            """
+            timing: {statusWindow: 0s}
+            repositories:
+              - name: platform
+                url: /test/repo.git
+                verify: {keys: /test/signers}
+                statusAuthor: {email: bot@example.org, signingKeyFile: /test/key}
+            """
+        );
+        return bare;
+    }
+
     /// <summary>Returns what <c>check</c> says, with an API server that is not there.</summary>
-    private async Task<string> CheckAsync()
+    private async Task<string> CheckAsync(string user = ImageRoot.User)
     {
         await WriteAsync(
             "kubeconfig",
@@ -102,7 +206,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
             """
         );
         string[] check = ["check", "--config", "/test/config.yaml", "--kubeconfig", "/test/kubeconfig", "--state-directory", "/tmp/state"];
-        var (_, text) = await image.RunAsync("/app/gitops-operator", check, _repository.Work, Token);
+        var (_, text) = await image.RunAsync("/app/gitops-operator", check, _repository.Work, user, Token);
         TestContext.Current.SendDiagnosticMessage("{0}", text);
         return text;
     }

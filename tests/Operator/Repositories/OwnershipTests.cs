@@ -140,6 +140,13 @@ public sealed class OwnershipTests : IDisposable
     [InlineData("https://git.example.com/team/state", "https://git.example.com:443/team/state/", true)]
     [InlineData("https://git.example.com/team/state", "https://git.example.com:8443/team/state", false)]
     [InlineData("https://git.example.com/team/state", "https://git.example.com/team/other", false)]
+    [InlineData("https://git.example.com/team/state", "ssh://git@git.example.com:22/team/state", true)]
+    [InlineData("https://git.example.com/team/state", "ssh://git@git.example.com:2222/team/state", false)]
+    [InlineData("https://git.example.com/team/state", "https://git.example.com/Team/state", false)]
+    [InlineData("https://github.com/Team/State", "ssh://git@ssh.github.com:443/team/state.git", true)]
+    [InlineData("https://gitlab.com/team/state", "ssh://git@altssh.gitlab.com:443/team/state.git", true)]
+    [InlineData("https://acme@dev.azure.com/acme/My%20Team/_git/state", "git@ssh.dev.azure.com:v3/acme/My%20Team/state", true)]
+    [InlineData("https://dev.azure.com/acme/team/_git/state", "git@ssh.dev.azure.com:v3/acme/other/state", false)]
     [InlineData("file:///srv/state.git", "/srv/state.git", true)]
     public void The_way_to_a_repository_is_no_part_of_which_it_is(string was, string now, bool same) =>
         Assert.Equal(same, new RepositoryScopes(new RepositoryScope("a", now, "", [])).Of(new(was, "orders.yaml")) is not null);

@@ -10,11 +10,11 @@ namespace GitOpsOperator.Operator.Tests.Repositories;
 [Trait("starts", "processes")]
 public sealed class SlowRepositoriesTests
 {
-    private const int Repositories = 10;
+    private const int Others = 5;
 
     [Theory]
     [InlineData(1)]
-    [InlineData(5)]
+    [InlineData(25)]
     public async Task Servers_that_never_answer_delay_no_poll_of_the_others(int silent)
     {
         // The kernel accepts for it, and nobody reads.
@@ -26,7 +26,7 @@ public sealed class SlowRepositoriesTests
             configure: configuration =>
                 configuration.Repositories = [
                     .. Enumerable
-                        .Range(0, Repositories)
+                        .Range(0, silent + Others)
                         .Select(index => new RepositoryConfiguration
                         {
                             Name = $"{(index < silent ? "silent" : "other")}-{index}",
@@ -42,7 +42,7 @@ public sealed class SlowRepositoriesTests
         OperatorWorld.State(host).Repositories.Polled += name => polls.AddOrUpdate(name, 1, (_, before) => before + 1);
 
         await OperatorWorld.UntilAsync(
-            () => Task.FromResult(polls.Count(poll => poll.Value >= 3) == Repositories - silent),
+            () => Task.FromResult(polls.Count(poll => poll.Value >= 3) == Others),
             () => $"three polls of each of the others; there were {string.Join(", ", polls)}"
         );
 

@@ -8,7 +8,7 @@ public sealed class WebhookConfigurationTests
 {
     [Theory]
     [InlineData("github", "/dev/null", "*:8080", null)]
-    [InlineData("bitbucket", "/dev/null", "*:8080", "webhook.forge: 'bitbucket' is not known; known: github, gitlab, gitea")]
+    [InlineData("gerrit", "/dev/null", "*:8080", "webhook.forge: 'gerrit' is not known; known: github, gitlab, gitea, bitbucket")]
     [InlineData("gitlab", "", "*:8080", "webhook.secretFile: missing; without a secret anybody could call")]
     [InlineData("gitea", "/there/is/none", "*:8080", "webhook.secretFile: /there/is/none does not exist")]
     [InlineData("github", "/dev/null", "", "webhook: no forge can call, since http.listen is empty; give it, for example *:8080")]
@@ -34,8 +34,5 @@ public sealed class WebhookConfigurationTests
 
     [Fact]
     public void Every_forge_whose_pull_requests_are_read_can_call() =>
-        Assert.Equal(
-            ForgeFactory.Kinds.Select(kind => kind.Name).Order(StringComparer.Ordinal),
-            WebhookSignature.All.Select(signature => signature.Forge).Order(StringComparer.Ordinal)
-        );
+        Assert.All(ForgeFactory.Kinds, kind => Assert.Contains(WebhookSignature.All, signature => signature.Forge == kind.Name));
 }

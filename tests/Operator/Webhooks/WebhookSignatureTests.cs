@@ -21,7 +21,7 @@ public sealed class WebhookSignatureTests
         );
 
     [Theory]
-    [InlineData("github"), InlineData("gitlab"), InlineData("gitea")]
+    [InlineData("github"), InlineData("gitlab"), InlineData("gitea"), InlineData("bitbucket")]
     public async Task Only_the_header_of_the_configured_forge_counts_and_only_with_the_secret(string forge)
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -32,6 +32,7 @@ public sealed class WebhookSignatureTests
             ("github", "X-Hub-Signature-256", $"sha256={Digest}"),
             ("gitlab", "X-Gitlab-Token", Hook.Secret),
             ("gitea", "X-Gitea-Signature", Digest),
+            ("bitbucket", "X-Hub-Signature", $"sha256={Digest}"),
         ];
         foreach (var (of, name, value) in good)
         {
@@ -49,7 +50,7 @@ public sealed class WebhookSignatureTests
             own.Value + "0",
             own.Value.ToUpperInvariant(),
             own.Value.Replace(Digest, OfAnother, StringComparison.Ordinal).Replace(Hook.Secret, "another secret", StringComparison.Ordinal),
-            forge == "github" ? Digest : $"sha256={Digest}",
+            forge is "github" or "bitbucket" ? Digest : $"sha256={Digest}",
         ];
         foreach (var value in bad)
         {

@@ -6,6 +6,7 @@ using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
+using GitOpsOperator.Sync.Git.Signatures;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
@@ -38,9 +39,14 @@ internal static class RepositoryChecks
                 yield return result;
             }
 
+            if (repository is { WriteBack: true, StatusAuthor.SigningKeyFile.Length: > 0 })
+            {
+                yield return await SignAsync(repository, cancellationToken);
+            }
+
             if (repository.PullRequests is { } pulls && PullRequestValidation.Options(repository, pulls) is { } forge)
             {
-                yield return await AskForgeAsync(repository.Name, forge, cancellationToken);
+                yield return await AskForgeAsync(repository, forge, cancellationToken);
             }
         }
     }
@@ -51,9 +57,11 @@ internal static class RepositoryChecks
             repository.SshKeyFile,
             repository.KnownHostsFile,
             repository.CaFile,
+            repository.StatusAuthor.SigningKeyFile,
             repository.Verify?.Keys ?? "",
             repository.Verify?.OpenPgpKeys ?? "",
             repository.PullRequests?.TokenFile ?? "",
+            repository.PullRequests?.App?.PrivateKeyFile ?? "",
         ];
 
     private static async Task<IReadOnlyList<CheckResult>> FetchAsync(
@@ -65,7 +73,7 @@ internal static class RepositoryChecks
     {
         var check = $"repository {repository.Name}";
         using var scratch = new ScratchFolder();
-        using var mirror = GitMirror.Open(Path.Combine(scratch.Path, "mirror"), repository.Remote, network);
+        using var mirror = GitMirror.Open(Path.Combine(scratch.Path, "mirror"), repository.OpenRemote(TimeProvider.System), network);
         const string UntilThen = "Until then its clusters stay as they are";
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed { Error: var error })
         {
@@ -109,13 +117,33 @@ internal static class RepositoryChecks
             );
     }
 
-    /// <summary>Whether it may comment is not known before it does: no forge says that without a comment.</summary>
-    private static async Task<CheckResult> AskForgeAsync(string repository, ForgeOptions options, CancellationToken cancellationToken)
+    private static async Task<CheckResult> SignAsync(RepositoryConfiguration repository, CancellationToken cancellationToken)
     {
-        var check = $"forge of {repository}";
+        var check = $"status of {repository.Name}";
+        var author = repository.StatusAuthor;
         try
         {
-            var open = await ForgeFactory.Open(options, TimeProvider.System).OpenAsync(cancellationToken);
+            await SigningKey.SignAsync(author.SigningKeyFile, "a trial", cancellationToken);
+            return CheckResult.Ok(check, $"commits of {author.Email} are signed by the key in {author.SigningKeyFile}");
+        }
+        catch (IOException e)
+        {
+            return CheckResult.Error(check, e.Message, "Until then no status is written to git");
+        }
+    }
+
+    /// <summary>Whether it may comment is not known before it does: no forge says that without a comment.</summary>
+    private static async Task<CheckResult> AskForgeAsync(
+        RepositoryConfiguration repository,
+        ForgeOptions options,
+        CancellationToken cancellationToken
+    )
+    {
+        var check = $"forge of {repository.Name}";
+        var branch = PullRequestValidation.BranchOf(repository)!;
+        try
+        {
+            var open = (await ForgeFactory.Open(options, TimeProvider.System).ListOpenAsync(branch, cancellationToken)).Into(branch);
             return CheckResult.Ok(check, $"{options.Api} shows {open.Count} open pull requests of {options.Repository} to its token");
         }
         catch (ForgeException e)

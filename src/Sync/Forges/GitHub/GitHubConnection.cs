@@ -18,7 +18,9 @@ internal sealed class GitHubConnection
         _options = options;
         _login = options.Login.Length > 0 ? options.Login : null;
         var api = options.Api.AbsoluteUri.EndsWith('/') ? options.Api : new Uri(options.Api.AbsoluteUri + "/");
-        var client = new HttpClientAdapter(() => new ForgeHttp(options, RateLimitHeaders, time, network ?? ForgeHttp.Network(options)));
+        var client = new HttpClientAdapter(() =>
+            new ForgeHttp(options, RateLimitHeaders, time, new ApiVersion(network ?? ForgeHttp.Network(options)))
+        );
         _app = options.App is { } app ? new(app, Connect, time) : null;
         Octokit = Connect(_app is null ? new TokenFile(options.TokenFile) : _app);
 
@@ -27,6 +29,9 @@ internal sealed class GitHubConnection
     }
 
     public Connection Octokit { get; }
+
+    /// <summary>Has the App ask for another token at the next call.</summary>
+    public void ForgetToken() => _app?.Forget();
 
     /// <summary>The login under which comments are made: the configured one, else GitHub is asked once.</summary>
     public async Task<string> LoginAsync(CancellationToken cancellationToken) =>
@@ -54,10 +59,15 @@ internal sealed class GitHubConnection
         {
             throw new ForgeException(ForgeErrorKind.Auth, e.Message, null, e);
         }
-        catch (ForgeException e) when (e.Kind == ForgeErrorKind.Auth)
+        catch (ForgeException e) when (e.Kind == ForgeErrorKind.Auth && _app is not null)
         {
-            _app?.Forget();
-            throw;
+            _app.Forget();
+            throw new ForgeException(
+                e.Kind,
+                $"{_options.Api.Host} does not accept the App; check id and privateKeyFile of pullRequests.app, and this machine's clock.",
+                e.RetryAt,
+                e
+            );
         }
         catch (ApiException e)
         {
@@ -98,6 +108,7 @@ internal sealed class GitHubConnection
         var said = new Redaction("", token).Apply(error.ApiError?.Message ?? "");
         var (kind, advice) = error.StatusCode switch
         {
+            HttpStatusCode.NotFound when _app is { Token: null } => (ForgeErrorKind.NotFound, "check pullRequests.app.installation"),
             HttpStatusCode.NotFound => (ForgeErrorKind.NotFound, "check pullRequests.repository, and that the token may see it"),
             HttpStatusCode.Forbidden when said.Contains("locked", StringComparison.OrdinalIgnoreCase) => (
                 ForgeErrorKind.Locked,
@@ -127,6 +138,18 @@ internal sealed class GitHubConnection
     }
 
     private async Task<string> UserAsync() => (await new GitHubClient(Octokit).User.Current()).Login;
+
+    /// <summary>Names the version of the API. Later ones do not say which commit a merge has made.</summary>
+    private sealed class ApiVersion(HttpMessageHandler inner) : DelegatingHandler(inner)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            // A request that follows a redirect is a copy, with the header already.
+            request.Headers.Remove("X-GitHub-Api-Version");
+            request.Headers.Add("X-GitHub-Api-Version", "2022-11-28");
+            return base.SendAsync(request, cancellationToken);
+        }
+    }
 
     private sealed class TokenFile(string path) : ICredentialStore
     {

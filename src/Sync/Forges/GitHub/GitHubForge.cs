@@ -6,7 +6,6 @@ namespace GitOpsOperator.Sync.Forges.GitHub;
 internal sealed class GitHubForge : IForge
 {
     private const int PageSize = 100;
-    private const int MaxPages = 10;
     private const int RecentlyClosed = 30;
 
     /// <summary>Pages of comments that are read: a page from the start, and the rest from the end, where a recreated one stands.</summary>
@@ -42,16 +41,18 @@ internal sealed class GitHubForge : IForge
 
     public string HeadRef(int number) => $"refs/pull/{number}/head";
 
-    public async Task<IReadOnlyList<PullRequest>> OpenAsync(CancellationToken cancellationToken)
+    public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
     {
+        // Oldest first, so that a new one changes the last page alone.
         var request = new PullRequestRequest
         {
             State = ItemStateFilter.Open,
+            Base = target,
             SortProperty = PullRequestSort.Created,
             SortDirection = SortDirection.Ascending,
         };
-        var found = new List<PullRequest>();
-        for (var page = 1; page <= MaxPages; page++)
+        var found = new OpenPulls();
+        for (var page = 1; ; page++)
         {
             var options = new ApiOptions
             {
@@ -59,15 +60,12 @@ internal sealed class GitHubForge : IForge
                 PageSize = PageSize,
                 PageCount = 1,
             };
-            var answer = await PullsAsync(request, options, cancellationToken);
-            found.AddRange(answer);
-            if (answer.Count < PageSize)
+            var pulls = await PullsAsync(request, options, cancellationToken);
+            if (!found.Add(pulls.Select(pull => (pull.Number, (PullRequest?)pull))) || pulls.Count < PageSize)
             {
-                break;
+                return found;
             }
         }
-
-        return [.. found.DistinctBy(pull => pull.Number)];
     }
 
     public Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken) =>

@@ -1,3 +1,5 @@
+using GitOpsOperator.Sync.Git;
+
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
 /// <summary>GitHub, and GitHub Enterprise on any host.</summary>
@@ -22,12 +24,7 @@ internal sealed class GitHubKind : IForgeKind
 
         var path = repositoryUrl.AbsolutePath.Trim('/');
         path = path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;
-        return !IsRepository(path) ? null
-            : repositoryUrl.Host == "github.com" ? (new(ApiExample), path)
-            // GitHub Enterprise Cloud with data residency.
-            : repositoryUrl.Host.EndsWith(".ghe.com", StringComparison.OrdinalIgnoreCase)
-                ? (new($"https://api.{repositoryUrl.Host}/"), path)
-            : (new($"https://{repositoryUrl.Authority}/api/v3/"), path);
+        return IsRepository(path) ? (ApiOf(repositoryUrl), path) : null;
     }
 
     public bool IsRepository(string repository) => repository.Split('/') is [{ Length: > 0 }, { Length: > 0 }];
@@ -45,11 +42,31 @@ internal sealed class GitHubKind : IForgeKind
                 + "see the address of the installation's settings";
         }
 
-        if (!File.Exists(app.PrivateKeyFile))
+        if (app.PrivateKeyFile.Length == 0)
         {
-            yield return $"privateKeyFile: '{app.PrivateKeyFile}' does not exist; name the .pem file that GitHub gave for the App";
+            yield return "privateKeyFile: missing; name the .pem file that GitHub gave for the App";
+        }
+        else if (!File.Exists(app.PrivateKeyFile))
+        {
+            yield return $"privateKeyFile: {app.PrivateKeyFile} does not exist; name the .pem file that GitHub gave for the App";
         }
     }
 
     public IForge Open(ForgeOptions options, TimeProvider time) => new GitHubForge(options, time);
+
+    public ITokenSource? OpenAppTokens(ForgeOptions options, TimeProvider time) =>
+        options.App is { } app ? new GitHubAppTokens(app, new(options, time, network: null)) : null;
+
+    private Uri ApiOf(Uri repositoryUrl)
+    {
+        if (repositoryUrl.Host == "github.com")
+        {
+            return new(ApiExample);
+        }
+
+        // GitHub Enterprise Cloud with data residency has a host for its API; a server of one's own has a path.
+        return repositoryUrl.Host.EndsWith(".ghe.com", StringComparison.OrdinalIgnoreCase)
+            ? new($"https://api.{repositoryUrl.Host}/")
+            : new($"https://{repositoryUrl.Authority}/api/v3/");
+    }
 }

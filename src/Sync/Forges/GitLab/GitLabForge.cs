@@ -4,7 +4,6 @@ namespace GitOpsOperator.Sync.Forges.GitLab;
 internal sealed class GitLabForge : IForge
 {
     private const int PageSize = 100;
-    private const int MaxPages = 10;
     private const int RecentlyMerged = 30;
 
     /// <summary>Pages of notes that are read: one from the start, and the rest from the end, where a recreated one stands.</summary>
@@ -38,21 +37,24 @@ internal sealed class GitLabForge : IForge
 
     public string HeadRef(int number) => $"refs/merge-requests/{number}/head";
 
-    public async Task<IReadOnlyList<PullRequest>> OpenAsync(CancellationToken cancellationToken)
+    public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
     {
-        var found = new List<PullRequest>();
-        var query = $"state=opened&order_by=created_at&sort=asc&per_page={PageSize}";
-        for (var page = 0; query is not null && page < MaxPages; page++)
+        var found = new OpenPulls();
+        var query = $"state=opened&target_branch={Uri.EscapeDataString(target)}&order_by=created_at&sort=asc&per_page={PageSize}";
+        while (query is not null)
         {
-            (var pulls, query) = await PullsAsync(query, cancellationToken);
-            found.AddRange(pulls);
+            var (rows, next) = await RowsAsync(query, cancellationToken);
+            query = found.Add(rows.Select(row => (row.Iid, row.ToPullRequest()))) ? next : null;
         }
 
-        return [.. found.DistinctBy(pull => pull.Number)];
+        return found;
     }
 
-    public async Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken) =>
-        (await PullsAsync($"state=merged&order_by=updated_at&sort=desc&per_page={RecentlyMerged}", cancellationToken)).Pulls;
+    public async Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken)
+    {
+        var (rows, _) = await RowsAsync($"state=merged&order_by=updated_at&sort=desc&per_page={RecentlyMerged}", cancellationToken);
+        return [.. rows.Select(row => row.ToPullRequest()).OfType<PullRequest>()];
+    }
 
     public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken) =>
         (
@@ -141,14 +143,11 @@ internal sealed class GitLabForge : IForge
             _project?.WebUrl is { } url ? $"{url}/-/merge_requests/{number}#note_{note.Id}" : null
         );
 
-    private async Task<(IReadOnlyList<PullRequest> Pulls, string? Next)> PullsAsync(string query, CancellationToken cancellationToken)
+    private async Task<(List<GitLabMergeRequest> Rows, string? Next)> RowsAsync(string query, CancellationToken cancellationToken)
     {
         var project = await ProjectAsync(cancellationToken);
         var answer = await _api.AskAsync(HttpMethod.Get, $"projects/{project.Id}/merge_requests?{query}", null, cancellationToken);
-        return (
-            [.. _api.Read<List<GitLabMergeRequest>>(answer).Select(request => request.ToPullRequest()).OfType<PullRequest>()],
-            answer.NextQuery
-        );
+        return (_api.Read<List<GitLabMergeRequest>>(answer), answer.NextQuery);
     }
 
     private async Task<string> RequestAsync(int number, CancellationToken cancellationToken) =>

@@ -6,7 +6,6 @@ internal sealed class GiteaForge : IForge
     /// <summary>A server cuts its pages where it likes, so only an empty one is the last.</summary>
     private const int PageSize = 50;
 
-    private const int MaxPulls = 1000;
     private const int RecentlyClosed = 30;
 
     private static readonly ForgeManners Manners = new(
@@ -34,31 +33,25 @@ internal sealed class GiteaForge : IForge
 
     public string HeadRef(int number) => $"refs/pull/{number}/head";
 
-    public async Task<IReadOnlyList<PullRequest>> OpenAsync(CancellationToken cancellationToken)
+    /// <summary>Gitea and Forgejo have no common way to select by branch.</summary>
+    public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
     {
-        var found = new Dictionary<int, PullRequest>();
-        for (var page = 1; found.Count < MaxPulls; page++)
+        var found = new OpenPulls();
+        for (var page = 1; ; page++)
         {
-            var pulls = await PullsAsync($"state=open&sort=oldest&limit={PageSize}&page={page}", cancellationToken);
-
-            var before = found.Count;
-            foreach (var pull in pulls)
+            var rows = await RowsAsync($"state=open&sort=oldest&limit={PageSize}&page={page}", cancellationToken);
+            if (!found.Add(rows.Select(row => (row.Number, row.ToPullRequest()))))
             {
-                found.TryAdd(pull.Number, pull);
-            }
-
-            // Rows move between pages while others are closed. A page without anything new is the last as well: a proxy may drop the query.
-            if (found.Count == before)
-            {
-                break;
+                return found;
             }
         }
-
-        return [.. found.Values.OrderBy(pull => pull.Number)];
     }
 
-    public Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken) =>
-        PullsAsync($"state=closed&sort=recentupdate&limit={RecentlyClosed}&page=1", cancellationToken);
+    public async Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken)
+    {
+        var rows = await RowsAsync($"state=closed&sort=recentupdate&limit={RecentlyClosed}&page=1", cancellationToken);
+        return [.. rows.Select(row => row.ToPullRequest()).OfType<PullRequest>()];
+    }
 
     public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken) =>
         (await _api.FindAsync<GiteaPull>(HttpMethod.Get, $"{_repository}/pulls/{number}", null, cancellationToken))?.ToPullRequest();
@@ -112,10 +105,6 @@ internal sealed class GiteaForge : IForge
 
     private string Comment(long id) => $"{_repository}/issues/comments/{id}";
 
-    private async Task<IReadOnlyList<PullRequest>> PullsAsync(string query, CancellationToken cancellationToken) =>
-        [
-            .. (await _api.AskAsync<List<GiteaPull>>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken))
-                .Select(pull => pull.ToPullRequest())
-                .OfType<PullRequest>(),
-        ];
+    private Task<List<GiteaPull>> RowsAsync(string query, CancellationToken cancellationToken) =>
+        _api.AskAsync<List<GiteaPull>>(HttpMethod.Get, $"{_repository}/pulls?{query}", null, cancellationToken);
 }

@@ -174,7 +174,7 @@ public sealed partial class GitMirror
         }
 
         return _repository.Read(repository =>
-            repository.Lookup(reply.RemoteId)?.Peel<Commit>() is { } commit
+            Peel(repository, reply.RemoteId) is Commit commit
                 ? (commit.Sha, (SyncError?)null)
                 : (null, SyncErrors.Reading(SyncErrorKind.RefMissing, "", Options with { Ref = remoteRef }))
         );

@@ -25,7 +25,7 @@ public sealed partial class GitMirror
         }
 
         var (commit, ofCommit, ofTag) = _repository.Read(repository =>
-            repository.Lookup(fetched)?.Peel<Commit>() is { } found
+            Peel(repository, fetched) is Commit found
                 ? (found.Sha, GitSignature.Of(repository, found), FollowedTag(repository, found) is { } tag ? GitSignature.Of(tag) : null)
                 : default
         );

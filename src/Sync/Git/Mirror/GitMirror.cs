@@ -188,7 +188,13 @@ public sealed partial class GitMirror : IDisposable
 
     private PollResult Evaluate(Repository repository, string? before, string fetched, string remoteRef)
     {
-        if (repository.Lookup(fetched)?.Peel<Commit>() is not { } commit)
+        var target = Peel(repository, fetched);
+        if (target is Tree or Blob)
+        {
+            return new PollResult.Failed(SyncErrors.NoCommit(Options));
+        }
+
+        if (target is not Commit commit)
         {
             if (repository.Refs[FetchedRef]?.TargetIdentifier == fetched && _repository.MayRebuild)
             {
@@ -256,6 +262,18 @@ public sealed partial class GitMirror : IDisposable
             // The next poll meets the same and says it.
             return null;
         }
+    }
+
+    /// <summary>Returns the object that an id leads to through tags; null where the copy lacks one on the way.</summary>
+    private static GitObject? Peel(Repository repository, string id)
+    {
+        var found = repository.Lookup(id);
+        while (found is TagAnnotation tag)
+        {
+            found = tag.Target;
+        }
+
+        return found;
     }
 
     private static Commit Find(Repository repository, string revision) =>

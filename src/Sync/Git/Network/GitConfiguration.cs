@@ -39,8 +39,9 @@ internal static class GitConfiguration
 
         """;
 
+    /// <param name="login">The value of the header <c>Authorization</c>; null: none is sent.</param>
     /// <param name="proxy">Null: the server is reached directly.</param>
-    public static string For(RepositoryOptions options, string? token, Uri? proxy)
+    public static string For(RepositoryOptions options, string? login, Uri? proxy)
     {
         var text = new StringBuilder(Local).Append(Remote).Append($"\tproxy = {Quoted(proxy?.AbsoluteUri ?? "")}\n");
         if (AuthoritiesFile(options) is { } authorities)
@@ -49,15 +50,15 @@ internal static class GitConfiguration
             text.Append($"\tsslCAInfo = {Quoted(Path.GetFullPath(authorities))}\n");
         }
 
-        // Sent with the first request: a server that refuses it is not asked again.
-        return token is null
-            ? text.ToString()
-            : text.Append($"\textraHeader = {Quoted($"Authorization: {BasicLogin(options, token)}")}\n").ToString();
-    }
+        if (options.CaFile is not null)
+        {
+            // Otherwise curl trusts the machine's folder of authorities as well.
+            text.Append("\tsslCAPath = /dev/null\n");
+        }
 
-    /// <summary>The value of the header <c>Authorization</c>.</summary>
-    public static string BasicLogin(RepositoryOptions options, string token) =>
-        $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{options.Username}:{token}"))}";
+        // Sent with the first request: a server that refuses it is not asked again.
+        return login is null ? text.ToString() : text.Append($"\textraHeader = {Quoted($"Authorization: {login}")}\n").ToString();
+    }
 
     /// <summary>Returns the file that requests of this process use as well; null for the machine's own.</summary>
     private static string? AuthoritiesFile(RepositoryOptions options)

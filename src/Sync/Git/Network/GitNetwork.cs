@@ -1,12 +1,10 @@
-using System.Security.Cryptography;
-using System.Text;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// Talks to git servers: by the program <c>git</c>, and directly where a server over http is only asked what a ref points to. Ends calls
-/// whose server is silent or that go on for too long. Text from a remote enters here alone, and leaves redacted.
+/// Talks to git servers: by the program <c>git</c>, and directly where a folder or a server over http is only asked what a ref points
+/// to. Ends calls whose server is silent or that go on for too long. Text from a remote enters here alone, and leaves redacted.
 /// </summary>
 /// <param name="git">The program, by its path or by its name in PATH.</param>
 public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposable
@@ -19,6 +17,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     private readonly GitProgram _program = new(git);
     private readonly HttpListing _listing = new();
     private readonly ServerPauses _pauses = new(time);
+    private readonly ServerTurns _turns = new();
 
     internal TimeProvider Time => time;
 
@@ -33,7 +32,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     internal async Task<GitNetworkReply> RunAsync(RepositoryOptions options, GitNetworkRequest request, CancellationToken cancellationToken)
     {
         var begun = time.GetTimestamp();
-        var reply = await RunLimitedAsync(options, request, cancellationToken);
+        var reply = await _turns.RunAsync(options.Url, () => RunUnlessPausedAsync(options, request, cancellationToken), cancellationToken);
         SyncMetrics.Called(
             request.Operation.ToString(),
             reply.Error?.ToString() ?? (reply.Rejected ? "rejected" : "ok"),
@@ -61,9 +60,13 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
                 _ => { },
                 any.Token
             );
-            return answer.ExitCode == 0 ? answer.Output.Trim()
-                : GitNetworkErrors.MayBeDamage(answer.Errors) ? throw new DamagedCopyException(GitNetworkErrors.Reason(answer.Errors))
-                : throw new IOException(GitNetworkErrors.Reason(answer.Errors));
+            if (answer.ExitCode == 0)
+            {
+                return answer.Output.Trim();
+            }
+
+            var reason = GitNetworkErrors.Reason(answer.Errors);
+            throw GitNetworkErrors.MayBeDamage(answer.Errors) ? new DamagedCopyException(reason) : new IOException(reason);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -71,36 +74,39 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         }
     }
 
-    private async Task<GitNetworkReply> RunLimitedAsync(
+    private async Task<GitNetworkReply> RunUnlessPausedAsync(
         RepositoryOptions options,
         GitNetworkRequest request,
         CancellationToken cancellationToken
     )
     {
-        string? token;
-        try
+        var (login, error) = await GitLogin.ReadAsync(options, cancellationToken);
+        if (login is null)
         {
-            token = await AccessToken.ReadAsync(options.TokenFile, cancellationToken);
-        }
-        catch (UnusableTokenException e)
-        {
-            return new() { Error = SyncErrorKind.Auth, Message = e.Message };
+            return new() { Error = error!.Kind, Message = error.Message };
         }
 
-        if (
-            RepositoryUrl.IsSsh(options.Url)
-            && new[] { options.SshKeyFile, options.KnownHostsFile }.FirstOrDefault(file => !File.Exists(file)) is { } missing
-        )
-        {
-            return new() { Error = SyncErrorKind.Auth, Message = $"{missing} does not exist" };
-        }
-
-        var login = LoginOf(options, token);
-        if (_pauses.AnswerOf(options, login, request.Operation) is { } paused)
+        if (_pauses.AnswerOf(options, login.Id, request.Operation) is { } paused)
         {
             return paused;
         }
 
+        var reply = await RunLimitedAsync(options, request, login, cancellationToken);
+        if (reply.Error == SyncErrorKind.Auth)
+        {
+            options.Tokens?.Forget();
+        }
+
+        return reply;
+    }
+
+    private async Task<GitNetworkReply> RunLimitedAsync(
+        RepositoryOptions options,
+        GitNetworkRequest request,
+        GitLogin login,
+        CancellationToken cancellationToken
+    )
+    {
         var longest = options.NetworkTimeout * MostTimeouts;
         var progress = "";
         using var silence = new CancellationTokenSource(options.NetworkTimeout, time);
@@ -108,23 +114,19 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         using var any = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, silence.Token, whole.Token);
         try
         {
-            var call = new Call(options, request, token, Heard);
+            var call = new Call(options, request, login, Heard);
             var reply =
                 request.Operation == GitNetworkOperation.Push ? await PushAsync(call, any.Token) : await FetchAsync(call, any.Token);
-            reply = reply with { Message = new Redaction(options.Username, token).Apply(reply.Message) };
-            _pauses.Answered(options, login, request.Operation, reply);
+            reply = reply with { Message = login.Redact(reply.Message) };
+            _pauses.Answered(options, login.Id, request.Operation, reply);
             return reply;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return new()
-            {
-                Error = SyncErrorKind.TimedOut,
-                Message =
-                    whole.IsCancellationRequested ? $"{longest.TotalSeconds:0.###} s were not enough; it was at \"{progress}\""
-                    : progress.Length > 0 ? $"nothing more came for {options.NetworkTimeout.TotalSeconds:0.###} s after \"{progress}\""
-                    : $"no answer within {options.NetworkTimeout.TotalSeconds:0.###} s",
-            };
+            var message = whole.IsCancellationRequested
+                ? $"{longest.TotalSeconds:0.###} s were not enough; it was at \"{progress}\""
+                : Silence(options.NetworkTimeout, progress);
+            return new() { Error = SyncErrorKind.TimedOut, Message = login.Redact(message) };
         }
         catch (IOException e) when (e is not DamagedCopyException)
         {
@@ -145,13 +147,18 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var refs = request.RemoteRefs;
         if (IsHttp(options))
         {
-            var listed = await _listing.FindAsync(options, refs, call.Token, call.Heard, cancellationToken);
+            var listed = await _listing.FindAsync(options, refs, call.Login.Header, call.Heard, cancellationToken);
             if (listed.Error is not null || (refs.Count > 0 && LocalId(request) == listed.RemoteId))
             {
                 return listed;
             }
 
             refs = refs.Count > 0 ? [listed.RemoteRef] : [];
+        }
+
+        if (RepositoryUrl.IsLocal(options.Url) && FolderListing.Find(options.Url, refs) is { } found && LocalId(request) == found.RemoteId)
+        {
+            return found;
         }
 
         if (refs.Count == 0)
@@ -203,7 +210,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         // A call that has failed since the last fetch leaves open where the repository is.
         if (IsHttp(options) && _listing.PlaceOf(options.Url) is null)
         {
-            var listed = await _listing.FindAsync(options, [], call.Token, call.Heard, cancellationToken);
+            var listed = await _listing.FindAsync(options, [], call.Login.Header, call.Heard, cancellationToken);
             if (listed.Error is not null)
             {
                 return listed;
@@ -246,7 +253,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
                 Directory = call.Request.Directory,
                 Arguments = [.. command, address.Url, .. refspecs],
                 Input = input,
-                Configuration = GitConfiguration.For(options, needsToken ? call.Token : null, proxy),
+                Configuration = GitConfiguration.For(options, needsToken ? call.Login.Header : null, proxy),
                 Protocol = address.Protocol,
                 Limits = options.Limits,
                 MaxFileBytes = maxFileBytes,
@@ -279,19 +286,12 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         }
     }
 
-    /// <summary>Tells one login from another, and nothing of what is in it. A key or a token that was exchanged is another one.</summary>
-    private static string LoginOf(RepositoryOptions options, string? token)
-    {
-        var parts = RepositoryUrl.IsSsh(options.Url)
-            ? $"{File.GetLastWriteTimeUtc(options.SshKeyFile!):O} {File.GetLastWriteTimeUtc(options.KnownHostsFile!):O}"
-            : $"{options.Username} {token}";
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(parts)));
-    }
+    /// <param name="progress">What came last; empty where nothing has.</param>
+    private static string Silence(TimeSpan timeout, string progress) =>
+        progress.Length > 0
+            ? $"nothing more came for {timeout.TotalSeconds:0.###} s after \"{progress}\""
+            : $"no answer within {timeout.TotalSeconds:0.###} s";
 
     /// <param name="Heard">To be called whenever something has come from the server, with words that say what.</param>
-    private sealed record Call(RepositoryOptions Options, GitNetworkRequest Request, string? Token, Action<string> Heard)
-    {
-        // A record prints its members; this one must never show what is in it.
-        public override string ToString() => $"{Request.Operation} in {Request.Directory}";
-    }
+    private sealed record Call(RepositoryOptions Options, GitNetworkRequest Request, GitLogin Login, Action<string> Heard);
 }

@@ -6,6 +6,8 @@ namespace GitOpsOperator.Sync.Git.Network;
 /// <summary>Tells from the words of <c>git</c> why a call failed. Its exit code is the same for all.</summary>
 internal static partial class GitNetworkErrors
 {
+    public const string OtherObjectFormat = "it names objects by SHA-256, and only SHA-1 is supported";
+
     private const int MaxLines = 3;
 
     /// <summary>A longer line is left out and not cut: half a token could not be told from other words.</summary>
@@ -15,8 +17,6 @@ internal static partial class GitNetworkErrors
     private static readonly (string Text, SyncErrorKind Kind)[] Kinds =
     [
         ("couldn't find remote ref", SyncErrorKind.RefMissing),
-        ("mismatched algorithms", SyncErrorKind.Unsupported),
-        ("unknown object format", SyncErrorKind.Unsupported),
         ("proxy", SyncErrorKind.Unreachable),
         ("could not read Username", SyncErrorKind.Auth),
         ("could not read Password", SyncErrorKind.Auth),
@@ -91,6 +91,16 @@ internal static partial class GitNetworkErrors
         if (Array.Exists(MissingPrograms, text => Says(own, text)))
         {
             return new() { Error = SyncErrorKind.Local, Message = $"{Reason(said)}; {GitProgram.Requirement}" };
+        }
+
+        if (UnknownUser.IsIn(own))
+        {
+            return new() { Error = SyncErrorKind.Local, Message = $"{Reason(said)}; {UnknownUser.Remedy}" };
+        }
+
+        if (Says(own, "mismatched algorithms") || Says(own, "unknown object format"))
+        {
+            return new() { Error = SyncErrorKind.Unsupported, Message = OtherObjectFormat };
         }
 
         var status = StatusOf(own);

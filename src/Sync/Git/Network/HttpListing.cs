@@ -28,19 +28,17 @@ internal sealed class HttpListing : IDisposable
 
     /// <summary>Returns the first of some refs that the repository has, and what it points to.</summary>
     /// <param name="refs">In the order of preference; none: it is only seen whether the server answers.</param>
+    /// <param name="login">The value of the header <c>Authorization</c>; null without a token.</param>
     /// <param name="heard">Called whenever something has come.</param>
     public async Task<GitNetworkReply> FindAsync(
         RepositoryOptions options,
         IReadOnlyList<string> refs,
-        string? token,
+        string? login,
         Action<string> heard,
         CancellationToken cancellationToken
     )
     {
-        var call = new Call(options, token is null ? null : GitConfiguration.BasicLogin(options, token), heard)
-        {
-            Place = PlaceOf(options.Url) ?? HttpPlace.From(options.Url),
-        };
+        var call = new Call(options, login, heard) { Place = PlaceOf(options.Url) ?? HttpPlace.From(options.Url) };
         var isFound = false;
         try
         {
@@ -142,7 +140,7 @@ internal sealed class HttpListing : IDisposable
         {
             if (capability == "object-format=sha256")
             {
-                return Failed(SyncErrorKind.Unsupported, "it names objects by SHA-256, and only SHA-1 is supported");
+                return Failed(SyncErrorKind.Unsupported, GitNetworkErrors.OtherObjectFormat);
             }
         }
 

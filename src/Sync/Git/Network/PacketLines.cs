@@ -16,7 +16,8 @@ internal sealed class PacketLines(Stream stream)
 
     private readonly byte[] _buffer = new byte[ushort.MaxValue];
 
-    public static string Write(string line) => string.Create(CultureInfo.InvariantCulture, $"{HeadLength + line.Length:x4}{line}");
+    public static string Write(string line) =>
+        string.Create(CultureInfo.InvariantCulture, $"{HeadLength + Encoding.UTF8.GetByteCount(line):x4}{line}");
 
     /// <returns>The line without its end; null where a list ends.</returns>
     /// <exception cref="InvalidDataException">The length is none.</exception>

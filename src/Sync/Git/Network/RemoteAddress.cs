@@ -13,9 +13,7 @@ internal sealed record RemoteAddress(string Url, string Protocol)
             return Command(SshCommand.Of(options));
         }
 
-        return RepositoryUrl.IsLocal(url)
-            ? Command(["git", "%s", Escaped(url.StartsWith('/') ? url : new Uri(url).LocalPath)])
-            : new(url, new Uri(url).Scheme);
+        return RepositoryUrl.IsLocal(url) ? Command(["git", "%s", Escaped(RepositoryUrl.FolderOf(url))]) : new(url, new Uri(url).Scheme);
     }
 
     /// <summary>Has a word reach the command as it is.</summary>

@@ -44,14 +44,13 @@ internal sealed class ServerPauses(TimeProvider time)
         }
 
         // Limits hold for whoever calls, and not for one repository. Who may not write may still read.
-        var key =
-            reply.IsRateLimit ? Server(options, login)
-            : reply.Error == SyncErrorKind.Auth && isWriting ? Writing(options, login)
-            : Repository(options, login);
-        var first =
-            reply.Error == SyncErrorKind.Auth ? AfterRefusedLogin
-            : reply.IsRateLimit ? AfterRateLimit
-            : First;
+        var (key, first) = reply switch
+        {
+            { IsRateLimit: true } => (Server(options, login), AfterRateLimit),
+            { Error: SyncErrorKind.Auth } when isWriting => (Writing(options, login), AfterRefusedLogin),
+            { Error: SyncErrorKind.Auth } => (Repository(options, login), AfterRefusedLogin),
+            _ => (Repository(options, login), First),
+        };
         var length = _pauses.TryGetValue(key, out var before) ? Min(before.Length * 2, Longest) : first;
         _pauses[key] = new(reply, time.GetTimestamp(), length);
     }
@@ -63,8 +62,7 @@ internal sealed class ServerPauses(TimeProvider time)
 
     private static string Writing(RepositoryOptions options, string login) => $"{Repository(options, login)} push";
 
-    private static string Server(RepositoryOptions options, string login) =>
-        Uri.TryCreate(options.Url, UriKind.Absolute, out var url) ? $"{url.Authority} {login}" : login;
+    private static string Server(RepositoryOptions options, string login) => $"{RepositoryUrl.ServerOf(options.Url)} {login}";
 
     private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
 

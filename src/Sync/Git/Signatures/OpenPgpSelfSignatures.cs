@@ -13,17 +13,11 @@ internal static class OpenPgpSelfSignatures
     {
         // What is said of the key itself comes before what is said beside one of its names.
         var ofKey = Newest(primary.GetSignaturesOfType(PgpSignature.DirectKey), primary, made => made.VerifyCertification(primary));
-        var ofNames = primary
-            .GetUserIds()
-            .Select(name =>
-                Newest(
-                    primary.GetSignaturesForId(name).Where(made => made.IsCertification()),
-                    primary,
-                    made => made.VerifyCertification(name, primary)
-                )
-            )
-            .OfType<PgpSignature>()
-            .OrderByDescending(made => made.CreationTime);
+        var all = primary.GetUserIds().Select(name => StatementOn(name, primary)).Where(name => name.Made is not null).ToList();
+
+        // A key whose names are all revoked keeps the end that they had.
+        var counted = all.TrueForAll(name => name.IsRevoked) ? all : all.Where(name => !name.IsRevoked);
+        var ofNames = counted.Select(name => name.Made).OrderByDescending(made => made!.CreationTime);
         return ((PgpSignature?[])[ofKey, .. ofNames]).Select(made => EndIn(made, primary)).FirstOrDefault(end => end is not null);
     }
 
@@ -49,6 +43,17 @@ internal static class OpenPgpSelfSignatures
             );
 
     public static DateTimeOffset Utc(DateTime time) => new(DateTime.SpecifyKind(time, DateTimeKind.Utc));
+
+    /// <summary>Returns the newest certification of a user id, and whether the owner has revoked the id since.</summary>
+    private static (PgpSignature? Made, bool IsRevoked) StatementOn(string name, PgpPublicKey primary)
+    {
+        var certified = NewestOf(made => made.IsCertification());
+        var revoked = NewestOf(made => made.SignatureType == PgpSignature.CertificationRevocation);
+        return (certified, revoked?.CreationTime >= certified?.CreationTime);
+
+        PgpSignature? NewestOf(Func<PgpSignature, bool> isOfKind) =>
+            Newest(primary.GetSignaturesForId(name).Where(isOfKind), primary, made => made.VerifyCertification(name, primary));
+    }
 
     private static PgpSignature? Newest(IEnumerable<PgpSignature> signatures, PgpPublicKey by, Func<PgpSignature, bool> verify) =>
         signatures.Where(made => made.KeyId == by.KeyId && IsBy(made, by, verify)).MaxBy(made => made.CreationTime);

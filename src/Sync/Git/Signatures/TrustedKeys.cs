@@ -35,9 +35,9 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
         {
             var path = Path.Combine(folder.FullName, "signature");
             await File.WriteAllTextAsync(path, signature.Text, new UTF8Encoding(false), cancellationToken);
-            var program = new SshKeygen(path, signature.Signed);
-            return await program.IsOfAsync(file, cancellationToken) ? null
-                : await program.KeyAsync(cancellationToken) is { } key ? $"it is signed by the {key}, which {file} does not name"
+            var ssh = new SshSignature(path, signature.Signed);
+            return await ssh.IsByAnyAsync(file, cancellationToken) ? null
+                : await ssh.FindKeyAsync(cancellationToken) is { } key ? $"it is signed by the {key}, which {file} does not name"
                 : Bad;
         }
         finally

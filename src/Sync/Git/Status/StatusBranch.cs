@@ -1,5 +1,6 @@
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
+using GitOpsOperator.Sync.Git.Signatures;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Status;
@@ -46,6 +47,8 @@ public sealed partial class StatusBranch : IDisposable
     public SyncError? Conflict { get; private set; }
 
     private string RemoteRef => $"refs/heads/{Name}";
+
+    private StatusAuthor Author => _repository.Options.StatusAuthor;
 
     private bool IsCached => _lastSeen is { } seen && _time.GetElapsedTime(seen) < CacheTtl;
 
@@ -124,7 +127,7 @@ public sealed partial class StatusBranch : IDisposable
                 return new StatusWriteResult.Failed(unread);
             }
 
-            var (parent, commit, unreadable, other) = Build(status);
+            var (parent, commit, unreadable, other) = _repository.Read(repository => Build(repository, status));
             Conflict = other is null
                 ? null
                 : SyncErrors.Writing(SyncErrorKind.OtherCluster, $"its id is {other}", _repository.Options, Name);
@@ -140,6 +143,8 @@ public sealed partial class StatusBranch : IDisposable
                 _written = (parent!, status);
                 return new StatusWriteResult.Unchanged();
             }
+
+            commit = await SignAsync(commit, cancellationToken);
 
             // Whatever comes of it, the branch is known again only once the answer is: a push that timed out may have arrived.
             _lastSeen = null;
@@ -230,49 +235,54 @@ public sealed partial class StatusBranch : IDisposable
             cancellationToken
         );
 
-    /// <returns>
-    /// The tip, what to push, why the commit does not follow the tip where it does not, and whose the branch is where it is another's.
-    /// </returns>
-    private (string? Parent, string? Commit, string? Unreadable, string? Other) Build(StatusCommit status) =>
-        _repository.Read(repository =>
+    /// <summary>Returns the commit with a signature; the commit itself where no key is configured.</summary>
+    private async Task<string> SignAsync(string commit, CancellationToken cancellationToken)
+    {
+        if (Author.SigningKeyFile.Length == 0)
         {
-            try
-            {
-                var tip = Tip(repository);
-                var ofTip = _written is var (known, written) && known == tip?.Sha ? written : null;
-                if (ofTip is not null && status.HasFilesOf(ofTip))
-                {
-                    return (tip!.Sha, null, null, null);
-                }
+            return commit;
+        }
 
-                return StatusCommitBuilder.OtherCluster(tip, status) is { } other
-                    ? (tip?.Sha, null, null, other)
-                    : (tip?.Sha, StatusCommitBuilder.Build(repository, tip, status, ofTip)?.Sha, (string?)null, (string?)null);
-            }
-            catch (LibGit2SharpException e) when (IsOfRemote(e, repository))
-            {
-                var tip = _unusableTip!;
-                var why = $"{tip}: {Redaction.Printable(e.Message)}";
-                return (
-                    tip,
-                    StatusCommitBuilder
-                        .Build(
-                            repository,
-                            null,
-                            status with
-                            {
-                                Body = $"Begun anew, since the branch's tip could not be used ({why}).\n{status.Body}",
-                            }
-                        )!
-                        .Sha,
-                    why,
-                    null
-                );
-            }
-        });
+        var text = _repository.Read(repository => StatusCommitBuilder.Text(repository.Lookup<Commit>(commit)));
+        var signature = await SigningKey.SignAsync(Author.SigningKeyFile, text, cancellationToken);
+        return _repository.Read(repository => repository.ObjectDatabase.CreateCommitWithSignature(text, signature).Sha);
+    }
+
+    private Draft Build(Repository repository, StatusCommit status)
+    {
+        try
+        {
+            return BuildOnTip(repository, status);
+        }
+        catch (LibGit2SharpException e) when (IsOfRemote(e, repository))
+        {
+            var why = $"{_unusableTip}: {Redaction.Printable(e.Message)}";
+            var anew = status with { Body = $"Begun anew, since the branch's tip could not be used ({why}).\n{status.Body}" };
+            return new(_unusableTip, StatusCommitBuilder.Build(repository, null, anew, Author)!.Sha, Unreadable: why);
+        }
+    }
+
+    private Draft BuildOnTip(Repository repository, StatusCommit status)
+    {
+        var tip = Tip(repository);
+        var ofTip = _written is var (known, written) && known == tip?.Sha ? written : null;
+        if (ofTip is not null && status.HasFilesOf(ofTip))
+        {
+            return new(tip!.Sha);
+        }
+
+        return StatusCommitBuilder.OtherCluster(tip, status) is { } other
+            ? new(tip?.Sha, OtherCluster: other)
+            : new(tip?.Sha, StatusCommitBuilder.Build(repository, tip, status, Author, ofTip)?.Sha);
+    }
 
     private string? Fetched() => _repository.Read(repository => repository.Refs[FetchedRef]?.TargetIdentifier);
 
     private void SetFetched(string commit) =>
         _repository.Read(repository => repository.Refs.Add(FetchedRef, new ObjectId(commit), allowOverwrite: true).CanonicalName);
+
+    /// <param name="Commit">What to push; null where there is nothing.</param>
+    /// <param name="Unreadable">Why the commit does not follow the tip; null where it does.</param>
+    /// <param name="OtherCluster">The Kubernetes cluster whose status the branch has, where that is another one.</param>
+    private sealed record Draft(string? Tip, string? Commit = null, string? Unreadable = null, string? OtherCluster = null);
 }

@@ -16,8 +16,8 @@ internal static class StatusCommitBuilder
     private const int MaxSubjectLength = 120;
 
     /// <param name="ofTip">What the tip was built from: only what differs from it is written. Null where that is not known.</param>
-    /// <returns>Null when the tip's tree is already the desired one.</returns>
-    public static Commit? Build(Repository repository, Commit? tip, StatusCommit status, StatusCommit? ofTip = null)
+    /// <returns>The commit without a signature; null when the tip's tree is already the desired one.</returns>
+    public static Commit? Build(Repository repository, Commit? tip, StatusCommit status, StatusAuthor author, StatusCommit? ofTip = null)
     {
         var tree = BuildTree(repository, tip, status, ofTip);
         if (tip?.Tree.Id == tree.Id)
@@ -25,9 +25,13 @@ internal static class StatusCommitBuilder
             return null;
         }
 
-        var who = new Signature("gitops-operator", "gitops-operator@noreply.invalid", Time(tip, status));
+        var who = new Signature(author.Name, author.Email, Time(tip, status));
         return repository.ObjectDatabase.CreateCommit(who, who, Message(status), tree, tip is null ? [] : [tip], prettifyMessage: false);
     }
+
+    /// <summary>Returns a commit as git stores it, which is what a signature is made of.</summary>
+    public static string Text(Commit commit) =>
+        Commit.CreateBuffer(commit.Author, commit.Committer, commit.Message, commit.Tree, commit.Parents, prettifyMessage: false, null);
 
     /// <summary>The Kubernetes cluster whose status the branch has, where that is another one than the commit's.</summary>
     public static string? OtherCluster(Commit? tip, StatusCommit status) =>

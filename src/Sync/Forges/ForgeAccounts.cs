@@ -1,0 +1,25 @@
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace GitOpsOperator.Sync.Forges;
+
+/// <summary>The accounts that one process calls forges with. Forges count calls by token or by installation, not by repository.</summary>
+public sealed class ForgeAccounts(TimeProvider time)
+{
+    private static readonly string[] TokenHeaders = ["Authorization", "PRIVATE-TOKEN"];
+
+    private readonly ConcurrentDictionary<string, ForgeAccount> _accounts = [];
+
+    internal ForgeAccount Find(ForgeOptions options, HttpRequestMessage request)
+    {
+        var caller = options.App is { } app ? $"installation {app.Installation} of {app.Id}" : DigestOfToken(request);
+        return _accounts.GetOrAdd($"{options.Api.Authority} {caller}", _ => new(time));
+    }
+
+    private static string DigestOfToken(HttpRequestMessage request)
+    {
+        var sent = TokenHeaders.Select(name => request.Headers.NonValidated.TryGetValues(name, out var value) ? value.ToString() : "");
+        return Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Concat(sent))));
+    }
+}

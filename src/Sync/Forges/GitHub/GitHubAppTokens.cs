@@ -1,0 +1,41 @@
+using GitOpsOperator.Sync.Git;
+
+namespace GitOpsOperator.Sync.Forges.GitHub;
+
+/// <summary>The tokens of an installation of a GitHub App, which GitHub's git server takes as well.</summary>
+internal sealed class GitHubAppTokens(ForgeAppOptions app, GitHubConnection connection) : ITokenSource
+{
+    public string Name => $"the GitHub App {app.Id} (installation {app.Installation})";
+
+    public string Username => "x-access-token";
+
+    public string Remedy =>
+        "Check that the App is installed on the repository with the permission contents: read, or write for the status branch";
+
+    public async Task<(string? Token, SyncError? Error)> GetAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var token = await connection.CallAsync(
+                connection.Octokit.CredentialStore.GetCredentials,
+                credentials => credentials.Password,
+                cancellationToken
+            );
+            return (token, null);
+        }
+        catch (ForgeException e)
+        {
+            return (null, new(KindOf(e), $"{Name} got no token: {e.Message}"));
+        }
+    }
+
+    public void Forget() => connection.ForgetToken();
+
+    private static SyncErrorKind KindOf(ForgeException error) =>
+        error.Kind switch
+        {
+            ForgeErrorKind.Unreachable => SyncErrorKind.Unreachable,
+            ForgeErrorKind.RateLimited or ForgeErrorKind.Server => SyncErrorKind.Busy,
+            _ => SyncErrorKind.Auth,
+        };
+}

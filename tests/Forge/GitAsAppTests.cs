@@ -1,0 +1,153 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Sandbox.Git;
+using GitOpsOperator.Sync.Git;
+using GitOpsOperator.Sync.Git.Mirror;
+using GitOpsOperator.Sync.Git.Network;
+using GitOpsOperator.Sync.Git.Status;
+using GitOpsOperator.TestKit.Git;
+using GitOpsOperator.TestKit.GitHub;
+using Microsoft.Extensions.Time.Testing;
+
+namespace GitOpsOperator.Forge.Tests;
+
+/// <summary>A repository that has no other credentials than the GitHub App that reviews it.</summary>
+[Trait("starts", "processes")]
+public sealed class GitAsAppTests : IAsyncLifetime
+{
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
+    private readonly TestRepository _repository = new();
+    private readonly RSA _key = RSA.Create(2048);
+    private readonly GitNetwork _network;
+    private GitHubStandIn? _forge;
+    private GitHttpServer? _server;
+    private bool _mayRead = true;
+
+    public GitAsAppTests() => _network = new(_time);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private GitHubStandIn Forge => _forge!;
+
+    private string KeyFile => _repository.Folder("app.pem");
+
+    public ValueTask InitializeAsync() => new(File.WriteAllTextAsync(KeyFile, _key.ExportRSAPrivateKeyPem(), Token));
+
+    public async ValueTask DisposeAsync()
+    {
+        await (_server?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (_forge?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _network.Dispose();
+        _repository.Dispose();
+        _key.Dispose();
+    }
+
+    [GitHubFact]
+    public async Task It_is_read_with_a_token_that_is_renewed_and_its_status_is_pushed()
+    {
+        var repository = await StartAsync();
+        using var mirror = Open(repository);
+        Assert.IsType<PollResult.Advanced>(await mirror.PollAsync(Token));
+        var first = Forge.InstallationToken;
+        Assert.IsType<PollResult.Unchanged>(await mirror.PollAsync(Token));
+        Assert.Single(Forge.Requests);
+
+        _time.Advance(TimeSpan.FromMinutes(56));
+        Forge.TokenEnds = _time.GetUtcNow().AddHours(1);
+        _repository.Commit("two", ("a.yaml", "a: 2\n"));
+        var revision = Assert.IsType<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision;
+        Assert.NotEqual(first, Forge.InstallationToken);
+
+        using var branch = StatusBranch.Open(_repository.Folder("status"), repository.OpenRemote(_time), _network, "default");
+        var status = new StatusCommit
+        {
+            Files = ImmutableSortedDictionary<string, string>.Empty.Add("status/a.yaml", "phase: Converged\n"),
+            SourceCommit = revision,
+            Time = _time.GetUtcNow(),
+            Subject = "status",
+        };
+        Assert.IsType<StatusWriteResult.Written>(await branch.WriteAsync(status, Token));
+        Assert.Empty(Forge.Faults);
+    }
+
+    [GitHubFact]
+    public async Task A_refusal_names_the_permission_and_a_new_token_is_tried_after_minutes()
+    {
+        using var mirror = Open(await StartAsync());
+        _mayRead = false;
+        var error = Assert.IsType<PollResult.Failed>(await mirror.PollAsync(Token)).Error;
+        var (refused, requests) = (Forge.InstallationToken!, _server!.Requests);
+        Assert.Contains("the GitHub App 4711 (installation 1) did not get in", error.Message, StringComparison.Ordinal);
+        Assert.Contains("contents: read", error.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain(refused, error.Message, StringComparison.Ordinal);
+
+        _mayRead = true;
+        _time.Advance(TimeSpan.FromMinutes(1));
+        Assert.IsType<PollResult.Failed>(await mirror.PollAsync(Token));
+        Assert.Equal(requests, _server.Requests);
+
+        _time.Advance(TimeSpan.FromMinutes(5));
+        Assert.IsType<PollResult.Advanced>(await mirror.PollAsync(Token));
+        Assert.NotEqual(refused, Forge.InstallationToken);
+    }
+
+    [GitHubFact]
+    public async Task A_key_that_is_not_the_Apps_is_told_and_the_git_server_is_not_asked()
+    {
+        using var mirror = Open(await StartAsync());
+        using var other = RSA.Create(2048);
+        await File.WriteAllTextAsync(KeyFile, other.ExportRSAPrivateKeyPem(), Token);
+
+        var error = Assert.IsType<PollResult.Failed>(await mirror.PollAsync(Token)).Error;
+
+        Assert.Equal((SyncErrorKind.Auth, 0), (error.Kind, _server!.Requests));
+        Assert.Contains("privateKeyFile", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_token_goes_to_no_git_server_unless_the_configuration_says_so() =>
+        Assert.Null(Read("url: https://mirror.example/a.git", "https://api.github.com/", useForGit: false).OpenRemote(_time).Tokens);
+
+    [Theory]
+    [InlineData("url: 'git@github.com:acme/clusters.git', sshKeyFile: /dev/null, knownHostsFile: /dev/null", "over https alone")]
+    [InlineData("url: 'http://git.example/acme/clusters.git'", "over https alone")]
+    [InlineData("url: 'https://github.com/acme/clusters.git', tokenFile: /dev/null", "has a tokenFile as well")]
+    public void What_the_token_cannot_serve_is_refused(string remote, string reason)
+    {
+        var errors = Assert.Throws<ConfigurationException>(() => Read(remote, "https://api.github.com/", useForGit: true)).Errors;
+
+        Assert.Contains(reason, Assert.Single(errors), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_older_client_id_is_taken() =>
+        Assert.NotNull(Read("url: https://github.com/a/b", "https://api.github.com/", useForGit: true, "Iv1.8a61f9b3a7aba766"));
+
+    private async Task<RepositoryConfiguration> StartAsync()
+    {
+        _repository.Commit("one", ("a.yaml", "a: 1\n"));
+        _forge = await GitHubStandIn.StartAsync();
+        _forge.AppKey = _key;
+        _forge.TokenEnds = _time.GetUtcNow().AddHours(1);
+        _server = await GitHttpServer.StartAsync(
+            new() { Root = _repository.Root, Token = () => (_mayRead ? Forge.InstallationToken : null) ?? "nobody's" },
+            Token
+        );
+        return Read($"url: '{_server.Address}repo.git'", _forge.Api.AbsoluteUri, useForGit: true);
+    }
+
+    private GitMirror Open(RepositoryConfiguration repository) =>
+        GitMirror.Open(_repository.Folder("mirror"), repository.OpenRemote(_time), _network);
+
+    private RepositoryConfiguration Read(string remote, string api, bool useForGit, string id = "4711")
+    {
+        var app = $"{{id: {id}, installation: 1, privateKeyFile: {KeyFile}, useForGit: {(useForGit ? "true" : "false")}}}";
+        var file = _repository.Folder("config.yaml");
+        File.WriteAllText(
+            file,
+            $"repositories: [{{name: clusters, {remote}, pullRequests: {{api: '{api}', repository: acme/clusters, app: {app}}}}}]"
+        );
+        return ConfigurationReader.Read(file, _ => null, _ => { }).Repositories.Single();
+    }
+}

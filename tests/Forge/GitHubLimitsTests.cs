@@ -1,0 +1,172 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Http.Headers;
+using System.Text;
+using System.Web;
+using GitOpsOperator.Sync.Forges;
+using GitOpsOperator.Sync.Forges.GitHub;
+using Microsoft.Extensions.Time.Testing;
+
+namespace GitOpsOperator.Forge.Tests;
+
+/// <summary>Long lists, and what repositories with one token have in common.</summary>
+public sealed class GitHubLimitsTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("limits-");
+    private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
+    private readonly ListingServer _server = new();
+    private readonly ForgeAccounts _accounts;
+
+    public GitHubLimitsTests() => _accounts = new(_time);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public void Dispose()
+    {
+        _server.Dispose();
+        _folder.Delete(recursive: true);
+    }
+
+    [Fact]
+    public async Task Thousands_of_open_pull_requests_are_listed_and_cost_nothing_while_they_stay()
+    {
+        _server.Pulls = 2050;
+        var forge = Open("clusters", "one");
+        await forge.ListOpenAsync("main", Token);
+        var counted = _server.Counted;
+
+        var open = await forge.ListOpenAsync("main", Token);
+
+        Assert.Equal(Enumerable.Range(1, 2050), open.Into("main").Select(pull => pull.Number));
+        Assert.False(open.IsCut);
+        Assert.Equal((21, 21), (counted, _server.Counted));
+        Assert.Equal(("main", "2022-11-28"), _server.Last);
+    }
+
+    [Fact]
+    public async Task A_list_without_end_is_cut_and_says_so()
+    {
+        _server.Pulls = int.MaxValue;
+
+        var open = await Open("clusters", "one").ListOpenAsync("main", Token);
+
+        Assert.Equal((OpenPulls.MaxRows, true), (open.Into("main").Count, open.IsCut));
+    }
+
+    [Theory]
+    [InlineData(HttpStatusCode.TooManyRequests, ForgeErrorKind.RateLimited)]
+    [InlineData(HttpStatusCode.Unauthorized, ForgeErrorKind.Auth)]
+    public async Task A_limit_or_a_refusal_is_met_once_by_all_repositories_with_one_token(HttpStatusCode status, ForgeErrorKind kind)
+    {
+        _server.Refusal = (status, "no");
+        await Assert.ThrowsAsync<ForgeException>(() => Open("first", "one").ListOpenAsync("main", Token));
+        _server.Refusal = null;
+        var second = Open("second", "one");
+
+        _time.Advance(TimeSpan.FromSeconds(59));
+        var error = await Assert.ThrowsAsync<ForgeException>(() => second.ListOpenAsync("main", Token));
+
+        Assert.Equal((kind, 1), (error.Kind, _server.Counted));
+        await Open("third", "another").ListOpenAsync("main", Token);
+        _time.Advance(TimeSpan.FromSeconds(10));
+        await second.ListOpenAsync("main", Token);
+    }
+
+    [Fact]
+    public async Task Writes_with_one_token_keep_their_distance_across_repositories()
+    {
+        await Open("first", "one").CommentAsync(1, "a", Token);
+
+        var waiting = Open("second", "one").CommentAsync(1, "b", Token);
+        await Open("third", "another").CommentAsync(1, "c", Token);
+
+        Assert.Equal(2, _server.Counted);
+        while (!waiting.IsCompleted)
+        {
+            _time.Advance(TimeSpan.FromSeconds(1));
+            await Task.Yield();
+        }
+
+        await waiting;
+    }
+
+    [Fact]
+    public async Task An_archived_repository_is_not_taken_for_a_missing_permission()
+    {
+        _server.Refusal = (HttpStatusCode.Forbidden, "Repository was archived so is read-only.");
+
+        var error = await Assert.ThrowsAsync<ForgeException>(() => Open("clusters", "one").CommentAsync(1, "a", Token));
+
+        Assert.Contains("out of the archive", error.Message, StringComparison.Ordinal);
+    }
+
+    private GitHubForge Open(string repository, string token)
+    {
+        var file = Path.Combine(_folder.FullName, repository);
+        File.WriteAllText(file, token);
+        var options = new ForgeOptions
+        {
+            Kind = "github",
+            Api = new("https://forge.example/"),
+            Repository = $"acme/{repository}",
+            TokenFile = file,
+            Accounts = _accounts,
+        };
+        return new(options, _time, _server);
+    }
+
+    /// <summary>Lists pull requests with the fields that are read, and takes comments.</summary>
+    private sealed class ListingServer : HttpMessageHandler
+    {
+        private int _counted;
+
+        public int Pulls { get; set; }
+
+        public (HttpStatusCode Status, string Message)? Refusal { get; set; }
+
+        /// <summary>Requests that GitHub counts against the limit of a token.</summary>
+        public int Counted => _counted;
+
+        public (string? Branch, string Version) Last { get; private set; }
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var response = Answer(request);
+            response.RequestMessage = request;
+            Interlocked.Add(ref _counted, response.StatusCode == HttpStatusCode.NotModified ? 0 : 1);
+            return Task.FromResult(response);
+        }
+
+        private HttpResponseMessage Answer(HttpRequestMessage request)
+        {
+            var query = HttpUtility.ParseQueryString(request.RequestUri!.Query);
+            Last = (query["base"], request.Headers.GetValues("X-GitHub-Api-Version").Single());
+            if (Refusal is var (status, message))
+            {
+                return Json(status, $$"""{"message": "{{message}}"}""");
+            }
+
+            if (request.Method == HttpMethod.Post)
+            {
+                return Json(HttpStatusCode.Created, """{"id": 1, "body": "a"}""");
+            }
+
+            if (request.Headers.IfNoneMatch.Count > 0)
+            {
+                return new(HttpStatusCode.NotModified);
+            }
+
+            var before = (int.Parse(query["page"]!, CultureInfo.InvariantCulture) - 1) * 100;
+            var rows = Enumerable.Range(before + 1, Math.Clamp(Pulls - before, 0, 100)).Select(Row);
+            var page = Json(HttpStatusCode.OK, $"[{string.Join(',', rows)}]");
+            page.Headers.ETag = new EntityTagHeaderValue("\"same\"");
+            return page;
+        }
+
+        private static string Row(int number) =>
+            $$"""{"number": {{number}}, "state": "open", "head": {"sha": "{{new string('a', 40)}}"}, "base": {"ref": "main"} }""";
+
+        private static HttpResponseMessage Json(HttpStatusCode status, string body) =>
+            new(status) { Content = new StringContent(body, Encoding.UTF8, "application/json") };
+    }
+}
