@@ -34,7 +34,12 @@ public sealed class DocumentReader
 
     /// <param name="files">Those that <see cref="IsDocumentFile"/> does not name are passed over, unless somebody has named them.</param>
     /// <param name="refused">Paths of files and folders that could not be read, and are not among these.</param>
-    public DesiredState Read(IReadOnlyCollection<SourceFile> files, IReadOnlyCollection<string>? refused = null)
+    /// <param name="skipped">Those of the refused that are no error, such as a linked README.</param>
+    public DesiredState Read(
+        IReadOnlyCollection<SourceFile> files,
+        IReadOnlyCollection<string>? refused = null,
+        IReadOnlyCollection<string>? skipped = null
+    )
     {
         var yaml = files
             .Where(file => file.IsNamed || IsDocumentFile(file.Path))
@@ -50,17 +55,22 @@ public sealed class DocumentReader
             .Select(file => KeyValuePair.Create(file.Key, known.GetValueOrDefault(file.Key) ?? Judge(_files.Read(file.File))))
             .ToArray();
         _lastRead = contents.Where(content => content.Key.BlobId.Length > 0).DistinctBy(content => content.Key).ToImmutableDictionary();
-        return Combine([.. contents.Select(content => content.Value)], findings => Unread(findings, refused ?? [], yaml));
+        return Combine([.. contents.Select(content => content.Value)], findings => Unread(findings, refused ?? [], skipped ?? [], yaml));
     }
 
-    private static UnreadFiles Unread(IEnumerable<Finding> findings, IEnumerable<string> refused, IEnumerable<SourceFile> files)
+    private static UnreadFiles Unread(
+        IEnumerable<Finding> findings,
+        IEnumerable<string> refused,
+        IEnumerable<string> skipped,
+        IEnumerable<SourceFile> files
+    )
     {
         ImmutableSortedSet<string> unread =
         [
             .. findings.Where(finding => finding.IsOfUnknownDocument).Select(finding => finding.Location.Path),
             .. refused,
         ];
-        return unread.IsEmpty ? UnreadFiles.None : new(unread, [.. files.Select(file => file.Path)]);
+        return unread.IsEmpty ? UnreadFiles.None : new(unread, [.. files.Select(file => file.Path)], [.. skipped]);
     }
 
     /// <summary>With what the repository may not decide on, which is looked for once as long as the file stays.</summary>

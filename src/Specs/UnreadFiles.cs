@@ -8,12 +8,14 @@ namespace GitOpsOperator.Specs;
 /// </summary>
 /// <param name="unread">Paths of such files, and of folders that were not read; the root's is empty.</param>
 /// <param name="present">Paths of all files of the revision.</param>
-public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHashSet<string> present) : IEquatable<UnreadFiles>
+/// <param name="skipped">Those of the unread that count only for what was at or below them, such as a linked README.</param>
+public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHashSet<string> present, ImmutableHashSet<string> skipped)
+    : IEquatable<UnreadFiles>
 {
-    public static readonly UnreadFiles None = new([], []);
+    public static readonly UnreadFiles None = new([], [], []);
 
     /// <summary>Nothing could be read.</summary>
-    public static readonly UnreadFiles All = new([""], []);
+    public static readonly UnreadFiles All = new([""], [], []);
 
     public bool IsEmpty => unread.IsEmpty;
 
@@ -28,7 +30,8 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
         }
 
         // A file that was renamed and damaged at once is one that nobody knows yet.
-        return path is null || IsUnread(path) || (!present.Contains(path) && unread.Any(file => !before.Contains(file)));
+        var isAnyNew = unread.Any(file => !before.Contains(file) && !skipped.Contains(file));
+        return path is null || IsUnread(path) || (!present.Contains(path) && isAnyNew);
     }
 
     /// <summary>Adds documents to those of now, as they last were, whose own cannot be read any more.</summary>

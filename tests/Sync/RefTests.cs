@@ -125,6 +125,19 @@ public sealed class RefTests : IDisposable
         Assert.Equal(new PollResult.Unchanged(first), await again.PollAsync(Token));
     }
 
+    /// <summary>As in a new pod: Kubernetes knows the revision, and the folder is empty.</summary>
+    [Fact]
+    public async Task A_commit_that_was_accepted_elsewhere_is_fetched()
+    {
+        var revision = _repository.Commit("one", ("a.yaml", "a: 1\n"));
+        using var mirror = Open(revision);
+        mirror.Recall(revision);
+
+        Assert.Equal(new PollResult.Unchanged(revision), await mirror.PollAsync(Token));
+
+        Assert.Single(Expect.Is<RevisionFiles.Read>(mirror.ReadFiles(revision)).Files);
+    }
+
     [Theory]
     [InlineData(false), InlineData(true)]
     public async Task A_name_may_have_letters_of_any_language_and_the_signs_of_prose(bool http)

@@ -100,6 +100,24 @@ public sealed class StatusFaultTests : IDisposable
         Assert.Equal("3", _repository.Git(_repository.Bare, "rev-list", "--count", Branch));
     }
 
+    [Theory]
+    [InlineData("one shard 0", "one shard 1", false)]
+    [InlineData("one shard 0", "one shard 0", true)]
+    [InlineData("one", "one shard 1", true)]
+    [InlineData("one shard 0", "one", true)]
+    [InlineData("one shard 0", "two", false)]
+    public async Task A_branch_belongs_to_one_shard(string first, string second, bool isWritten)
+    {
+        using var one = Open("one");
+        using var other = Open("other");
+        Expect.Is<StatusWriteResult.Written>(await one.WriteAsync(Status("1") with { KubernetesCluster = first }, Token));
+
+        await other.WriteAsync(Status("2") with { KubernetesCluster = second }, Token);
+
+        Assert.Equal(isWritten ? "2" : "1", _repository.Git(_repository.Bare, "show", $"{Branch}:status/a.yaml"));
+        Assert.Equal(isWritten, other.Conflict is null);
+    }
+
     [Fact]
     public async Task A_folder_that_takes_nothing_is_a_result()
     {

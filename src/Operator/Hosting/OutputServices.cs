@@ -107,7 +107,7 @@ internal static class OutputServices
                     new(repository.Name, state.Clusters, cluster => [.. mirrors.SelectMany(mirror => mirror.DriftsOf(cluster))]),
                     provider.GetRequiredKeyedService<StatusBranch>(repository.Name),
                     slots,
-                    provider.GetRequiredService<KubernetesIdentity>().ReadAsync,
+                    cancellationToken => WriterIdAsync(provider, configuration, repository, cancellationToken),
                     configuration.Timing.StatusWindow,
                     provider.GetRequiredService<TimeProvider>(),
                     provider.GetRequiredService<ILogger<StatusBranchWriter>>()
@@ -122,6 +122,19 @@ internal static class OutputServices
         }
 
         return services;
+    }
+
+    /// <summary>Returns whose status a branch has. Shards that are given one branch would otherwise remove each other's files.</summary>
+    private static async Task<string?> WriterIdAsync(
+        IServiceProvider provider,
+        OperatorConfiguration configuration,
+        RepositoryConfiguration repository,
+        CancellationToken cancellationToken
+    )
+    {
+        var cluster = await provider.GetRequiredService<KubernetesIdentity>().ReadAsync(cancellationToken);
+        var mayBeShared = repository.StatusBranch.Length > 0 && configuration.Shard.Of > 1;
+        return cluster is not null && mayBeShared ? $"{cluster} shard {configuration.Shard.Index}" : cluster;
     }
 
     /// <summary>Probes, metrics and the page.</summary>

@@ -80,7 +80,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
         var read = (RevisionFiles.Read)files;
         var before = Target(target);
-        var after = _headReader.Read(read.Files, read.Refused);
+        var after = _headReader.Read(read.Files, read.Refused, read.Skipped);
         var findings = read.Findings.AddRange(after.Findings);
         findings = findings.AddRange(Lost(before, after, findings, read));
         var introduced = Introduced(Read(target).Known, findings, read.Files);

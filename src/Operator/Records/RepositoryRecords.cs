@@ -28,7 +28,10 @@ internal sealed partial class RepositoryRecords(
     private static readonly TimeSpan Freshness = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<string, (string Text, long At)> _written = [];
-    private bool _refused;
+    private long? _refusedAt;
+
+    /// <summary>A right that was missing may have come back, as when a RoleBinding is made anew.</summary>
+    private bool IsRefused => _refusedAt is { } refused && time.GetElapsedTime(refused) < Freshness;
 
     /// <returns>Null where nothing was written, or it cannot be known.</returns>
     /// <exception cref="IOException">The API server does not answer.</exception>
@@ -53,7 +56,8 @@ internal sealed partial class RepositoryRecords(
             return false;
         }
 
-        if (_refused || (_written.TryGetValue(key, out var written) && written.Text == text && time.GetElapsedTime(written.At) < Freshness))
+        var isWritten = _written.TryGetValue(key, out var written) && written.Text == text && time.GetElapsedTime(written.At) < Freshness;
+        if (IsRefused || isWritten)
         {
             return true;
         }
@@ -97,12 +101,12 @@ internal sealed partial class RepositoryRecords(
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            if (!_refused)
+            if (_refusedAt is null)
             {
-                _refused = true;
                 LogRefused(@namespace, name);
             }
 
+            _refusedAt = time.GetTimestamp();
             return false;
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)

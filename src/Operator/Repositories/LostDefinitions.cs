@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Files;
 
 namespace GitOpsOperator.Operator.Repositories;
 
@@ -27,7 +28,7 @@ internal static class LostDefinitions
     )
     {
         var unclear = findings
-            .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: null })
+            .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: null } || RevisionFiles.Read.IsSkipped(finding))
             .Select(finding => finding.Location.Path)
             .ToHashSet();
         var defining = documents.Select(document => document.Location.Path).ToHashSet();
@@ -36,13 +37,23 @@ internal static class LostDefinitions
             .ExceptBy(defined, entry => entry.Key)
             .Where(entry => entry.Value.Length > 0)
             .OrderBy(entry => entry.Key)
-            .Select(entry =>
-                files.Contains(entry.Value) && !defining.Contains(entry.Value) ? NothingDefined(entry.Key, entry.Value)
-                : unclear.Contains(entry.Value) && !isLetGo(entry.Key) ? MaybeDefined(entry.Key, entry.Value)
-                : !scope.Holds(entry.Value) && exists(entry.Value) ? OutsidePath(entry.Key, entry.Value, scope.Path)
-                : null
-            )
+            .Select(entry => Judge(entry.Key, entry.Value))
             .OfType<Finding>();
+
+        Finding? Judge(ClusterKey cluster, string file)
+        {
+            if (files.Contains(file) && !defining.Contains(file))
+            {
+                return NothingDefined(cluster, file);
+            }
+
+            if (unclear.Any(path => file == path || file.StartsWith($"{path}/", StringComparison.Ordinal)) && !isLetGo(cluster))
+            {
+                return MaybeDefined(cluster, file);
+            }
+
+            return !scope.Holds(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
+        }
     }
 
     private static Finding NothingDefined(ClusterKey cluster, string file) =>
@@ -61,8 +72,8 @@ internal static class LostDefinitions
             FindingSeverity.Error,
             new(file, 1, 1),
             "",
-            $"the file defined {cluster}, and has a document now that cannot be told apart; {cluster} is kept as it was accepted. Correct "
-                + "the file, as the other finding says",
+            $"the file defined {cluster}, and cannot be read as a whole now; {cluster} is kept as it was accepted. Correct "
+                + "the file or its folder, as the other finding says",
             RepositoryRules.NothingDefined.Id,
             cluster
         );

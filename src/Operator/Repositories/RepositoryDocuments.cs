@@ -6,6 +6,7 @@ using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
+using GitOpsOperator.Sync.Git.Status;
 
 namespace GitOpsOperator.Operator.Repositories;
 
@@ -43,6 +44,9 @@ internal sealed class RepositoryDocuments(
     /// <summary>Why the statuses could not be read at the last try; null where they were. No cluster is founded without them.</summary>
     public string? StatusUnread { get; private set; }
 
+    /// <summary>Whether the branch may have statuses that this process has never read. A tip that is unreadable has none.</summary>
+    public bool AwaitsStatuses { get; private set; } = true;
+
     /// <summary>What is known of any cluster while no revision can be read.</summary>
     public DocumentSource Unread => new(mirror.Options.Url, "", mode);
 
@@ -50,17 +54,20 @@ internal sealed class RepositoryDocuments(
     {
         try
         {
-            (_statuses, StatusUnread) = (await readStatuses(cancellationToken), null);
+            _statuses = await readStatuses(cancellationToken);
+            StatusUnread = null;
+            AwaitsStatuses = false;
         }
         catch (IOException e)
         {
             StatusUnread = e.Message;
+            AwaitsStatuses &= e is not UnreadableTipException;
         }
     }
 
     public RevisionDocuments Interpret(string revision, RevisionFiles.Read read)
     {
-        var state = reader.Read(read.Files, read.Refused);
+        var state = reader.Read(read.Files, read.Refused, read.Skipped);
         var paths = state.Documents.Concat(state.Parts).Select(document => document.Location.Path).Distinct();
         var commits = mirror.LastCommitsThatChanged(revision, paths);
         return new(

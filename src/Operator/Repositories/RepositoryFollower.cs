@@ -89,6 +89,7 @@ internal sealed partial class RepositoryFollower(
                 Report = after.Report with { Revision = revision, Error = error },
                 LastPolled = error is null ? time.GetTimestamp() : before.LastPolled,
                 IsPolled = true,
+                AwaitsStatuses = documents.AwaitsStatuses,
                 PollBegan = began,
                 MirrorBytes = mirror.Size,
             }

@@ -61,9 +61,9 @@ internal sealed class RevisionHandover(
         var managed = clusters.Of(repository);
         findings = findings.AddRange(Lost(revision, read, said, managed, documents, findings));
 
-        // What could not be read may define clusters that are not named here; none may be released because of it.
-        var isWhole =
-            read.Refused.IsEmpty && !findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject is null);
+        // What could not be read may define clusters that are not named here; none may be released because of it. A link or a submodule
+        // keeps only those that were defined at or below it, which are among the findings by now.
+        var isWhole = !findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject is null);
         var named = desired.Select(document => document.Cluster).ToHashSet();
         var kept = KeptClusters.By(findings);
         foreach (var cluster in kept.Keys.Where(cluster => named.Contains(cluster) || WhyNot(owners, cluster) is not null).ToList())

@@ -30,6 +30,7 @@ internal sealed class RepositoryRollout(string repository, Waves waves, Reposito
     private readonly string _key = $"{repository}.rollout";
     private volatile Rollout? _rollout;
     private volatile RolloutPlan? _plan;
+    private bool _isForgotten;
 
     /// <summary>What had become of each cluster that has begun, when the last decision was made.</summary>
     private ImmutableDictionary<ClusterKey, ClusterOutcome> _judged = ImmutableDictionary<ClusterKey, ClusterOutcome>.Empty;
@@ -67,6 +68,7 @@ internal sealed class RepositoryRollout(string repository, Waves waves, Reposito
     {
         if (waves.IsEmpty)
         {
+            await ForgetAsync(cancellationToken);
             return ImmutableDictionary<ClusterKey, HeldCluster>.Empty;
         }
 
@@ -159,6 +161,16 @@ internal sealed class RepositoryRollout(string repository, Waves waves, Reposito
 
         IReadOnlyDictionary<ClusterKey, SourcedDocument> Read(string commit) =>
             read.TryGetValue(commit, out var known) ? known : read[commit] = at(commit);
+    }
+
+    /// <summary>Clears the record of former waves. Were waves configured again, it would hold clusters at the revision of then.</summary>
+    private async Task ForgetAsync(CancellationToken cancellationToken)
+    {
+        if (!_isForgotten)
+        {
+            var record = await records.ReadAsync(_key, cancellationToken);
+            _isForgotten = string.IsNullOrEmpty(record) || await records.WriteAsync(_key, "", cancellationToken);
+        }
     }
 
     /// <summary>Returns whether the cluster goes on without a monitor, rule or AlertmanagerConfig that the change is about.</summary>

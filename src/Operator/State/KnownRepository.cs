@@ -26,6 +26,9 @@ internal sealed record KnownRepository(string Name, string Url)
     /// <summary>Bytes that its mirror takes on disk.</summary>
     public long MirrorBytes { get; init; }
 
+    /// <summary>The status branch was not read yet, so reports of its clusters lack what only the branch knows.</summary>
+    public bool AwaitsStatuses { get; init; }
+
     /// <summary>A poll has ended, with an error or without.</summary>
     public bool IsPolled { get; init; }
 

@@ -58,7 +58,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         return _files.Count == 0 && _refused.Count == 0
             ? new RevisionFiles.Empty(
                 $"There is no YAML file under '{(path.Length == 0 ? "/" : path)}' in {name}. Nothing is changed; "
-                    + "to retire a cluster, remove its document and leave the others.",
+                    + "to retire a cluster, remove its document, and leave another file: one with only a comment will do.",
                 _findings.ToImmutable()
             )
             : new RevisionFiles.Read(_files.ToImmutable(), _findings.ToImmutable(), _refused.ToImmutable());

@@ -11,7 +11,15 @@ public abstract record RevisionFiles
     /// <param name="Findings">An error at a path says that nothing was read from it.</param>
     /// <param name="Refused">Paths of files and folders that were not read. What was last known of them still counts.</param>
     public sealed record Read(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings, ImmutableArray<string> Refused)
-        : RevisionFiles;
+        : RevisionFiles
+    {
+        /// <summary>Those of <see cref="Refused"/> that are links and submodules without the name of a document.</summary>
+        public ImmutableArray<string> Skipped => [.. Findings.Where(IsSkipped).Select(finding => finding.Location.Path)];
+
+        /// <summary>Returns whether a finding is of such a link or submodule.</summary>
+        public static bool IsSkipped(Finding finding) =>
+            finding is { Severity: FindingSeverity.Warning, Rule: "entry-symlink" or "entry-submodule" };
+    }
 
     /// <summary>The configured path is not in this revision. It does not mean that everything is to be deleted: change nothing.</summary>
     public sealed record PathMissing(string Message) : RevisionFiles;

@@ -72,8 +72,9 @@ internal static class SyncErrors
             SyncErrorKind.Unsupported => $"{what}: this kind of repository cannot be followed{why}.",
             SyncErrorKind.TooLarge => $"{what}: it is too large{why}. Make it smaller, or raise the limit.",
             SyncErrorKind.OtherCluster =>
-                $"{what}: an operator in another Kubernetes cluster writes there{why}. Give each its own statusBranch in its "
-                    + $"configuration. If that cluster is gone, delete the branch: git push {options.Url} --delete {reference}",
+                $"{what}: another shard, or an operator in another Kubernetes cluster writes there{why}. Give each its own statusBranch "
+                    + "in its configuration. If that cluster is gone, delete the branch: "
+                    + $"git push {options.Url} --delete {reference}",
             SyncErrorKind.Contended =>
                 $"{what}: other writers kept moving it{why}. It is tried again at the next sync; see that only one operator has this id.",
             SyncErrorKind.Local => $"{what}: an error on this side{why}. See that the disk is not full and stateDirectory writable.",

@@ -90,7 +90,8 @@ internal sealed class FollowedRepository : IAsyncDisposable
         ILogger<RepositoryFollower>? log = null,
         KnownStatuses? statuses = null,
         RepositoryRecords? records = null,
-        RepositoryRollout? rollout = null
+        RepositoryRollout? rollout = null,
+        Func<KnownStatuses>? readStatuses = null
     ) =>
         new(
             name,
@@ -101,7 +102,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
                 DriftMode.Correct,
                 new(),
                 new([], TimeProvider.System),
-                _ => Task.FromResult(statuses ?? KnownStatuses.None)
+                _ => Task.FromResult(readStatuses?.Invoke() ?? statuses ?? KnownStatuses.None)
             ),
             new(name, mirror, clusters, known, new(limit), rollout, records: records),
             clusters,

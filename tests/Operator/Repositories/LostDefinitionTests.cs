@@ -142,6 +142,47 @@ public sealed class LostDefinitionTests : IDisposable
         Assert.Equal(["etcd/a let go", "etcd/b let go", "etcd/c let go", "etcd/d with size 1"], await repository.PassAsync());
     }
 
+    [Fact]
+    public async Task A_link_keeps_only_what_was_defined_below_it()
+    {
+        File.CreateSymbolicLink(Path.Combine(_repository.Work, "README.md"), "docs/README.md");
+        Define("orders.yaml", "stock.yaml", "team/bills.yaml");
+        await using var life = Life();
+        await using var repository = new FollowedRepository("platform", _repository, life);
+        await repository.PassAsync();
+
+        Directory.Delete(Path.Combine(_repository.Work, "team"), recursive: true);
+        File.CreateSymbolicLink(Path.Combine(_repository.Work, "team"), "../elsewhere");
+        _repository.Commit("One goes, and a folder becomes a link", ("orders.yaml", null));
+        var handedOver = await repository.PassAsync();
+
+        Assert.Contains("etcd/orders let go", handedOver);
+        Assert.Contains("etcd/bills kept", handedOver);
+    }
+
+    [Fact]
+    public void A_rule_whose_file_is_deleted_is_not_kept_by_a_link()
+    {
+        var unread = new UnreadFiles(["README.md", "team"], ["other.yaml"], ["README.md", "team"]);
+        HashSet<string> before = ["rules.yaml", "team/rules.yaml"];
+
+        Assert.Equal((false, true), (unread.MayHold("rules.yaml", before), unread.MayHold("team/rules.yaml", before)));
+    }
+
+    [Fact]
+    public async Task After_a_start_the_clusters_of_a_refused_folder_are_kept()
+    {
+        Define("stock.yaml", "prod/orders.yaml");
+        _repository.Commit("A clash", ("Prod/notes.txt", "hello"));
+        var domain = new RecordingDomain();
+        domain.There[Orders] = new(_repository.FileUrl, "prod/orders.yaml");
+        var statuses = new KnownStatuses(ImmutableDictionary<string, KnownStatus>.Empty.Add($"{Orders}", new("uid", null)));
+        await using var life = new OperatorLife(domain, Scope);
+        await using var repository = new FollowedRepository("platform", _repository, life, statuses: statuses);
+
+        Assert.Contains("etcd/orders kept", await repository.PassAsync());
+    }
+
     private RepositoryScope Scope => new("platform", _repository.FileUrl, "", []);
 
     private OperatorLife Life() => new(new(), Scope);

@@ -72,6 +72,18 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Waves_that_were_taken_out_leave_no_revision_to_go_back_to()
+    {
+        Assert.NotEmpty((await _records.Open().ReadAsync("platform.rollout", TestContext.Current.CancellationToken))!);
+        var life = new OperatorLife(new() { Domain = "prometheus" }, new RepositoryScope("platform", _git.FileUrl, "", []));
+        await using var without = new FollowedRepository("platform", _git, life, records: _records.Open(), waves: new([], 1));
+
+        await without.PassAsync();
+
+        Assert.Equal("", await _records.Open().ReadAsync("platform.rollout", TestContext.Current.CancellationToken));
+    }
+
+    [Fact]
     public async Task A_slip_in_the_label_of_the_canary_keeps_the_others_waiting()
     {
         _git.Commit(

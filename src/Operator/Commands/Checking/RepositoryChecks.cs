@@ -105,7 +105,7 @@ internal static class RepositoryChecks
     )
     {
         var reader = new DocumentReader(configuration.KindsOf(repository), policy: configuration.PolicyOf(repository));
-        var state = reader.Read(read.Files, read.Refused);
+        var state = reader.Read(read.Files, read.Refused, read.Skipped);
         var errors = state.Findings.Where(finding => finding.Severity == FindingSeverity.Error).ToList();
         return errors.Exists(finding => finding.Subject is null)
             ? []

@@ -104,6 +104,12 @@ internal sealed partial class StatusBranchWriter
             return;
         }
 
+        // Written now, a cluster that is lost would lose its uid, and then be taken for a new one.
+        if (repository.AwaitsStatuses)
+        {
+            return;
+        }
+
         string? kubernetes;
         try
         {

@@ -155,7 +155,7 @@ public sealed partial class GitMirror : IDisposable
     private async Task<PollResult> FollowAsync(CancellationToken cancellationToken)
     {
         var configured = Options.Ref;
-        if (RefSelector.IsCommit(configured) && Revision == configured)
+        if (RefSelector.IsCommit(configured) && Revision == configured && Has(configured))
         {
             // A commit never becomes another one: nothing to ask.
             return new PollResult.Unchanged(configured);

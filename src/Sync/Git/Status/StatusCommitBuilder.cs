@@ -38,9 +38,12 @@ internal static class StatusCommitBuilder
         status.KubernetesCluster is { } own
         && tip?[ClusterFile] is { Mode: Mode.NonExecutableFile, Target: Blob { Size: < 1024 } blob }
         && blob.GetContentText().Trim() is { Length: > 0 } written
-        && written != own
+        && !IsSameWriter(written, own)
             ? Redaction.Printable(written)
             : null;
+
+    /// <summary>An id may name a shard after a space. A branch goes on between a whole operator and one shard of it.</summary>
+    private static bool IsSameWriter(string one, string other) => one == other || one == other.Split(' ')[0] || one.Split(' ')[0] == other;
 
     private static Tree BuildTree(Repository repository, Commit? tip, StatusCommit status, StatusCommit? ofTip)
     {

@@ -1,8 +1,11 @@
+using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Operator.State;
+using GitOpsOperator.Operator.Tests.Repositories;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
+using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.TestKit.Git;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -158,6 +161,37 @@ public sealed class StatusBranchWriterTests : IDisposable
         await stop.CancelAsync();
         await Task.WhenAny(running);
         Assert.False(running.IsFaulted, running.Exception?.ToString());
+    }
+
+    [Fact]
+    public async Task Nothing_is_written_before_the_clusters_know_what_the_branch_says_of_them()
+    {
+        var clusters = new KnownClusters();
+        await using var supervisor = new ClusterSupervisor(
+            [],
+            new(new RepositoryScope(Repository, _git.FileUrl, "", [])),
+            clusters,
+            Shard.Whole
+        );
+        using var mirror = GitMirror.Open(_git.Folder("mirror"), new() { Url = _git.FileUrl }, new(TimeProvider.System));
+        var isReachable = false;
+        var follower = FollowedRepository.Of(
+            Repository,
+            mirror,
+            supervisor,
+            _state.Repositories,
+            readStatuses: () => isReachable ? KnownStatuses.None : throw new IOException("502")
+        );
+        _git.Commit("Another revision", ("clusters.yaml", "a: 2\n"));
+
+        await follower.PassAsync(Token);
+        await _writer.WriteAsync(Token);
+        Assert.Equal("", _git.Git(_git.Bare, "for-each-ref", "refs/heads/gitops-status"));
+
+        isReachable = true;
+        await follower.PassAsync(Token);
+        await _writer.WriteAsync(Token);
+        Assert.NotEqual("", _git.Git(_git.Bare, "for-each-ref", "refs/heads/gitops-status"));
     }
 
     [Fact]
