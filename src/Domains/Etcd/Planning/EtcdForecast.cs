@@ -104,7 +104,7 @@ public static class EtcdForecast
                 .. was.Storage.Equals(desired.Storage) ? Array.Empty<string>() : ["storage changes"],
                 .. was.Resources.Equals(desired.Resources) ? Array.Empty<string>() : ["resources change"],
                 .. was.Options.Equals(desired.Options) ? Array.Empty<string>() : ["options change"],
-                .. was.Pods.Equals(desired.Pods) ? Array.Empty<string>() : ["settings of the pods change"],
+                .. PodChanges.Describe(was.Pods, desired.Pods),
                 .. was.Tls == desired.Tls ? Array.Empty<string>() : ["how connections are encrypted changes"],
                 .. was.Clients == desired.Clients ? Array.Empty<string>() : ["who may connect changes"],
                 .. was.ClientService == desired.ClientService ? Array.Empty<string>() : ["the clients' Service changes"],

@@ -38,9 +38,20 @@ internal static class HinderedMember
         );
     }
 
-    private static Remedy BringNodeBack(EtcdPlanningContext s, ImmutableArray<MemberLive> held) =>
-        $"Bring the node back, or let the pod on another, also by a commit (nodeSelector, tolerations, resources); if it is gone for good, "
-        + Approve(s, held);
+    private static Remedy BringNodeBack(EtcdPlanningContext s, ImmutableArray<MemberLive> held)
+    {
+        if (held.All(member => member.Pod is { Node: null }))
+        {
+            return "If the document keeps the pod from every node (nodeSelector, affinity, tolerations, resources), correct it or put the "
+                + "former fields back, and the member is restarted with them: another member in its place would not run either. If its "
+                + "volume is on a node that is missing, bring the node back; only if that is gone for good, "
+                + Approve(s, held);
+        }
+
+        return "Bring the node back, or let the pod on another, also by a commit (nodeSelector, tolerations, resources); if it is gone for "
+            + "good, "
+            + Approve(s, held);
+    }
 
     private static Remedy FixStart(EtcdPlanningContext s, ImmutableArray<MemberLive> held)
     {

@@ -158,7 +158,7 @@ internal static class SuccessionRules
             new Blocker(
                 ReconcileBlockers.NeedsApproval,
                 $"spec.restore puts {Described(context, from)} in the place of all that this cluster has stored, and what was written "
-                    + "since is lost; nothing of this commit is applied",
+                    + $"since is lost{Unlisted(context, from)}; nothing of this commit is applied",
                 $"If that is meant, put {Annotation(Digest(context, from))} on the document in {context.Desired.Source.Path}: the cluster "
                     + $"stops once the snapshot is restored, and comes back with it; the volumes that it has now are kept. To leave the "
                     + $"data as it is, remove spec.restore"
@@ -167,6 +167,24 @@ internal static class SuccessionRules
                 Approval = Digest(context, from),
             }
         );
+
+    /// <summary>
+    /// Says that the record lists no such file on the cluster's own claim, as the end of a sentence. Somebody may have put it there, so it
+    /// is not refused.
+    /// </summary>
+    private static string Unlisted(EtcdPlanningContext context, EtcdRestore from)
+    {
+        if (!IsOnOwnClaim(context, from) || KeptSnapshots.Find(context, from) is not null)
+        {
+            return "";
+        }
+
+        var files = KeptSnapshot.AllOf(context.Record).Where(kept => kept.IsOn(context.Live.SnapshotClaim)).Select(kept => kept.File);
+        return $"; this operator knows of no {from.File} there (it has kept: {string.Join(", ", files.DefaultIfEmpty("none"))})";
+    }
+
+    public static bool IsOnOwnClaim(EtcdPlanningContext context, EtcdRestore from) =>
+        from is { Store: null, Etcd: null } && (from.Claim is null || from.Claim == context.Names.SnapshotClaim);
 
     /// <summary>
     /// Returns why the new life could not begin, or would turn clients away, though its data were there; null where nothing is known to be

@@ -76,10 +76,7 @@ internal static class UpkeepRules
     private static string? Overwritten(EtcdPlanningContext context, SuccessorCluster successor)
     {
         var next = KeptSnapshot.FileAfter(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots);
-        var isOwnFile =
-            successor.From is { Store: null, Etcd: null } from
-            && (from.Claim ?? context.Names.SnapshotClaim) == context.Names.SnapshotClaim;
-        return isOwnFile && successor.From!.File == next
+        return successor.From is { } from && from.File == next && SuccessionRules.IsOnOwnClaim(context, from)
             ? $"it would be written over {next}, which spec.restore names; backups go on once that is carried out or removed"
             : null;
     }

@@ -13,12 +13,35 @@ internal static class EtcdFlagPairs
 
     private const string FormerApi = "enable-v2";
     private const string Deprecation = "v2-deprecation";
+    private const string MinTls = "tls-min-version";
+    private const string MaxTls = "tls-max-version";
 
-    /// <summary>Returns the flag that a release does not take beside another one; null where there is none.</summary>
-    public static FlagConflict? Conflict(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
-        flags.Keys.Select(flag => SaidTwice(flags, flag, version)).FirstOrDefault(conflict => conflict is not null)
-        ?? WithoutCheckpoint(flags, version)
-        ?? WithoutStore(flags, version);
+    /// <summary>Returns the flags that a release does not take beside another one.</summary>
+    public static IEnumerable<FlagConflict> Conflicts(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
+        flags
+            .Keys.Select(flag => SaidTwice(flags, flag, version))
+            .Concat([WithoutCheckpoint(flags, version), WithoutStore(flags, version)])
+            .OfType<FlagConflict>()
+            .Concat(BesideNewestTls(flags, version));
+
+    /// <summary>TLS 1.3 has no cipher suites to choose from.</summary>
+    private static IEnumerable<FlagConflict> BesideNewestTls(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
+    {
+        if (!EtcdFlags.Has(version, MinTls) || flags.GetValueOrDefault(MinTls) != "TLS1.3")
+        {
+            yield break;
+        }
+
+        if (flags.GetValueOrDefault(EtcdCipherSuites.Flag) is { Length: > 0 })
+        {
+            yield return new(EtcdCipherSuites.Flag, $"is not taken beside {MinTls}: TLS1.3", "remove this one");
+        }
+
+        if (flags.GetValueOrDefault(MaxTls) == "TLS1.2")
+        {
+            yield return new(MaxTls, $"is below {MinTls}", "remove this one");
+        }
+    }
 
     /// <summary>3.6 has flags by their old names and by their new ones.</summary>
     private static FlagConflict? SaidTwice(IReadOnlyDictionary<string, string> flags, string flag, EtcdVersion version)
@@ -36,6 +59,7 @@ internal static class EtcdFlagPairs
 
         return
             EtcdFeatureGates.OfSwitch(flag) is { } gate
+            && EtcdFlags.Has(version, EtcdFeatureGates.Flag)
             && flags.TryGetValue(EtcdFeatureGates.Flag, out var gates)
             && EtcdFeatureGates.IsOn(gates, gate) is not null
             ? new(flag, $"is the same as the feature gate {gate}, which is given, too", "remove this one")

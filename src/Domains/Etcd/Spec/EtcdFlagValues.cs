@@ -32,12 +32,16 @@ internal static partial class EtcdFlagValues
             _ => RefusalByType(EtcdFlags.TypeOf(name), value),
         };
 
-    /// <summary>Returns what a value that etcd takes leads to later; null where that is nothing.</summary>
+    /// <summary>Returns what a value that is not refused may lead to; null where that is nothing.</summary>
     public static string? Caveat(string name, string value) =>
-        name == "enable-v2" && IsOn(value)
-            ? "what clients of the v2 API store keeps 3.6 from starting (https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/); remove it once "
-                + "they use v3"
-            : null;
+        name switch
+        {
+            "enable-v2" when IsOn(value) =>
+                "what clients of the v2 API store keeps 3.6 from starting (https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/); remove it "
+                    + "once they use v3",
+            EtcdCipherSuites.Flag => EtcdCipherSuites.Caveat(value),
+            _ => null,
+        };
 
     /// <summary>Whether Go's strconv.ParseBool takes a text.</summary>
     public static bool IsBoolean(string value) => Boolean().IsMatch(value);

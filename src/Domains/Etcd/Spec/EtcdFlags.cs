@@ -58,7 +58,7 @@ internal static partial class EtcdFlags
         var taken = flags.RemoveRange(
             flags.Keys.Where(name => !Has(version, name) || EtcdFlagValues.Refusal(name, flags[name], version) is not null)
         );
-        while (EtcdFlagPairs.Conflict(taken, version) is { } conflict && taken.ContainsKey(conflict.Flag))
+        while (EtcdFlagPairs.Conflicts(taken, version).FirstOrDefault() is { } conflict && taken.ContainsKey(conflict.Flag))
         {
             taken = taken.Remove(conflict.Flag);
         }

@@ -149,7 +149,7 @@ internal static partial class EtcdOptionsReader
             }
         }
 
-        if (version is { } release && EtcdFlagPairs.Conflict(read, release) is { } conflict)
+        foreach (var conflict in version is { } release ? EtcdFlagPairs.Conflicts(read, release) : [])
         {
             flags.Error(conflict.Flag, $"{conflict.Reason}, and etcd would not start; {conflict.Advice}", EtcdRules.EtcdFlag);
         }

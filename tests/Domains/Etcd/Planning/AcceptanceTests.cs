@@ -173,6 +173,23 @@ public sealed class AcceptanceTests
             VersionChangeRules.ChangeRefused(EtcdPlanner.Context(desired, live))?.By.Rule;
     }
 
+    [Fact]
+    public void A_pod_that_no_node_takes_is_traced_to_the_document_before_a_replacement_is_offered()
+    {
+        var remediation = Scene.Next(Three, OneWithoutNode).Blocker!.Remediation;
+
+        Assert.StartsWith("If the document keeps the pod from every node", remediation, StringComparison.Ordinal);
+        Assert.Contains("another member in its place would not run either", remediation, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_plan_names_the_settings_of_the_pods_that_change()
+    {
+        var desired = Commit(spec => spec with { Pods = spec.Pods with { Spec = """{"nodeSelector":{"disk":"nvme"}}""" } });
+
+        Assert.Equal(["""nodeSelector none -> {"disk":"nvme"}"""], EtcdForecast.Unfold(desired, Scene.Running(3), Scene.Hashes).Change);
+    }
+
     private static EtcdSpec Accepted(EtcdDesired desired, EtcdLive live) =>
         Assert.IsType<EtcdStep.WriteRecord>(Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(desired, live)).Step).Record.Accepted!.Spec;
 

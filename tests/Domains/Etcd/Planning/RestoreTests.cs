@@ -665,6 +665,19 @@ public sealed partial class RestoreTests
         Assert.Equal([3, 4, 5], end.Voters.Select(voter => voter.Index));
     }
 
+    [Theory]
+    [InlineData("snapshot-9.db", true)]
+    [InlineData("snapshot-1.db", false)]
+    public void Whoever_is_to_approve_a_file_that_is_not_known_is_told_which_are(string file, bool isTold)
+    {
+        var running = Scene.Running(3);
+        running = running with { SnapshotClaim = Snapshots, Record = running.Record! with { Snapshot = new(Backup.File, new(3, 5, 16)) } };
+
+        var reason = Scene.Next(Restoring(3, new(null, file)), running).Blocker!.Reason;
+
+        Assert.Equal(isTold, reason.Contains($"knows of no {file} there (it has kept: snapshot-1.db)", StringComparison.Ordinal));
+    }
+
     /// <summary>A running cluster beside which the pod of an approved restore has ended.</summary>
     private static (EtcdDesired Approved, EtcdLive Live) Restored(EtcdRestore from, SnapshotState state)
     {

@@ -37,6 +37,9 @@ public sealed partial class EtcdFlagTests
     [InlineData("3.5.33", "tls-min-version: tls1.3", "give one of TLS1.2, TLS1.3")]
     [InlineData("3.5.33", "v2-deprecation: Write-Only", "give one of not-yet, write-only")]
     [InlineData("3.5.33", "log-level: Debug", null)]
+    [InlineData("3.5.33", "cipher-suites: TLS_AES_128_GCM_SHA256, tls-min-version: TLS1.3", "is not taken beside tls-min-version")]
+    [InlineData("3.5.33", "tls-max-version: TLS1.2, tls-min-version: TLS1.3", "is below tls-min-version")]
+    [InlineData("3.5.33", "experimental-initial-corrupt-check: true, feature-gates: InitialCorruptCheck=true", "no flag --feature-gates")]
     [InlineData("3.5.33", "log-level: loud", "give one of debug, info")]
     [InlineData("3.5.33", "tls-min-version: TLS1.1", "give one of TLS1.2, TLS1.3")]
     [InlineData("3.6.14", "corrupt-check-time: 1m, experimental-corrupt-check-time: 1m", "is the same as corrupt-check-time")]
@@ -63,6 +66,22 @@ public sealed partial class EtcdFlagTests
             Assert.Contains(said, Assert.Single(errors), StringComparison.Ordinal);
         }
     }
+
+    [Fact]
+    public void Each_pair_that_a_release_does_not_take_is_an_error()
+    {
+        const string Flags =
+            "experimental-watch-progress-notify-interval: 5s, watch-progress-notify-interval: 5s, "
+            + "experimental-corrupt-check-time: 5m, corrupt-check-time: 5m";
+
+        Assert.Equal(2, Errors("3.6.14", Flags).Count(error => error.Contains("is the same as", StringComparison.Ordinal)));
+    }
+
+    [Theory]
+    [InlineData("TLS_AES_128_GCM_SHA256,TLS_FOO", 1)]
+    [InlineData("TLS_AES_128_GCM_SHA256,TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305", 0)]
+    public void A_cipher_suite_that_is_not_known_is_warned_of(string suites, int warnings) =>
+        Assert.Equal(warnings, Errors("3.5.33", $"cipher-suites: '{suites}'", FindingSeverity.Warning).Length);
 
     /// <summary>Whoever does as told is not told off for it.</summary>
     [Theory, MemberData(nameof(Releases))]
@@ -93,7 +112,7 @@ public sealed partial class EtcdFlagTests
             _ => "''",
         };
 
-    private static string[] Errors(string release, string flags) =>
+    private static string[] Errors(string release, string flags, FindingSeverity severity = FindingSeverity.Error) =>
         [
             .. Documents
                 .Read(
@@ -112,7 +131,7 @@ public sealed partial class EtcdFlagTests
                     """
                 )
                 .Findings.Where(finding =>
-                    finding.Severity == FindingSeverity.Error && finding.Field?.Contains("extraFlags", StringComparison.Ordinal) == true
+                    finding.Severity == severity && finding.Field?.Contains("extraFlags", StringComparison.Ordinal) == true
                 )
                 .Select(finding => finding.Message),
         ];

@@ -1,0 +1,31 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Domains.Etcd.Spec;
+
+namespace GitOpsOperator.Domains.Etcd.Planning;
+
+/// <summary>Says for a plan which settings of the members' pods a commit changes.</summary>
+internal static class PodChanges
+{
+    /// <summary>A longer change is only named, and is read in the diff.</summary>
+    private const int LongestShown = 120;
+
+    public static IEnumerable<string> Describe(EtcdPodSettings was, EtcdPodSettings desired)
+    {
+        var before = JsonNode.Parse(was.Spec)!.AsObject();
+        var after = JsonNode.Parse(desired.Spec)!.AsObject();
+        foreach (var field in before.Concat(after).Select(entry => entry.Key).Distinct())
+        {
+            var from = before[field]?.ToJsonString() ?? "none";
+            var to = after[field]?.ToJsonString() ?? "none";
+            if (from != to)
+            {
+                yield return from.Length + to.Length <= LongestShown ? $"{field} {from} -> {to}" : $"{field} changes";
+            }
+        }
+
+        if (was with { Spec = desired.Spec } != desired)
+        {
+            yield return "labels, annotations or the template of the pods change";
+        }
+    }
+}
