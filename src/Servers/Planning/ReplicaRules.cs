@@ -123,16 +123,20 @@ public static class ReplicaRules
         }
 
         return silent.IsOutOfReach
-            ? new Blocked(
-                OtherOperator.Unreachable(
-                    context.Replica(shard, silent),
-                    silent.Address?.Root,
-                    context.Words.Port,
-                    silent.Address?.UnreadCertificate
-                )
-            )
+            ? Unreachable(context, shard, silent)
             : new Progress($"{context.Replica(shard, silent)} to answer {before}");
     }
+
+    /// <summary>Says how to open the way to a replica that is ready and does not answer.</summary>
+    internal static Blocked Unreachable(ServerComparison context, ShardLive shard, ReplicaLive silent) =>
+        new(
+            OtherOperator.Unreachable(
+                context.Replica(shard, silent),
+                silent.Address?.Root,
+                context.Words.Port,
+                silent.Address?.UnreadCertificate
+            )
+        );
 
     internal static Decision<ServerStep>? Replicas(ServerComparison context)
     {

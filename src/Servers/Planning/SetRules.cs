@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.Servers.Steps;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.Steps.ServerStep>;
@@ -28,14 +27,7 @@ internal static class SetRules
         }
 
         return shard.Replicas.FirstOrDefault(replica => ServerComparison.StateOf(replica) == Availability.Silent) is { } silent
-            ? new Blocked(
-                OtherOperator.Unreachable(
-                    context.Replica(shard, silent),
-                    silent.Address?.Root,
-                    context.Words.Port,
-                    silent.Address?.UnreadCertificate
-                )
-            )
+            ? ReplicaRules.Unreachable(context, shard, silent)
             : new Act(new ServerStep.TakeOver(shard.Index, shard.Set!.Uid) { OnEachNode = context.Desired.OnEachNode });
     }
 

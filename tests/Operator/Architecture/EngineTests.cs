@@ -13,10 +13,10 @@ public sealed partial class EngineTests
     private static readonly string[] Generic = ["Specs", "Drift", "Sync", "Reconcile"];
 
     /// <summary>
-    /// These may: the list of modules; the status branch, where the files of one domain are named as before there was a second, since
-    /// people and scripts point at them; and the list of another project's kinds, of which two domains take some each.
+    /// These may: the list of modules, and the status branch, where the files of one domain are named as before there was a second, since
+    /// people and scripts point at them.
     /// </summary>
-    private static readonly string[] MayName = ["Modules.cs", "StatusFiles.cs", "UpstreamKinds.cs"];
+    private static readonly string[] MayName = ["Modules.cs", "StatusFiles.cs"];
 
     public static TheoryData<string, string> Projects =>
         new()

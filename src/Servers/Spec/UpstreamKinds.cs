@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 
-namespace GitOpsOperator.Reconcile.References;
+namespace GitOpsOperator.Servers.Spec;
 
-/// <summary>Kinds of other projects whose documents this operator takes unchanged.</summary>
+/// <summary>Kinds of prometheus-operator. Prometheus and Alertmanager each take the documents of some of them.</summary>
 public static class UpstreamKinds
 {
     /// <summary>All kinds of the API group <c>monitoring.coreos.com</c>.</summary>
