@@ -24,7 +24,7 @@ public static class ReconcileBlockers
     public static readonly BlockerRule DocumentUnread = new("document-unread");
 
     /// <summary>The cluster is worse off than when the pull request was reviewed.</summary>
-    /// <remarks>It resumes automatically when that is over; or look at what the comment says, and commit again.</remarks>
+    /// <remarks>It resumes automatically when that is over; or read the comment, and commit another annotation in the document.</remarks>
     public static readonly BlockerRule WorseThanReviewed = new("worse-than-reviewed");
 
     /// <summary>The mode is <c>report</c>, and the live cluster has been changed.</summary>

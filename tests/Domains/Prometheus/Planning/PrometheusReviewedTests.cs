@@ -51,6 +51,39 @@ public sealed class PrometheusReviewedTests
     }
 
     [Fact]
+    public async Task A_commit_to_the_document_ends_the_hold_and_one_to_a_monitor_does_not()
+    {
+        var selecting = Desired("externalUrl: https://prometheus.example\nserviceMonitorSelector: {}");
+        var (live, _) = Walk(
+            selecting with
+            {
+                Reviewed = new(Where, true, null, false, 0, 0, 0, Restart: 1),
+            },
+            await (await RunningAsync(Desired())).SeenByAsync(selecting)
+        );
+
+        var withoutMonitor = selecting with { Document = selecting.Document with { Objects = [] } };
+        (live, _) = Walk(withoutMonitor, await live.SeenByAsync(withoutMonitor));
+        Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, PrometheusPlanner.Next(withoutMonitor, live).Blocker?.Rule);
+
+        var again = withoutMonitor with { Commit = "c0ffee06" };
+        var (end, _) = Walk(again, live);
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(again, end));
+    }
+
+    [Fact]
+    public async Task A_hold_that_an_earlier_release_has_written_down_stays()
+    {
+        var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
+        var change = $"{PrometheusRendering.DesiredHash(Desired)}/{live.Rendered.Files!.Digest}";
+
+        var (end, _) = Walk(Desired, live with { Held = new(change, ReviewedOn(live).Reviewed! with { Restart = 0 }) });
+
+        Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, PrometheusPlanner.Next(Desired, end).Blocker?.Rule);
+        Assert.Equal(Desired.Commit, end.Held!.Commit);
+    }
+
+    [Fact]
     public async Task Another_document_is_judged_by_itself()
     {
         var live = await (await RunningAsync(Desired())).SeenByAsync(Desired);
