@@ -19,8 +19,8 @@ public sealed class ServerClient : IDisposable
     /// <summary>Limit for further requests to a process that is known to answer. It may be busy.</summary>
     public static readonly TimeSpan BusyDeadline = TimeSpan.FromSeconds(30);
 
-    /// <summary>Limit for a reload, which answers only when everything is applied.</summary>
-    public static readonly TimeSpan ReloadDeadline = TimeSpan.FromSeconds(60);
+    /// <summary>Limit for a reload, which answers only when everything is applied. That waits for rules that are being evaluated.</summary>
+    public static readonly TimeSpan ReloadDeadline = TimeSpan.FromMinutes(10);
 
     /// <summary>
     /// Limit for answers that are kept: several times a large configuration. A pod may run any program, and all of them are asked at the

@@ -16,8 +16,9 @@ public abstract partial record ServerStep
         /// </summary>
         private const int MaxLooks = 15;
 
-        /// <summary>The reload itself, then the looks, and some time for each answer.</summary>
-        private static readonly TimeSpan LongestReload = ServerClient.ReloadDeadline + TimeSpan.FromSeconds(2 * MaxLooks);
+        /// <summary>The wait for the reload, then the looks, and some time for each answer.</summary>
+        private static readonly TimeSpan LongestReload =
+            PendingReloads.LongestWait + ServerClient.BusyDeadline + TimeSpan.FromSeconds(2 * MaxLooks);
 
         /// <inheritdoc/>
         protected override TimeSpan? Limit => LongestReload;
@@ -47,15 +48,12 @@ public abstract partial record ServerStep
             }
 
             execution.Leadership.EnsureLeader();
-            if (await execution.Servers.ReloadAsync(address, cancellationToken) is { } words)
+            if (await execution.Reloads.ReloadAsync(PodUid, address, Digest, cancellationToken) is { } words)
             {
-                var error = execution.Rendering.Mask(words, Shard);
-                execution.Servers.Note(PodUid, new(Digest, error));
-
-                // What is known to work is asked for again; what is new is judged by the planner, which sees the refusal.
-                return Digest == live.Confirmed?.Digest ? new StepOutcome.NotYet(error) : Done;
+                return NoteRefusal(execution, words);
             }
 
+            execution.Refusals.NoteLoaded(live.Cluster, PodUid, Digest);
             execution.Servers.Note(PodUid, null);
             return await IsRunningAsync(execution, shard, replica, address, cancellationToken)
                 ? Done
@@ -75,6 +73,20 @@ public abstract partial record ServerStep
                         ],
                     }
             );
+
+        private StepOutcome NoteRefusal(ServerExecution execution, string words)
+        {
+            var error = new ReloadError(Digest, execution.Rendering.Mask(words, Shard));
+            if (!execution.Refusals.TryNote(execution.Live, PodUid, error))
+            {
+                return new StepOutcome.NotYet("its pod may still have the files that were refused before");
+            }
+
+            execution.Servers.Note(PodUid, error);
+
+            // What is known to work is asked for again; what is new is judged by the planner, which sees the refusal.
+            return Digest == execution.Live.Confirmed?.Digest ? new StepOutcome.NotYet(error.Error) : Done;
+        }
 
         /// <summary>
         /// Asks what runs after a reload. Its "200" says that some files were read, not which: the kubelet may not have brought the new

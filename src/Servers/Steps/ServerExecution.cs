@@ -12,6 +12,8 @@ public sealed record ServerExecution(
     ServerComparison Context,
     ServerRendering Rendering,
     IServerAccess Servers,
+    PendingReloads Reloads,
+    RecentRefusals Refusals,
     OwnedObjects Objects,
     KubernetesView View,
     ILeadership Leadership,

@@ -17,6 +17,8 @@ public sealed class ServerExecutor(
 )
 {
     private readonly OwnedObjects _objects = new(client, view, leadership, time);
+    private readonly PendingReloads _reloads = new(servers, time);
+    private readonly RecentRefusals _refusals = new(time);
 
     /// <param name="context">The states that the step was decided on.</param>
     public async Task<StepOutcome> ExecuteAsync(
@@ -31,7 +33,7 @@ public sealed class ServerExecutor(
         {
             leadership.EnsureLeader();
             return await step.ExecuteAsync(
-                new(context, rendering, servers, _objects, view, leadership, time, generation),
+                new(context, rendering, servers, _reloads, _refusals, _objects, view, leadership, time, generation),
                 cancellationToken
             );
         }

@@ -1,0 +1,138 @@
+using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Domains.Prometheus.Steps;
+using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.TestKit.Drift;
+using Microsoft.Extensions.Time.Testing;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+
+namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
+
+/// <summary>A reload may take minutes, and may read files that are not published any more.</summary>
+public sealed class ReloadTests : IAsyncLifetime
+{
+    private const string Words = "one or more errors occurred";
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly Server _server = new();
+    private readonly PrometheusDesired _desired = Desired();
+    private HandEdits _cluster = null!;
+    private ServerExecutor _executor = null!;
+    private PrometheusLive _live = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _cluster = await HandEdits.StartAsync(_desired.Owner, TestContext.Current.CancellationToken);
+        _executor = new(_cluster.Client, _cluster.View, _server, Leadership.Unconditional, _time);
+        var address = new ServerAddress(new("http://127.0.0.1:9/"), CertificateFile: null);
+        _live = (await RunningAsync(_desired))
+            .With(0, 0, replica => replica with { Address = address })
+            .With(0, 1, replica => replica with { Address = address });
+    }
+
+    public ValueTask DisposeAsync() => _cluster.DisposeAsync();
+
+    [Fact]
+    public async Task A_refusal_that_takes_minutes_is_heard_and_asked_for_once()
+    {
+        var answer = new TaskCompletionSource<string?>();
+        _server.Answer = answer.Task;
+        for (var waited = TimeSpan.Zero; waited < TimeSpan.FromMinutes(5); waited += PendingReloads.LongestWait)
+        {
+            var step = ReloadAsync(0, "slow");
+            _time.Advance(PendingReloads.LongestWait);
+            Assert.IsType<StepOutcome.NotYet>(await step);
+        }
+
+        answer.SetResult(Words);
+
+        Assert.IsType<StepOutcome.Done>(await ReloadAsync(0, "slow"));
+        Assert.Equal(1, _server.Requests);
+        Assert.Equal([new("slow", Words)], _server.Refusals);
+    }
+
+    [Fact]
+    public async Task A_late_refusal_is_not_taken_for_that_of_newer_files()
+    {
+        var answer = new TaskCompletionSource<string?>();
+        _server.Answer = answer.Task;
+        var step = ReloadAsync(0, "slow");
+        _time.Advance(PendingReloads.LongestWait);
+        await step;
+        answer.SetResult(Words);
+
+        _server.Answer = Task.FromResult<string?>(null);
+        await ReloadAsync(0, "newer");
+
+        Assert.Equal(2, _server.Requests);
+        Assert.Empty(_server.Refusals);
+    }
+
+    /// <summary>The second replica was never asked to load the refused files, and has got them all the same.</summary>
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task The_next_files_are_blamed_only_once_the_kubelet_must_have_brought_them(int ordinal)
+    {
+        await ReloadAsync(0, "bad");
+
+        Assert.IsType<StepOutcome.NotYet>(await ReloadAsync(ordinal, "next"));
+        _time.Advance(TimeSpan.FromSeconds(119));
+        Assert.IsType<StepOutcome.NotYet>(await ReloadAsync(ordinal, "next"));
+        Assert.Equal([new("bad", Words)], _server.Refusals);
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await ReloadAsync(ordinal, "next");
+        Assert.Equal(new("next", Words), _server.Refusals[^1]);
+    }
+
+    [Fact]
+    public async Task A_refusal_counts_at_once_in_other_words_and_after_a_reload_that_succeeded()
+    {
+        await ReloadAsync(0, "bad");
+        _server.Answer = Task.FromResult<string?>("no such file");
+        await ReloadAsync(0, "worse");
+        _server.Answer = Task.FromResult<string?>(null);
+        await ReloadAsync(0, "good");
+        _server.Answer = Task.FromResult<string?>("no such file");
+        await ReloadAsync(0, "bad again");
+
+        Assert.Equal(["bad", "worse", "bad again"], _server.Refusals.Select(refusal => refusal.Digest));
+    }
+
+    private Task<StepOutcome> ReloadAsync(int ordinal, string digest) =>
+        _executor.ExecuteAsync(
+            new PrometheusComparison(_desired, _live, Hashes),
+            new PrometheusObjects(_desired, _live, _cluster.View),
+            new ServerStep.Reload(0, ordinal, _live.Shards[0].Replicas[ordinal].PodUid, digest),
+            TestContext.Current.CancellationToken
+        );
+
+    /// <summary>Answers reloads as it is told, and nothing else.</summary>
+    private sealed class Server : IServerAccess
+    {
+        public Task<string?> Answer { get; set; } = Task.FromResult<string?>(Words);
+
+        public int Requests { get; private set; }
+
+        public List<ReloadError> Refusals { get; } = [];
+
+        public Task<ServerLive?> StatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
+            Task.FromResult<ServerLive?>(null);
+
+        public Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken)
+        {
+            Requests++;
+            return Answer.WaitAsync(cancellationToken);
+        }
+
+        public void Note(string podUid, ReloadError? refusal)
+        {
+            if (refusal is not null)
+            {
+                Refusals.Add(refusal);
+            }
+        }
+    }
+}
