@@ -22,8 +22,13 @@ public sealed record AlertmanagerDesired(
 
     public AlertmanagerNames Names => new(Cluster) { FilesApart = Layout.FilesApart };
 
-    /// <summary>Returns the same with the names that its objects have.</summary>
-    public AlertmanagerDesired For(AlertmanagerLive live) => this with { Layout = Layout with { FilesApart = live.FilesApart } };
+    /// <summary>Returns the same with the names that its objects have, and for the release that runs.</summary>
+    public AlertmanagerDesired For(AlertmanagerLive live) =>
+        this with
+        {
+            Layout = Layout with { FilesApart = live.FilesApart },
+            Document = Document with { Running = live.Version },
+        };
 
     /// <inheritdoc/>
     public override ClusterDocument Source => Document;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
+using GitOpsOperator.Domains.Alertmanager.Spec;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
@@ -22,6 +23,14 @@ public sealed record AlertmanagerLive : ServersLive
     public ShardSetLive? Set => Shard(0)?.Set;
 
     public ImmutableArray<ReplicaLive> Replicas => Shard(0)?.Replicas ?? [];
+
+    /// <summary>The release that its replicas are made with, or run while there is no StatefulSet. Null if none that is managed.</summary>
+    public AlertmanagerVersion? Version =>
+        Replicas
+            .Select(replica => replica.Server?.Version)
+            .Prepend(Set?.Version)
+            .Select(text => AlertmanagerVersion.TryParse(text, out var version) ? version : (AlertmanagerVersion?)null)
+            .FirstOrDefault(version => version >= AlertmanagerVersion.Oldest);
 
     /// <summary>What git's documents come to. The observer does not fill it in.</summary>
     public RenderedConfiguration Rendered { get; init; } = RenderedConfiguration.None;

@@ -23,7 +23,10 @@ public sealed record AlertmanagerDocument(
     private static readonly string[] ContainerLists = ["containers", "initContainers"];
 
     public AlertmanagerVersion Version =>
-        AlertmanagerVersion.TryParse(Spec["version"].Text, out var version) ? version : AlertmanagerVersion.Default;
+        AlertmanagerVersion.TryParse(Spec["version"].Text, out var version) ? version : Running ?? AlertmanagerVersion.Default;
+
+    /// <summary>The release that runs, which counts if the document names none. Null if none runs, or nobody has looked.</summary>
+    public AlertmanagerVersion? Running { get; init; }
 
     /// <summary>The parts whose documents in git cannot be used now; what was known of them before stays in force.</summary>
     public ImmutableArray<ClusterKey> BrokenConfigs { get; init; } = [];
@@ -89,6 +92,7 @@ public sealed record AlertmanagerDocument(
     public bool Equals(AlertmanagerDocument? other) =>
         base.Equals(other)
         && Spec == other.Spec
+        && Running == other.Running
         && Configs.SequenceEqual(other.Configs)
         && BrokenConfigs.SequenceEqual(other.BrokenConfigs)
         && Unread.Equals(other.Unread);

@@ -10,7 +10,7 @@ public readonly partial record struct AlertmanagerVersion(int Major, int Minor, 
     /// <summary>Matchers of today and API v2 are there from this release on; older ones are not managed.</summary>
     public static readonly AlertmanagerVersion Oldest = new(0, 22, 0);
 
-    /// <summary>What runs where a document names none: prometheus-operator's choice in its release 0.93.0.</summary>
+    /// <summary>What a new Alertmanager runs whose document names none: prometheus-operator's choice in its release 0.93.0.</summary>
     public static readonly AlertmanagerVersion Default = new(0, 33, 1);
 
     /// <param name="text">The patch may be missing, as upstream takes <c>0.28</c>.</param>
