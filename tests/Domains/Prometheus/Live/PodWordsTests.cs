@@ -42,6 +42,31 @@ public sealed class PodWordsTests
         "time=2026-12-21T14:59:15.1Z level=INFO source=main.go:1500 msg=\"Loading configuration file\" filename=/a.yml\n"
         + "time=2026-12-21T14:59:19.1Z level=WARN msg=\"Error on ingesting out-of-order samples\" num_dropped=1\n";
 
+    /// <summary>Up to 0.32, from 0.33 on, as JSON, and an end for another reason after a configuration that was loaded.</summary>
+    [Theory]
+    [InlineData("level=error component=configuration msg=\"Loading configuration file failed\" err=\"no such file\"", true)]
+    [InlineData("level=ERROR source=main.go:274 msg=\"error loading configuration file\" err=\"bad matcher\"", true)]
+    [InlineData("""{"level":"ERROR","msg":"Loading configuration file failed","component":"configuration","err":"no such file"}""", true)]
+    [InlineData(
+        "level=info component=configuration msg=\"Completed loading of configuration file\"\n"
+            + "level=error msg=\"Listen error\" err=\"in use\"",
+        false
+    )]
+    public void Only_an_Alertmanager_that_ended_because_of_its_configuration_has_refused_it(string words, bool isRefusal) =>
+        Assert.Equal(
+            isRefusal,
+            PodWords.ConfigurationError(
+                new()
+                {
+                    State = new()
+                    {
+                        Terminated = new() { ExitCode = 1, Message = words },
+                    },
+                }
+            )
+                is not null
+        );
+
     [Theory]
     [InlineData(2, Newer, Said)]
     [InlineData(137, WhenAllIsWell, null)]

@@ -47,7 +47,7 @@ public sealed class PrometheusEndpointProcessTests
             groups:
             - name: rules
               rules:
-              - {record: "test:good", expr: "sum(up)"}
+              - {record: "test:good", expr: "sum(up)", labels: {gitops_operator_digest: copied}}
               - {record: "test:bad", expr: "up / on(job) up"}
             """,
             cancellationToken
@@ -88,6 +88,7 @@ public sealed class PrometheusEndpointProcessTests
                 (server.ConfigurationMark, server.ScrapingShards, server.Ready, server.ReloadSucceeded, server.RuleGroups)
             );
             Assert.Equal("3d", server.Retention!.Text);
+            Assert.Empty(server.RuleMarks);
 
             await File.WriteAllTextAsync(configuration, text + "\nno_such_section: true\n", cancellationToken);
             Assert.Contains("no_such_section", await endpoints.ReloadAsync(root, cancellationToken), StringComparison.Ordinal);

@@ -1,4 +1,6 @@
+using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
+using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
@@ -17,4 +19,18 @@ public sealed class StablePodsTests
             (template, statefulSet),
             (PrometheusRendering.TemplateHash(Desired(spec), 0), PrometheusRendering.StatefulSetHash(Desired(spec), 0))
         );
+
+    /// <summary>
+    /// Defaults are put into a document before it is hashed. With one more, every document that leaves the field out has changed, and its
+    /// pods get the newest rendering. Apply a new default where the field is read.
+    /// </summary>
+    [Theory]
+    [InlineData("Prometheus", "97fa9bf2d9e6f720")]
+    [InlineData("Alertmanager", "5766c8c2961dec91")]
+    public void The_tables_of_fields_have_the_defaults_that_they_had(string domain, string digest)
+    {
+        var lines = File.ReadLines(Checkout.File("src", "Domains", domain, "Spec", "fields.txt"));
+
+        Assert.Equal(digest, Digests.Of(lines.Where(line => line.StartsWith(' ') && line.Contains(" = ", StringComparison.Ordinal))));
+    }
 }

@@ -268,6 +268,34 @@ public sealed class MonitoringDocumentTests
         Assert.Empty(state.Parts);
     }
 
+    [Theory]
+    [InlineData("gitops_operator_digest", true)]
+    [InlineData("gitops_operator_generation", true)]
+    [InlineData("gitops", false)]
+    public void A_rule_may_not_have_the_labels_that_mark_files(string label, bool isRefused)
+    {
+        var state = Read(Rules($"{{record: a, expr: vector(1), labels: {{{label}: x}}}}", count: 1));
+
+        Assert.Equal(
+            isRefused,
+            state.Findings.Any(finding => finding.ToString().Contains("is the operator's own", StringComparison.Ordinal))
+        );
+        Assert.Equal(isRefused, state.Parts.IsEmpty);
+    }
+
+    [Fact]
+    public void Thousands_of_alerts_are_one_document()
+    {
+        var state = Read(Rules("{alert: A, expr: up == 0, for: 5m, labels: {team: a}, annotations: {summary: down}}", count: 3000));
+
+        Assert.Empty(state.Findings);
+        Assert.Single(state.Parts);
+    }
+
+    private static string Rules(string rule, int count) =>
+        "apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\nmetadata: {name: a, namespace: shop}\n"
+        + $"spec:\n  groups:\n  - name: a\n    rules:\n{string.Concat(Enumerable.Repeat($"    - {rule}\n", count))}";
+
     [Fact]
     public void The_example_of_agents_is_right_as_it_stands()
     {

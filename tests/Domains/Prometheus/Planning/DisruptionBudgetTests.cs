@@ -1,0 +1,32 @@
+using GitOpsOperator.Domains.Prometheus.Rendering;
+using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
+
+namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
+
+/// <summary>A drain of nodes takes one replica of a shard at a time.</summary>
+public sealed class DisruptionBudgetTests
+{
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public async Task Each_shard_with_several_replicas_has_one(int replicas, bool hasBudget)
+    {
+        var live = await RunningAsync(Desired($"shards: 2\nreplicas: {replicas}"));
+
+        Assert.Equal([hasBudget, hasBudget], live.Shards.Select(shard => shard.DisruptionBudgetHash is not null));
+    }
+
+    [Fact]
+    public void It_covers_the_pods_of_its_own_shard_alone()
+    {
+        var desired = Desired("shards: 2");
+
+        var budget = PrometheusRendering.DisruptionBudget(desired, shard: 1).Spec;
+
+        Assert.Equal("1", budget.MaxUnavailable.Value);
+        Assert.Equal([false, true], Enumerable.Range(0, 2).Select(Covers));
+
+        bool Covers(int shard) =>
+            budget.Selector.MatchLabels.All(PrometheusRendering.StatefulSet(desired, shard, 2).Spec.Template.Metadata.Labels.Contains);
+    }
+}
