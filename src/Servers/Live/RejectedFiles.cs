@@ -13,6 +13,10 @@ public sealed record RejectedFiles(string Digest, string Error)
     /// </summary>
     public string? Template { get; init; }
 
+    /// <summary>Digest of the files that were published in their place, and were refused as well. Null if none were.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Fallback { get; init; }
+
     /// <summary>When they were last refused. Null if it was not written down.</summary>
     public DateTimeOffset? At { get; init; }
 

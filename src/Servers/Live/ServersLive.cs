@@ -77,6 +77,11 @@ public abstract record ServersLive
             ),
         ];
 
+    /// <summary>Whether a server has refused files, now or since files were last confirmed.</summary>
+    public bool HasRefusal =>
+        Rejected is not null
+        || Shards.SelectMany(shard => shard.Replicas).Any(replica => replica.Refusal is not null || replica.StartError is not null);
+
     /// <summary>Digest of the files that are in Kubernetes now, which pods may not have yet. Null if there are none.</summary>
     public abstract string? PublishedDigest { get; }
 
@@ -90,7 +95,7 @@ public abstract record ServersLive
     public string? WhyHeld(string part, string digest)
     {
         var suspect = Suspects.ByName.GetValueOrDefault(part);
-        return suspect is { IsReleased: false } && suspect.Digest == digest && !IsAnotherServing(suspect.Template) ? suspect.Why : null;
+        return suspect is { IsReleased: false } && suspect.IsOf(digest) && !IsAnotherServing(suspect.Template) ? suspect.Why : null;
     }
 
     /// <summary>

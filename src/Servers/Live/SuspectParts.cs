@@ -66,8 +66,15 @@ public sealed record SuspectPart(string Digest, string Template, string? Error)
 {
     public DateTimeOffset At { get; init; }
 
+    /// <summary>
+    /// Digest of the same part with the servers' document as git has it. Null unless it was refused with that document as it was before.
+    /// </summary>
+    public string? DigestInGit { get; init; }
+
     /// <summary>It is part of the files again, to see whether a server takes it now.</summary>
     public bool IsReleased { get; init; }
+
+    public bool IsOf(string digest) => digest == Digest || digest == DigestInGit;
 
     [JsonIgnore]
     public bool IsUntried => Error is null && !IsReleased;

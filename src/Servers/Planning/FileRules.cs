@@ -23,10 +23,15 @@ internal static class FileRules
         return new(new ServerStep.Publish(files, shards, PublishReason.Change));
     }
 
-    /// <summary>While what git says is refused, what was last in force is what is published, whatever came between.</summary>
+    /// <summary>While what git says is refused and has no fallback, what was last in force is published, whatever came between.</summary>
     public static Act? RollBack(ServerComparison context)
     {
         if (context.Live is not { Confirmed: { } confirmed, Rejected: { } rejected } || context.IsPublished(confirmed))
+        {
+            return null;
+        }
+
+        if (context.IsRejected && context.FilesToPublish is { } fallback && fallback.Digest != confirmed.Digest)
         {
             return null;
         }
@@ -36,10 +41,20 @@ internal static class FileRules
     }
 
     /// <summary>What one process refuses is taken back from all.</summary>
-    public static Act? Reject(ServerComparison context) =>
-        context.Live.Confirmed is { } confirmed && RefusalOf(context) is (_, { } rejected) && rejected.Digest != confirmed.Digest
-            ? new(new ServerStep.Reject(rejected))
-            : null;
+    public static Act? Reject(ServerComparison context)
+    {
+        if (
+            context.Live.Confirmed is not { } confirmed
+            || RefusalOf(context) is not (_, { } rejected)
+            || rejected.Digest == confirmed.Digest
+        )
+        {
+            return null;
+        }
+
+        var isFallback = context.IsRejected && context.FilesOfGit.All(files => files.Digest != rejected.Digest);
+        return new(new ServerStep.Reject(isFallback ? context.Live.Rejected! with { Fallback = rejected.Digest } : rejected));
+    }
 
     public static Blocked? RefusedByServer(ServerComparison context) =>
         HasNoOther(context) && RefusalOf(context) is ({ } shard, { } rejected) && context.IsTemplateAsAsked(shard)
@@ -51,9 +66,7 @@ internal static class FileRules
             : null;
 
     public static Act? Publish(ServerComparison context) =>
-        context.Files is { } files && !context.IsRejected && !context.IsPublished(files)
-            ? Write(context, files, PublishReason.Change)
-            : null;
+        context.FilesToPublish is { } files && !context.IsPublished(files) ? Write(context, files, PublishReason.Change) : null;
 
     /// <summary>
     /// Written once more, files are told apart from what a process has read of them, whoever had them in hand since.
@@ -146,7 +159,7 @@ internal static class FileRules
     /// <summary>Returns the published files that a process refuses, and what it has against them.</summary>
     public static (ServerFiles? Files, RejectedFiles? Rejected) RefusedFiles(ServerComparison context) =>
         RefusalOf(context) is (_, { } rejected)
-            ? (context.FilesOfGit.First(files => files.Digest == rejected.Digest), rejected)
+            ? (FilesOnTrial(context).First(files => files.Digest == rejected.Digest), rejected)
             : (null, null);
 
     /// <summary>
@@ -157,10 +170,13 @@ internal static class FileRules
         // If only some pods are of the template that git asks for, a refusal says nothing of either.
         context.IsHalfApplied
             ? (null, null)
-            : context
-                .FilesOfGit.Where(files => context.IsPublished(files) && !context.IsKnownAsRefused(files))
+            : FilesOnTrial(context)
+                .Where(files => context.IsPublished(files) && !context.IsKnownAsRefused(files))
                 .Select(files => RefusalOf(context, files))
                 .FirstOrDefault(refusal => refusal.Rejected is not null);
+
+    private static IEnumerable<ServerFiles> FilesOnTrial(ServerComparison context) =>
+        context.FilesToPublish is { } files ? context.FilesOfGit.Append(files) : context.FilesOfGit;
 
     private static (ShardLive? Shard, RejectedFiles? Rejected) RefusalOf(ServerComparison context, ServerFiles files)
     {

@@ -17,6 +17,12 @@ internal static class SuspectRules
             return null;
         }
 
+        // Whether the document itself is to blame shows with its fallback, which keeps nobody's change back.
+        if (context.Fallback is { } fallback && fallback.Digest != files.Digest)
+        {
+            return null;
+        }
+
         var changed = ChangedParts(context, files);
         var parts = changed.Where(part => part.Key != SuspectParts.Own).ToList();
         if (parts.Count == 0)
@@ -24,7 +30,7 @@ internal static class SuspectRules
             return null;
         }
 
-        // What the document itself says is tried without any of them first. That is known once they have been held back for it.
+        // Without a fallback the document itself is tried without any of them first. That is known once they were held back for it.
         var known = context.Live.Suspects;
         var isOwnTried = parts.Exists(part =>
             known.ByName.GetValueOrDefault(part.Key) is { IsReleased: true } one && one.Digest == part.Value
@@ -32,7 +38,11 @@ internal static class SuspectRules
         var isOwnSuspect = parts.Count < changed.Count && !isOwnTried;
         var held = isOwnSuspect || parts.Count == 1 ? parts : parts.Skip(parts.Count / 2).ToList();
         var error = !isOwnSuspect && parts.Count == 1 ? rejected.Error : null;
-        var suspects = held.Select(part => KeyValuePair.Create(part.Key, new SuspectPart(part.Value, context.PodsTemplate, error)));
+        var inGit = context.FilesOfGit.FirstOrDefault(context.IsKnownAsRefused) is { } refused ? context.PartsOf(refused) : null;
+        var suspects = held.ToDictionary(
+            part => part.Key,
+            part => new SuspectPart(part.Value, context.PodsTemplate, error) { DigestInGit = inGit?.GetValueOrDefault(part.Key) }
+        );
         return new(
             new ServerStep.Suspect(
                 known.With(suspects),
@@ -45,7 +55,9 @@ internal static class SuspectRules
 
     /// <summary>Once everything else is at work, parts that were only held back with others are tried.</summary>
     public static Act? TryAgain(ServerComparison context) =>
-        context.Live.Suspects.IsAnyUntried && context.Files is { } files && context.Live.Confirmed?.Digest == files.Digest
+        context.Live.Suspects.IsAnyUntried
+        && (context.FilesToPublish ?? context.Files) is { } files
+        && context.Live.Confirmed?.Digest == files.Digest
             ? new(new ServerStep.Suspect(context.Live.Suspects.Released(), "try what was held back together with others"))
             : null;
 

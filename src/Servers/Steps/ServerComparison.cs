@@ -31,6 +31,12 @@ public abstract class ServerComparison
     /// <summary>What git says for the release, the shards and the retention that run. Null if that is <see cref="DesiredFiles"/>.</summary>
     protected abstract ServerFiles? FilesForWhatRuns { get; }
 
+    /// <summary>
+    /// What git says of monitors, rules or receivers, with the servers' own document and its Secrets as they were last at work. Null while
+    /// nothing is refused.
+    /// </summary>
+    public abstract ServerFiles? Fallback { get; }
+
     /// <summary>Why nothing is done with what git says, and the remediation. Null if nothing is wrong.</summary>
     public abstract (string Reason, string Remediation)? RenderingFault { get; }
 
@@ -142,7 +148,7 @@ public abstract class ServerComparison
     /// <param name="isAllSo">Every replica answers, and everything that git asks for is in force.</param>
     public virtual ServersLive Remember(ServerFiles files, bool isAllSo, DateTimeOffset now)
     {
-        var loaded = Live with { Confirmed = files, Rejected = null };
+        var loaded = Live with { Confirmed = files, Rejected = IsRejected ? Live.Rejected : null };
         return isAllSo ? loaded with { Held = null, Reached = DesiredHash } : loaded;
     }
 
@@ -163,7 +169,7 @@ public abstract class ServerComparison
     /// <summary>Pods of the template that runs, or of the one that git asks for, have refused them.</summary>
     public bool IsKnownAsRefused(ServerFiles files) =>
         Live.Rejected is { IsDueAgain: false } rejected
-        && rejected.Digest == files.Digest
+        && (rejected.Digest == files.Digest || rejected.Fallback == files.Digest)
         && (rejected.Template is null || rejected.Template == PodsTemplate || rejected.Template == TemplateHash(0));
 
     /// <summary>Of the first shard, which stands for all: theirs differ in nothing but the shard's number.</summary>
@@ -238,9 +244,19 @@ public abstract class ServerComparison
 
     private bool IsUnchanged(ShardSetLive set) => IsAppliedAsAsked(set) && !Desired.RollsForRendering && set.Layout.Covers(Desired.Layout);
 
+    /// <summary>What is to be published. While git's files are refused, that is their fallback. Null if there is nothing to try.</summary>
+    public ServerFiles? FilesToPublish
+    {
+        get
+        {
+            var files = IsRejected ? Fallback : Files;
+            return files is null || IsKnownAsRefused(files) ? null : files;
+        }
+    }
+
     /// <summary>What every process is to load. Null while something else is about to be published.</summary>
     public ServerFiles? FilesToLoad =>
-        Files is { } files && !IsRejected && IsPublished(files) ? files
+        FilesToPublish is { } files && IsPublished(files) ? files
         : Live.Confirmed is { } confirmed && IsPublished(confirmed) ? confirmed
         : null;
 

@@ -10,8 +10,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
 /// Makes one configuration of an Alertmanager's documents and what they refer to. An AlertmanagerConfig that cannot be used stays as it was
-/// last at work (<see cref="FormerConfigs"/>), or is left out if it never was, with a note that names it; the others go on. What is wrong
-/// with the base refuses the whole, and what is at work stays.
+/// last at work (<see cref="FormerConfigs"/>), or is left out if it never was, with a note that names it; the others go on. While the base
+/// cannot be used, they are merged into the one that was last at work (<see cref="FormerBase"/>).
 /// </summary>
 /// <param name="cluster">What the cluster itself has to select from; null where only git is looked into.</param>
 internal sealed class ConfigurationAssembly(
@@ -30,25 +30,70 @@ internal sealed class ConfigurationAssembly(
         CancellationToken cancellationToken
     )
     {
-        var rendered = await RenderAsync(document, document.Version, live, cancellationToken);
-        var oldest = (live?.Replicas ?? [])
-            .Select(member => AlertmanagerVersion.TryParse(member.Server?.Version, out var version) ? version : document.Version)
-            .Append(document.Version)
-            .Min();
-        if (rendered.Files is null || oldest == document.Version)
+        var rendered = await RenderAsync(document, document.Version, live, formerBase: null, cancellationToken);
+        if (live is null)
         {
             return rendered;
         }
 
-        var older = (await RenderAsync(document, oldest, live, cancellationToken)).Files;
-        return older is null || older.Equals(rendered.Files) ? rendered : rendered with { ForWhatRuns = older };
+        var oldest = OldestRelease(document, live);
+        if (rendered.Files is not null && oldest != document.Version)
+        {
+            var older = (await RenderAsync(document, oldest, live, formerBase: null, cancellationToken)).Files;
+            rendered = rendered with { ForWhatRuns = rendered.Files.Equals(older) ? null : older };
+        }
+
+        if (!IsBaseSuspect(rendered, live) || await FallbackAsync(document, live, cancellationToken) is not { Files: { } files } fallback)
+        {
+            return rendered;
+        }
+
+        return rendered.Files is null
+            ? fallback with
+            {
+                Files = null,
+                Refusal = rendered.Refusal,
+                Fallback = files,
+            }
+            : rendered with
+            {
+                Fallback = files,
+            };
+    }
+
+    private static AlertmanagerVersion OldestRelease(AlertmanagerDocument document, AlertmanagerLive live) =>
+        live
+            .Replicas.Select(member => AlertmanagerVersion.TryParse(member.Server?.Version, out var version) ? version : document.Version)
+            .Append(document.Version)
+            .Min();
+
+    private static bool IsBaseSuspect(RenderedConfiguration rendered, AlertmanagerLive live) =>
+        live.Confirmed is { } confirmed
+        && (rendered.Files is null || live.HasRefusal || (rendered.MissingBase is not null && !BaseConfiguration.IsOfNobody(confirmed)));
+
+    /// <summary>Returns git's AlertmanagerConfigs in the base that was last at work. Null where that is not known.</summary>
+    private async Task<RenderedConfiguration?> FallbackAsync(
+        AlertmanagerDocument document,
+        AlertmanagerLive live,
+        CancellationToken cancellationToken
+    )
+    {
+        if (live.Confirmed is not { Spec: { } spec } confirmed || FormerBase.Read(confirmed) is not { } @base)
+        {
+            return null;
+        }
+
+        var former = document with { Spec = spec };
+        return await RenderAsync(former, OldestRelease(former, live), live, @base, cancellationToken);
     }
 
     /// <param name="version">Of the Alertmanager that is to read it.</param>
+    /// <param name="formerBase">What is merged into. Null for the base that the document names.</param>
     private async Task<RenderedConfiguration> RenderAsync(
         AlertmanagerDocument document,
         AlertmanagerVersion version,
         AlertmanagerLive? live,
+        BaseConfiguration? formerBase,
         CancellationToken cancellationToken
     )
     {
@@ -64,12 +109,7 @@ internal sealed class ConfigurationAssembly(
         BaseConfiguration @base;
         try
         {
-            if (await ServingFiles.FaultAsync(document, objects => contents.RequireAsync(objects, cancellationToken)) is { } unserved)
-            {
-                return Refuse(unserved);
-            }
-
-            @base = await rendering.RenderBaseAsync(known, cancellationToken);
+            @base = formerBase ?? await RenderBaseAsync();
         }
         catch (InvalidDataException unusable)
         {
@@ -118,6 +158,11 @@ internal sealed class ConfigurationAssembly(
                     + "which a Secret cannot hold; make it or its files smaller"
             )
             : new(files, null, configs.Verdicts, [.. configs.Notes]) { MissingBase = @base.Missing };
+
+        async Task<BaseConfiguration> RenderBaseAsync() =>
+            await ServingFiles.FaultAsync(document, objects => contents.RequireAsync(objects, cancellationToken)) is { } unserved
+                ? throw new InvalidDataException(unserved)
+                : await rendering.RenderBaseAsync(known, cancellationToken);
 
         RenderedConfiguration Refuse(string why) => new(null, why, configs.Verdicts, [.. configs.Notes]);
 

@@ -218,6 +218,7 @@ internal sealed class FormerConfigs(
             @base.Files.Concat(configs.Merged.SelectMany(config => config.Files)).DistinctBy(file => file.Key)
         ) with
         {
+            Spec = document.Spec,
             Sources = configs
                 .Merged.Where(config => config.Config.Location.Path != UnreadConfigs.UnknownFile)
                 .ToImmutableSortedDictionary(config => config.Config.Name, SourceOf, StringComparer.Ordinal),

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
@@ -26,6 +27,9 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
     /// The AlertmanagerConfigs that it is made of, by <c>NAMESPACE/NAME</c>. Null where an earlier release has written it down.
     /// </summary>
     public ImmutableSortedDictionary<string, ConfigSource>? Sources { get; init; }
+
+    /// <summary>The spec of the Alertmanager that it is made for. Null where an earlier release has written it down.</summary>
+    public SpecNode? Spec { get; init; }
 
     public override string Digest { get; } = DigestOf(Text);
 

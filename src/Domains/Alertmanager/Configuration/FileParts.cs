@@ -57,12 +57,12 @@ internal static class FileParts
     }
 
     /// <summary>Returns the AlertmanagerConfig that a name is of: it begins with that one's own.</summary>
-    private static string OwnerOf(ConfigNode? name) =>
+    public static string OwnerOf(ConfigNode? name) =>
         name is ConfigScalar { Text: var text } && text.Split('/') is [var space, var config, _, ..]
             ? $"{space}/{config}"
             : SuspectParts.Own;
 
-    private static IEnumerable<ConfigNode?> ReceiversIn(ConfigMapping route) =>
+    public static IEnumerable<ConfigNode?> ReceiversIn(ConfigMapping route) =>
         Items(route, "routes").SelectMany(ReceiversIn).Prepend(route["receiver"]);
 
     private static IEnumerable<ConfigMapping> Items(ConfigMapping of, string key) =>

@@ -20,6 +20,9 @@ public sealed record RenderedConfiguration(
     /// <summary>The same for the oldest release that runs. Null where <see cref="Files"/> are for that.</summary>
     public ConfigurationFiles? ForWhatRuns { get; init; }
 
+    /// <summary>The same AlertmanagerConfigs in the base that was last at work. Null while the base of now can be used.</summary>
+    public ConfigurationFiles? Fallback { get; init; }
+
     public static readonly RenderedConfiguration None = new(null, "nothing has been rendered yet", [], []);
 }
 

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;
@@ -18,6 +20,7 @@ public static class ConfirmedConfiguration
     private const string FilePrefix = "file.";
     private const string RejectedKey = "rejected.json";
     private const string SourcesKey = "sources.json";
+    private const string SpecKey = "spec.json";
 
     /// <summary>Limit of all entries of a Secret, with some room for their names.</summary>
     private const int MaxBytes = (1 << 20) - (4 << 10);
@@ -39,6 +42,7 @@ public static class ConfirmedConfiguration
         Add(FollowedDocument.Entry, document);
         Add(SourcesKey, confirmed?.Sources is { } sources ? JsonSerializer.SerializeToUtf8Bytes(sources) : null);
         Add(SuspectParts.Entry, suspects?.Write());
+        Add(SpecKey, confirmed?.Spec is { Exists: true } spec ? Encoding.UTF8.GetBytes(spec.ToString()) : null);
         return data;
 
         void Add(string key, byte[]? content)
@@ -64,6 +68,7 @@ public static class ConfirmedConfiguration
             ? new(text, files.Remove(ConfigurationFiles.ConfigurationKey))
             {
                 Sources = Read<Dictionary<string, ConfigSource>>(secret, SourcesKey)?.ToImmutableSortedDictionary(StringComparer.Ordinal),
+                Spec = Read<JsonObject>(secret, SpecKey) is { } spec ? SpecNode.Parse(spec.ToJsonString()) : null,
             }
             : null;
     }

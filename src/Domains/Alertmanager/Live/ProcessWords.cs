@@ -12,7 +12,14 @@ internal static class ProcessWords
     /// <param name="published">The configuration that lies in Kubernetes; null where there is none.</param>
     public static string Mask(string words, AlertmanagerLive live, string? published)
     {
-        string?[] texts = [published, live.Confirmed?.Text, live.Rendered.Files?.Text, live.Rendered.ForWhatRuns?.Text];
+        string?[] texts =
+        [
+            published,
+            live.Confirmed?.Text,
+            live.Rendered.Files?.Text,
+            live.Rendered.ForWhatRuns?.Text,
+            live.Rendered.Fallback?.Text,
+        ];
         return texts.OfType<string>().Distinct().Aggregate(words, SecretWords.MaskIn);
     }
 

@@ -16,7 +16,7 @@ internal static class AlertmanagerBlockers
     public static readonly BlockerRule SilencesInPod = new("silences-in-pod");
 
     /// <summary>No configuration can be made of what the documents of an Alertmanager name.</summary>
-    /// <remarks>Fix the document or the Secret that the message names; until then everything stays as it is.</remarks>
+    /// <remarks>Fix the document or the Secret that the message names; until then the base and the pods stay as they are.</remarks>
     public static readonly BlockerRule RenderingRefused = new("alertmanager-configuration");
 
     /// <summary>A running Alertmanager refuses the configuration, and there is no earlier one to go back to, or that one is back.</summary>

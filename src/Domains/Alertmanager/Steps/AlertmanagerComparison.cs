@@ -28,18 +28,21 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     /// <inheritdoc/>
     public override ConfigurationFiles? DesiredFiles => live.Rendered.Files;
 
-    /// <summary>What git says, as the oldest release that runs can read it. Null while what is at work has to stay.</summary>
+    /// <summary>What git says, as the oldest release that runs can read it. While the base cannot be used, that is the fallback.</summary>
     public override ConfigurationFiles? Files =>
-        RenderingFault is not null ? null
+        RenderingFault is not null ? Fallback
         : live.Rendered.ForWhatRuns is { } older && live.Replicas.Any(RunsOlderRelease) ? older
         : DesiredFiles;
 
     /// <inheritdoc/>
     protected override ConfigurationFiles? FilesForWhatRuns => live.Rendered.ForWhatRuns;
 
+    /// <inheritdoc/>
+    public override ConfigurationFiles? Fallback => live.Rendered.Fallback;
+
     /// <summary>The configuration that is in Kubernetes now. Null if there is none, or if its text is not known any more.</summary>
     public ConfigurationFiles? PublishedFiles =>
-        new[] { DesiredFiles, live.Rendered.ForWhatRuns, live.Confirmed }
+        new[] { DesiredFiles, live.Rendered.ForWhatRuns, Fallback, live.Confirmed }
             .OfType<ConfigurationFiles>()
             .FirstOrDefault(files => files.Digest == Published);
 
@@ -52,7 +55,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
             {
                 return (
                     live.Rendered.Refusal ?? "no configuration can be made",
-                    "Fix the document or the Secret that is named; until then everything stays as it is"
+                    "Fix the document or the Secret that is named; until then the base configuration and the pods stay as they are"
                 );
             }
 

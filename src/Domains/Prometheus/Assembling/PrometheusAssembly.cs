@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
-using System.Text;
 using GitOpsOperator.Domains.Prometheus.Checking;
-using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Specs.Kubernetes;
@@ -9,8 +6,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// From what git says to the files that pods read: selects, has promtool read every rule by itself, so that a bad one keeps nothing else
-/// out, renders with the values that the cluster has, and has promtool read the whole.
+/// Makes the files of a Prometheus in each form that may have to be loaded: as git says, for the pods that run while a change of them
+/// waits, and with its former settings while the new ones are refused.
 /// </summary>
 /// <param name="referenced">Null where there is no cluster to look into: then every value that is named counts as there.</param>
 /// <param name="cluster">Monitors, rules and namespaces' labels beside git; null where there is no cluster to look into.</param>
@@ -22,13 +19,7 @@ public sealed class PrometheusAssembly(
     TimeProvider? time = null
 )
 {
-    private static readonly string TooLarge =
-        $"with it the configuration and its certificates would be larger than {PrometheusLimits.ConfigurationBytes >> 10} KiB, which a "
-        + "Secret cannot hold";
-
-    private static readonly ImmutableDictionary<string, Replacement> None = ImmutableDictionary<string, Replacement>.Empty;
-
-    private readonly IncompleteParts _incomplete = new(time ?? TimeProvider.System);
+    private readonly FileAssembly _files = new(promtool, referenced, cluster, time ?? TimeProvider.System);
 
     public Task<RenderedFiles> RenderAsync(PrometheusDocument document, int shards, CancellationToken cancellationToken) =>
         RenderAsync(document, shards, live: null, cancellationToken);
@@ -42,263 +33,92 @@ public sealed class PrometheusAssembly(
         CancellationToken cancellationToken
     )
     {
-        var rendered = await RenderOnceAsync(document, shards, live, None, cancellationToken);
-        if (live is null || rendered.Files is not { } desired)
+        var rendered = await _files.RenderAsync(document, shards, live, former: null, cancellationToken);
+        if (live is null)
         {
             return rendered;
         }
 
-        var spec = RunningSpec.Of(document.Prometheus.Spec, live);
-        var files = spec is null ? desired : await ForWhatRunsAsync(desired, document, spec.Value, shards, live, cancellationToken);
-
-        // Rules in further ConfigMaps wait for pods that mount those. All others are loaded at once.
-        var mounted = MountedRuleMaps(live);
-        if (files is not null && files.Rules.Length > mounted)
+        if (rendered.Files is not { } desired)
         {
-            files = files with { Rules = files.Rules[..mounted] };
+            return await FallbackAsync(document, live, cancellationToken) is { } former
+                ? former with
+                {
+                    Files = null,
+                    Refusal = rendered.Refusal,
+                    ForWhatRuns = former.Files,
+                    Fallback = former.Files,
+                }
+                : rendered;
         }
 
-        return files is null || files.Digest == desired.Digest ? rendered : rendered with { ForWhatRuns = files };
+        var running = await ForWhatRunsAsync(desired, document, shards, live, cancellationToken);
+        var isOwnSuspect = live.HasRefusal && live.Confirmed?.Own != desired.Own;
+        return rendered with
+        {
+            ForWhatRuns = running?.Digest == desired.Digest ? null : running,
+            Fallback = isOwnSuspect ? (await FallbackAsync(document, live, cancellationToken))?.Files : null,
+        };
     }
-
-    /// <summary>Returns how many ConfigMaps of rules the pods can read, whether these exist or not.</summary>
-    private static int MountedRuleMaps(PrometheusLive? live) =>
-        (live?.Shards ?? [])
-            .Where(shard => shard.Set is { IsOthers: false })
-            .Select(shard => shard.Set!.Layout.RuleMaps)
-            .DefaultIfEmpty(PrometheusLayout.Smallest.RuleMaps)
-            .Min();
 
     /// <summary>Returns null where there is no configuration for what runs.</summary>
     /// <param name="desired">For the document as it is.</param>
     private async Task<PrometheusFiles?> ForWhatRunsAsync(
         PrometheusFiles desired,
         PrometheusDocument document,
-        SpecNode spec,
         int shards,
         PrometheusLive live,
         CancellationToken cancellationToken
     )
     {
-        document = document with { Prometheus = document.Prometheus with { Spec = spec } };
-        var divided = (int)(spec["shards"].WholeNumber ?? 1);
-        if ((await RenderOnceAsync(document, shards, live, None, cancellationToken)).Files is not { } files)
+        var files = RunningSpec.Of(document.Prometheus.Spec, live) is { } spec
+            ? (await _files.RenderAsync(WithSpec(document, spec), shards, live, former: null, cancellationToken)).Files
+            : desired;
+        if (files is null)
         {
             return null;
         }
 
-        // New shards begin with their own share. Until the others let go of it some targets are scraped twice, and none is missed.
-        if (divided < desired.Shards[0].ScrapingShards)
+        var mounted = PrometheusLayout.Mounted(live);
+        if (files.Jobs.Length > mounted.JobSecrets && live.Confirmed is { Shards: [{ ScrapingShards: > 0 }, ..] } confirmed)
         {
-            if (!files.Jobs.IsEmpty)
+            // Jobs wait for pods that have room for them, and rules do not.
+            files = confirmed with
             {
-                return null;
-            }
-
-            files = files with { Shards = [.. files.Shards.Take(divided), .. desired.Shards.Skip(divided)] };
-        }
-
-        return files;
-    }
-
-    /// <param name="replaced">
-    /// What takes the place of monitors that are too large, or that a running Prometheus refuses, by <c>Kind namespace/name</c>.
-    /// </param>
-    private async Task<RenderedFiles> RenderOnceAsync(
-        PrometheusDocument document,
-        int shards,
-        PrometheusLive? live,
-        ImmutableDictionary<string, Replacement> replaced,
-        CancellationToken cancellationToken
-    )
-    {
-        var prometheus = document.Prometheus;
-        var candidates = SelectionCandidates.Of(document, cluster);
-        var judged = candidates
-            .Objects.Select(item =>
-                (Item: item, Verdict: MonitorSelection.Evaluate(prometheus, item, candidates.LabelsOf(item.Key.Namespace)))
-            )
-            .ToList();
-        var selected = judged.Where(entry => entry.Verdict.IsSelected).Select(entry => entry.Item).ToArray();
-        var unread = UnreadObjects.Of(document, candidates.Objects, live?.Confirmed);
-        var input = SelectedObjects.InputOf(prometheus, selected, live?.Version) with { Kept = unread.Monitors };
-        var sound = await SoundRules.OfAsync(input, selected, unread.Rules, live, promtool, cancellationToken);
-        var selection = new SelectionVerdicts(document, candidates, live?.Confirmed);
-        foreach (var (item, verdict) in judged)
-        {
-            selection.Judge(item, verdict, sound);
-        }
-
-        selection.KeepUnread(unread.Monitors.Select(monitor => monitor.FullName).Concat(sound.Unread.Select(UnreadObjects.NameOf)));
-        ImmutableArray<string> notes =
-        [
-            .. candidates.NotesOn(selected.Select(item => item.Key).ToHashSet()),
-            .. sound.Notes,
-            .. promtool.Reader(input.Version) is null
-                ? new[] { $"there is no promtool of version {input.Version.Major} where this runs, to check what Prometheus gets" }
-                : [],
-        ];
-
-        var hasRules = prometheus.Spec["ruleSelector"].Exists;
-        var rules = hasRules ? RuleFile.Distribute(sound.Files, live?.Confirmed?.Rules ?? [], MountedRuleMaps(live)) : [];
-        var names = new PrometheusNames(document.Key);
-        var (rendering, fault) = await SoundRendering.OfAsync(
-            input.Without(replaced.Keys).With(replaced.Values.Select(one => one.Former).OfType<KeptMonitor>()) with
-            {
-                RuleFolders = [.. rules.Select((_, index) => names.RuleFolder(index))],
-            },
-            referenced,
-            new(document.Key, live?.Confirmed, _incomplete),
-            promtool,
-            cancellationToken
-        );
-        selection.Keep(rendering.Kept);
-        var reasons = replaced.ToLookup(one => one.Value.Former is null, one => KeyValuePair.Create(one.Key, one.Value.Why));
-        selection.Keep(reasons[false]);
-        selection.LeaveOut(reasons[true]);
-        selection.LeaveOut(rendering.LeftOut);
-        notes = [.. selection.Notes, .. notes];
-        if (rendering.Missing is { } missing)
-        {
-            return Refuse(missing);
-        }
-
-        var (rendered, assets) = (rendering.Result, rendering.Assets);
-        notes = notes.AddRange(rendered.Notes.Where(note => !note.Refuses).Select(note => $"{note.Job}: {note.Message}"));
-        if (rendered.Configuration is not { } configuration)
-        {
-            return Refuse(string.Join("; ", rendered.Notes.Where(note => note.Refuses).Select(note => $"{note.Job}: {note.Message}")));
-        }
-
-        var assetBytes = assets.Sum(asset => (long)Encoding.UTF8.GetByteCount(asset.Value));
-        var canDivide = !input.OnEachNode && VersionGates.ScrapeConfigFiles.Admits(input.Version);
-        var (rest, all) = (configuration.Without("scrape_configs"), (ConfigSequence)configuration["scrape_configs"]!);
-        var bytes = Encoding.UTF8.GetByteCount(ConfigWriter.Write(rest)) + all.Sum(job => (long)JobText.Of(job).Bytes) + assetBytes;
-        ImmutableArray<MarkedJobs> jobs =
-            canDivide && (bytes > PrometheusLimits.ConfigurationBytes || live?.Confirmed?.Jobs.IsEmpty == false)
-                ? RenderedJobs.Of(input).Divide(all, live?.Confirmed?.Jobs.Length ?? 0)
-                : [];
-        if (!jobs.IsEmpty)
-        {
-            configuration = rest;
-            configuration.Add("scrape_config_files", ConfigSequence.OfTexts([JobFiles.Pattern(jobs.Length)]));
-        }
-        else if (!canDivide && bytes > PrometheusLimits.ConfigurationBytes * PrometheusLimits.WarnedShare)
-        {
-            notes = notes.Add(
-                $"the configuration has {bytes >> 10} of {PrometheusLimits.ConfigurationBytes >> 10} KiB, which is all that Prometheus "
-                    + $"{input.Version} can have; {VersionGates.ScrapeConfigFiles.Range} can have any number of monitors"
-            );
-        }
-
-        var texts = Enumerable.Range(0, shards).Select(shard => Mark(configuration, shard, input, assets, jobs)).ToImmutableArray();
-        var excess = Encoding.UTF8.GetByteCount(texts[0].Text) + assetBytes - PrometheusLimits.ConfigurationBytes;
-        if (excess > 0 && LargeMonitors.Choose(excess, assets, rendered.Uses, live?.Confirmed) is { IsEmpty: false } large)
-        {
-            var smaller = large.Select(one => KeyValuePair.Create(one.Key, new Replacement(one.Value, TooLarge)));
-            return await RenderOnceAsync(document, shards, live, replaced.AddRange(smaller), cancellationToken);
-        }
-
-        var remediation = canDivide
-            ? "certificates, or the jobs of one monitor, are too large"
-            : "select fewer monitors, or give a newer version";
-        var refusal =
-            excess > 0
-                ? $"the configuration with its certificates is larger than {PrometheusLimits.ConfigurationBytes >> 10} KiB, which a Secret "
-                    + $"cannot hold; {remediation}"
-            : texts.Sum(text => (long)text.Text.Length + assetBytes) + jobs.Sum(one => (long)one.Text.Length) + rules.Sum(SizeOf)
-            > PrometheusLimits.AllFilesBytes
-                ? $"all files of its {shards} shards together are larger than {PrometheusLimits.AllFilesBytes >> 20} MiB, more than "
-                    + "is kept to go back to; give fewer shards or rules"
-            : fault is { IsUnknown: false } && !promtool.IsOlder(input.Version) ? $"promtool refuses the configuration: {fault.Text}"
-            : null;
-        if (fault is not null && refusal is null)
-        {
-            notes = notes.Add(
-                $"promtool {promtool.Reader(input.Version)} does not know all that Prometheus {input.Version} may, so that it "
-                    + $"judges the configuration: {fault.Text}"
-            );
-        }
-
-        if (refusal is not null)
-        {
-            return Refuse(refusal);
-        }
-
-        var files = new PrometheusFiles(texts, rules)
-        {
-            ShownLater = ShownLater(rendering.Shown, isDivided: !jobs.IsEmpty, input.Spec),
-            Jobs = jobs,
-            Sources = selection.Sources,
-        };
-        var suspects = SuspectsIn(files, live).Where(one => !replaced.ContainsKey(one.Key)).ToImmutableDictionary();
-        return suspects.IsEmpty
-            ? new(files, null, selection.All, notes)
-            : await RenderOnceAsync(document, shards, live, replaced.AddRange(suspects), cancellationToken);
-
-        // The fault is of the Prometheus itself, and no reason to keep anybody's rules out: they are files of their own.
-        RenderedFiles Refuse(string why) =>
-            new(null, why, selection.All, notes)
-            {
-                ForWhatRuns =
-                    live?.Confirmed is { } confirmed && confirmed.Rules.Length == rules.Length
-                        ? confirmed with
-                        {
-                            Rules = rules,
-                            Sources = selection.Sources,
-                        }
-                        : null,
+                Rules = [.. files.Rules.Take(confirmed.Rules.Length)],
+                Sources = files.Sources,
             };
-    }
-
-    /// <summary>Returns the monitors that a running Prometheus has refused as they are now.</summary>
-    private static IEnumerable<KeyValuePair<string, Replacement>> SuspectsIn(PrometheusFiles files, PrometheusLive? live)
-    {
-        if (live is null || live.Suspects.ByName.IsEmpty)
-        {
-            return [];
         }
 
-        var former = MonitorsAtWork.Of(live.Confirmed);
-        return from monitor in MonitorsAtWork.Of(files).Keys
-            let why = live.WhyHeld(monitor, FileParts.Of(files)[monitor])
-            where why is not null
-            select KeyValuePair.Create(monitor, new Replacement(former.GetValueOrDefault(monitor), why));
+        return WithMountedRules(files, mounted).WithNewShardsOf(desired);
     }
 
-    private static long SizeOf(MarkedRules rules) => rules.Files.Sum(file => (long)file.Value.Length);
-
-    /// <summary>By itself, so that nothing else of the rendering is kept for it.</summary>
-    private static Lazy<string?> ShownLater(ConfigMapping? tree, bool isDivided, SpecNode spec) =>
-        new(() =>
-            tree is null ? null
-            : isDivided ? JobText.Join(tree.Without("scrape_configs"), (ConfigSequence)tree["scrape_configs"]!, spec)
-            : ShardConfiguration.TextOf(tree, 0, spec)
-        );
-
-    /// <summary>A shard that there is to be no more is kept for its history, and scrapes nothing.</summary>
-    private static MarkedText Mark(
-        ConfigMapping configuration,
-        int shard,
-        RenderingInput input,
-        ImmutableSortedDictionary<string, string> assets,
-        ImmutableArray<MarkedJobs> jobs
-    )
+    /// <summary>Returns git's monitors and rules with the settings that were last at work. Null where pods cannot get such files.</summary>
+    private async Task<RenderedFiles?> FallbackAsync(PrometheusDocument document, PrometheusLive live, CancellationToken cancellationToken)
     {
-        var scraping = (int)Math.Max(1, input.Spec["shards"].WholeNumber ?? 1);
-        var isKept = shard >= scraping;
-        var mapping = ShardConfiguration.Of(configuration, shard, input.Spec);
-        mapping = isKept ? mapping.Without("scrape_configs").Without("scrape_config_files") : mapping;
+        if (live.Confirmed is not { Own: { } own } confirmed)
+        {
+            return null;
+        }
 
-        var digest = Digests.Of([
-            ConfigWriter.Write(mapping),
-            .. assets.SelectMany(asset => new[] { asset.Key, asset.Value }),
-            .. isKept ? [] : jobs.Select(one => one.Digest),
-        ]);
-        ConfigurationMark.AddTo(mapping, digest, isKept ? 0 : scraping, input.IsAgent);
-        return new(digest, ConfigWriter.Write(mapping)) { Assets = assets };
+        var spec = RunningSpec.Of(own.Spec, live) ?? own.Spec;
+        var rendered = await _files.RenderAsync(WithSpec(document, spec), confirmed.Shards.Length, live, own, cancellationToken);
+        var mounted = PrometheusLayout.Mounted(live);
+        return rendered.Files is { } files && files.Jobs.Length <= mounted.JobSecrets
+            ? rendered with
+            {
+                Files = WithMountedRules(files, mounted),
+            }
+            : null;
     }
 
-    /// <param name="Former">The monitor as it was last at work. Null if it is left out.</param>
-    private sealed record Replacement(KeptMonitor? Former, string Why);
+    /// <summary>Rules in further ConfigMaps wait for pods that mount those. All others are loaded at once.</summary>
+    private static PrometheusFiles WithMountedRules(PrometheusFiles files, FileLayout mounted) =>
+        files.Rules.Length > mounted.RuleMaps ? files with { Rules = files.Rules[..mounted.RuleMaps] } : files;
+
+    private static PrometheusDocument WithSpec(PrometheusDocument document, SpecNode spec) =>
+        document with
+        {
+            Prometheus = document.Prometheus with { Spec = spec },
+        };
 }

@@ -29,6 +29,12 @@ internal static class RunningSpec
         if (spec["replicas"].WholeNumber != 0 && live.WaitsForShares((int)(spec["shards"].WholeNumber ?? 1)))
         {
             changed["shards"] = first.ScrapingShards;
+
+            // Fewer shards than git's zones need would leave a zone to nobody.
+            if (live.Confirmed.Own?.Spec["shardingStrategy"] is { } strategy)
+            {
+                changed["shardingStrategy"] = strategy.Exists ? JsonNode.Parse(strategy.ToString()) : null;
+            }
         }
 
         if (VersionGates.Storage.Retention.Admits(runs) && LongestKept(spec, live) is { } kept)

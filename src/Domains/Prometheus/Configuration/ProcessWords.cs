@@ -14,11 +14,8 @@ internal static class ProcessWords
         string?[] texts =
         [
             Published(view, desired, shard),
-            live.Confirmed?.Shards.ElementAtOrDefault(shard)?.Text,
-            live.Rendered.Files?.Shards.ElementAtOrDefault(shard)?.Text,
-            live.Rendered.ForWhatRuns?.Shards.ElementAtOrDefault(shard)?.Text,
-            .. live.Confirmed?.Jobs.Select(jobs => jobs.Text) ?? [],
-            .. live.Rendered.Files?.Jobs.Select(jobs => jobs.Text) ?? [],
+            .. live.KnownFiles.Select(files => files.Shards.ElementAtOrDefault(shard)?.Text),
+            .. live.KnownFiles.SelectMany(files => files.Jobs).Select(jobs => jobs.Text),
         ];
         return texts.OfType<string>().DefaultIfEmpty("").Distinct().Aggregate(words, ConfigurationSecrets.MaskIn);
     }

@@ -59,6 +59,9 @@ public sealed class ReferencedValues
 /// <param name="IsSecret">Otherwise it is of a ConfigMap.</param>
 public readonly record struct ValueReference(bool IsSecret, string Namespace, string Name, string Key)
 {
+    /// <summary>The name under which its value is stored with the files that were last at work.</summary>
+    public string StoredName => $"{(IsSecret ? "secret" : "configmap")}/{Namespace}/{Name}/{Key}";
+
     public override string ToString() => $"{(IsSecret ? "Secret" : "ConfigMap")} {Namespace}/{Name}, key {Key}";
 }
 

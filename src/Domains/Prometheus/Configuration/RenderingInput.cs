@@ -38,6 +38,9 @@ public sealed record RenderingInput
 
     public ReferencedValues Values { get; init; } = ReferencedValues.None;
 
+    /// <summary>Values for the Prometheus' own sections as they were last at work. Null where they are read from the cluster.</summary>
+    public ImmutableSortedDictionary<string, string>? OwnValues { get; init; }
+
     /// <summary>YAML lists that <c>additionalScrapeConfigs</c> and its like point to; null where there is none.</summary>
     public string? AdditionalScrapeConfigs { get; init; }
 

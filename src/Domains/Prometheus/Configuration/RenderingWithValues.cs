@@ -28,6 +28,9 @@ internal sealed record RenderingWithValues(
     /// <summary>Monitors that stay as they were last at work, and why, by <c>Kind namespace/name</c>.</summary>
     public ImmutableDictionary<string, string> Kept { get; init; } = ImmutableDictionary<string, string>.Empty;
 
+    /// <summary>The values that the Prometheus' own sections have taken, by <see cref="ValueReference.StoredName"/>.</summary>
+    public ImmutableSortedDictionary<string, string> OwnValues { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
     private const int MaxAtOnce = 8;
 
     /// <exception cref="KubernetesCallException">The API server refused to say what something holds.</exception>
@@ -40,13 +43,16 @@ internal sealed record RenderingWithValues(
     {
         ImmutableArray<Fragment> fragments = [.. Fragment.Fields.Select(field => Fragment.Of(input, field)).OfType<Fragment>()];
         var bare = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Assumed });
-        var web = PrometheusServer.Web(input.Spec);
+        ImmutableArray<ValueUse> configured = [.. bare.Uses, .. fragments.Select(fragment => fragment.Use)];
+
+        // No pod is changed while former settings are at work, so what only pods need may be missing.
+        var isForPods = input.OwnValues is null;
+        var web = isForPods ? PrometheusServer.Web(input.Spec) : null;
         ImmutableArray<ValueUse> uses =
         [
-            .. bare.Uses,
-            .. fragments.Select(fragment => fragment.Use),
+            .. configured,
             .. web?.Entries.Select(named => Use(input.Namespace, named)) ?? [],
-            .. ThanosBlocks.Uses(input.Spec, input.Namespace),
+            .. isForPods ? ThanosBlocks.Uses(input.Spec, input.Namespace) : [],
         ];
         if (referenced is null || uses.IsEmpty)
         {
@@ -60,7 +66,7 @@ internal sealed record RenderingWithValues(
             );
         }
 
-        var (values, forbidden) = await ReadAsync(uses, referenced, cancellationToken);
+        var (values, forbidden) = await ReadAsync(uses, input.OwnValues, referenced, cancellationToken);
         var missing = uses.Where(use =>
                 FaultOf(use, values) is not null && !fragments.Any(fragment => fragment.IsOptional && fragment.Use == use)
             )
@@ -111,6 +117,13 @@ internal sealed record RenderingWithValues(
         )
         {
             Kept = kept.ToImmutableDictionary(former => former.Monitor.FullName, former => former.Why),
+            OwnValues = OwnReferences(configured)
+                .Where(reference => values.Find(reference) is not null)
+                .ToImmutableSortedDictionary(
+                    reference => reference.StoredName,
+                    reference => values.Find(reference)!,
+                    StringComparer.Ordinal
+                ),
         };
 
         string? Text(string field) =>
@@ -158,16 +171,27 @@ internal sealed record RenderingWithValues(
             .DistinctBy(file => file.Key)
             .ToImmutableSortedDictionary(StringComparer.Ordinal);
 
+    private static IEnumerable<ValueReference> OwnReferences(IEnumerable<ValueUse> uses) =>
+        uses.Where(use => MonitorOf(use.Job) is null).Select(use => use.Reference).Distinct();
+
+    /// <param name="own">As <see cref="RenderingInput.OwnValues"/>.</param>
     private static async Task<(ReferencedValues Values, HashSet<ValueReference> Forbidden)> ReadAsync(
         ImmutableArray<ValueUse> uses,
+        ImmutableSortedDictionary<string, string>? own,
         IReferencedObjects referenced,
         CancellationToken cancellationToken
     )
     {
+        ValueReference[] kept = own is null ? [] : [.. OwnReferences(uses)];
         var byObject = uses.Select(use => use.Reference)
-            .Distinct()
+            .Except(kept)
             .ToLookup(reference => new ReferencedObject(reference.IsSecret, reference.Namespace, reference.Name));
         var values = ImmutableDictionary.CreateBuilder<ValueReference, string>();
+        foreach (var reference in kept.Where(reference => own!.ContainsKey(reference.StoredName)))
+        {
+            values[reference] = own![reference.StoredName];
+        }
+
         var forbidden = new HashSet<ValueReference>();
         foreach (var some in byObject.Chunk(MaxAtOnce))
         {

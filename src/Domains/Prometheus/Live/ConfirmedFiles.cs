@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.IO.Compression;
 using System.Text.Json;
+using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
@@ -41,9 +42,9 @@ public static class ConfirmedFiles
                         confirmed.Shown
                     )
                     {
-                        Jobs = confirmed.Jobs.IsEmpty
-                            ? null
-                            : [.. confirmed.Jobs.Select(jobs => new StoredText(jobs.Digest, jobs.Text, null))],
+                        Jobs = Store(confirmed.Jobs),
+                        JobsOfNewShards = Store(confirmed.JobsOfNewShards),
+                        Own = confirmed.Own is { } own ? new(own.Spec.ToString(), new(own.Values)) : null,
                         Sources = confirmed.Sources is null ? null : new(confirmed.Sources),
                     }
                 )
@@ -78,7 +79,11 @@ public static class ConfirmedFiles
             )
             {
                 Shown = stored.Shown,
-                Jobs = [.. stored.Jobs?.Select(jobs => new MarkedJobs(jobs.Digest, jobs.Text)) ?? []],
+                Jobs = Jobs(stored.Jobs),
+                JobsOfNewShards = Jobs(stored.JobsOfNewShards),
+                Own = stored.Own is { } own
+                    ? new(SpecNode.Parse(own.Spec), own.Values.ToImmutableSortedDictionary(StringComparer.Ordinal))
+                    : null,
                 Sources = stored.Sources?.ToImmutableSortedDictionary(StringComparer.Ordinal),
             }
             : null;
@@ -111,6 +116,12 @@ public static class ConfirmedFiles
             return null;
         }
     }
+
+    private static List<StoredText>? Store(ImmutableArray<MarkedJobs> jobs) =>
+        jobs.IsEmpty ? null : [.. jobs.Select(one => new StoredText(one.Digest, one.Text, null))];
+
+    private static ImmutableArray<MarkedJobs> Jobs(List<StoredText>? stored) =>
+        [.. stored?.Select(jobs => new MarkedJobs(jobs.Digest, jobs.Text)) ?? []];
 
     private static MarkedText Text(StoredText stored) =>
         new(stored.Digest, stored.Text)
@@ -152,7 +163,13 @@ public static class ConfirmedFiles
         public List<StoredText>? Jobs { get; init; }
 
         public Dictionary<string, string>? Sources { get; init; }
+
+        public List<StoredText>? JobsOfNewShards { get; init; }
+
+        public StoredOwn? Own { get; init; }
     }
+
+    private sealed record StoredOwn(string Spec, Dictionary<string, string> Values);
 
     private sealed record StoredText(string Digest, string Text, Dictionary<string, string>? Assets);
 

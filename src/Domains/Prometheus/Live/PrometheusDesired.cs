@@ -91,6 +91,9 @@ public sealed record RenderedFiles(
     /// The same monitors and rules for the release, the shards and the retention that run now. Null where <see cref="Files"/> are.
     /// </summary>
     public PrometheusFiles? ForWhatRuns { get; init; }
+
+    /// <summary>The same monitors and rules with the settings that were last at work. Null while none are refused.</summary>
+    public PrometheusFiles? Fallback { get; init; }
 }
 
 /// <summary>One object, and whether this Prometheus has it.</summary>

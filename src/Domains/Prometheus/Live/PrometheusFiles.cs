@@ -43,8 +43,41 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     /// </summary>
     public ImmutableSortedDictionary<string, string>? Sources { get; init; }
 
-    /// <summary>Those of one shard.</summary>
-    public ImmutableArray<MarkedJobs> JobsOf(int shard) => Shards[shard].Scrapes ? Jobs : [];
+    /// <summary>The jobs of new shards, which divide targets among more shards than the others do yet.</summary>
+    public ImmutableArray<MarkedJobs> JobsOfNewShards { get; init; } = [];
+
+    /// <summary>Null where an earlier release has written the files down.</summary>
+    public OwnSettings? Own { get; init; }
+
+    /// <summary>Returns the jobs beside the configuration of one shard.</summary>
+    public ImmutableArray<MarkedJobs> JobsOf(int shard)
+    {
+        if (!Shards[shard].Scrapes)
+        {
+            return [];
+        }
+
+        return IsNewShard(shard) ? JobsOfNewShards : Jobs;
+    }
+
+    /// <summary>Returns whether a shard has its share of the targets while the first one still has them, too.</summary>
+    public bool IsNewShard(int shard) => shard > 0 && Shards[shard].ScrapingShards > Shards[0].ScrapingShards;
+
+    /// <summary>
+    /// Returns the same with the further shards of other files. These begin with their own share: until the others let go of it some
+    /// targets are scraped twice, and none is missed.
+    /// </summary>
+    public PrometheusFiles WithNewShardsOf(PrometheusFiles desired)
+    {
+        var divided = Shards[0].ScrapingShards;
+        return divided >= desired.Shards[0].ScrapingShards
+            ? this
+            : this with
+            {
+                Shards = [.. Shards.Take(divided), .. desired.Shards.Skip(divided)],
+                JobsOfNewShards = desired.Jobs,
+            };
+    }
 
     /// <summary>Of everything together.</summary>
     public override string Digest => Combine(Shards.Select(shard => shard.Digest), Rules.Select(rules => rules.Digest));

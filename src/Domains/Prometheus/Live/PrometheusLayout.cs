@@ -36,6 +36,15 @@ public static class PrometheusLayout
         return live.Shards.Select(shard => shard.Set?.Layout).OfType<FileLayout>().Aggregate(layout, (all, one) => all.With(one));
     }
 
+    /// <summary>Returns what the pods of all shards can read. Where no set is ours yet, new pods get room for any number of jobs.</summary>
+    public static FileLayout Mounted(PrometheusLive? live)
+    {
+        var layouts = (live?.Shards ?? []).Where(shard => shard.Set is { IsOthers: false }).Select(shard => shard.Set!.Layout).ToList();
+        return layouts.Count == 0
+            ? new(Smallest.RuleMaps, MaxJobSecrets)
+            : new(layouts.Min(layout => layout.RuleMaps), layouts.Min(layout => layout.JobSecrets));
+    }
+
     /// <summary>As a pod has it, or the template of pods.</summary>
     public static FileLayout Of(V1PodSpec? pod, PrometheusNames names) =>
         new(

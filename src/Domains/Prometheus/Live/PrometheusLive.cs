@@ -72,6 +72,10 @@ public sealed record PrometheusLive : ServersLive
     /// <summary>What git's documents come to, with what the cluster has of what they name; the observer does not fill it in.</summary>
     public RenderedFiles Rendered { get; init; } = RenderedFiles.None;
 
+    /// <summary>All files whose text is at hand.</summary>
+    public IEnumerable<PrometheusFiles> KnownFiles =>
+        new[] { Rendered.Files, Rendered.ForWhatRuns, Rendered.Fallback, Confirmed }.OfType<PrometheusFiles>();
+
     /// <inheritdoc/>
     public override string? PublishedDigest =>
         Shards.All(shard => shard.ConfigurationDigest is null)

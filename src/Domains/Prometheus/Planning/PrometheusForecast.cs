@@ -53,6 +53,7 @@ public static class PrometheusForecast
                 .. release is null ? [] : new[] { $"nothing is begun yet: {release.Reason}. {release.Remediation}" },
                 .. UpgradeAdvice.Of(desired, start),
                 .. ThanosAdvice.Of(desired, start),
+                .. ShardingAdvice.Of(desired, start),
                 .. WebAdvice.Of(desired, start),
                 .. others > 0 ? new[] { $"{others} more agents are restarted in the same way, one after the other" } : [],
                 .. start.Rendered.Notes,

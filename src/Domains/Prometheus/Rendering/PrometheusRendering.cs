@@ -126,20 +126,23 @@ public static partial class PrometheusRendering
 
     /// <summary>Some of a shard's jobs, where its configuration does not hold them.</summary>
     /// <param name="generation">As above.</param>
-    public static V1Secret Jobs(PrometheusDesired desired, PrometheusFiles files, int shard, int index, string? generation = null) =>
-        new()
+    public static V1Secret Jobs(PrometheusDesired desired, PrometheusFiles files, int shard, int index, string? generation = null)
+    {
+        // The zone of a shard is put in by the spec that its configuration was made of, which need not be git's.
+        var spec = files.Own is { } own && !files.IsNewShard(shard) ? own.Spec : desired.Spec;
+        var jobs = files.JobsOf(shard);
+        return new()
         {
             ApiVersion = "v1",
             Kind = "Secret",
-            Metadata = Metadata(desired, desired.Names.Jobs(shard, index), files.Jobs[index].Digest, generation),
+            Metadata = Metadata(desired, desired.Names.Jobs(shard, index), jobs[index].Digest, generation),
             Type = "Opaque",
             Data = new Dictionary<string, byte[]>
             {
-                [JobFiles.NameOf(index, files.Jobs.Length)] = Encoding.UTF8.GetBytes(
-                    JobFiles.Write(files.Jobs[index], index, shard, desired.Spec, generation)
-                ),
+                [JobFiles.NameOf(index, jobs.Length)] = Encoding.UTF8.GetBytes(JobFiles.Write(jobs[index], index, shard, spec, generation)),
             },
         };
+    }
 
     /// <param name="generation">As above.</param>
     public static V1ConfigMap Rules(PrometheusDesired desired, PrometheusFiles files, int index, string? generation = null) =>

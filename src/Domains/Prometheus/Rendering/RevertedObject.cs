@@ -55,21 +55,20 @@ internal static class RevertedObject
 
     /// <summary>A shard's configuration as it was written; null where it is not there, or its text is not known any more.</summary>
     public static V1Secret? Configuration(PrometheusDesired desired, PrometheusLive live, ShardLive shard, string? generation = null) =>
-        shard.ConfigurationDigest is { } digest
-        && Known(live).FirstOrDefault(files => files.Shards.ElementAtOrDefault(shard.Index)?.Digest == digest) is { } files
+        PublishedFor(shard, live) is { } files
             ? PrometheusRendering.Configuration(desired, files, shard.Index, generation ?? shard.ConfigurationGeneration)
             : null;
 
     /// <summary>Some of its jobs as they were written; null as above.</summary>
     public static V1Secret? Jobs(PrometheusDesired desired, PrometheusLive live, ShardLive shard, int index, string? generation = null) =>
-        Known(live).FirstOrDefault(files => files.Jobs.ElementAtOrDefault(index)?.Digest == shard.FurtherFiles[index].Digest) is { } files
+        PublishedFor(shard, live) is { } files && index < files.JobsOf(shard.Index).Length
             ? PrometheusRendering.Jobs(desired, files, shard.Index, index, generation ?? shard.FurtherFiles[index].Generation)
             : null;
 
     /// <summary>Rules as they were written; null as above.</summary>
     public static V1ConfigMap? Rules(PrometheusDesired desired, PrometheusLive live, int index, string? generation = null) =>
         live.RuleDigests[index] is { } digest
-        && Known(live).FirstOrDefault(files => files.Rules.ElementAtOrDefault(index)?.Digest == digest) is { } files
+        && live.KnownFiles.FirstOrDefault(files => files.Rules.ElementAtOrDefault(index)?.Digest == digest) is { } files
             ? PrometheusRendering.Rules(desired, files, index, generation ?? live.RuleGenerations.ElementAtOrDefault(index))
             : null;
 
@@ -108,7 +107,8 @@ internal static class RevertedObject
         };
     }
 
-    /// <summary>The files whose text is at hand.</summary>
-    private static IEnumerable<PrometheusFiles> Known(PrometheusLive live) =>
-        new[] { live.Rendered.Files, live.Rendered.ForWhatRuns, live.Confirmed }.OfType<PrometheusFiles>();
+    private static PrometheusFiles? PublishedFor(ShardLive shard, PrometheusLive live) =>
+        shard.ConfigurationDigest is { } digest
+            ? live.KnownFiles.FirstOrDefault(files => files.Shards.ElementAtOrDefault(shard.Index)?.Digest == digest)
+            : null;
 }

@@ -14,11 +14,14 @@ internal static partial class SelectedParts
     public static IEnumerable<PartReport> Of(PrometheusDesired desired, PrometheusLive live)
     {
         var (atWork, files) = (live.Confirmed, live.Rendered.Files);
-        var (before, after) =
-            atWork is null || files is null || atWork.Digest == files.Digest ? ([], []) : (TextsOf(atWork), TextsOf(files));
+        var isAllAtWork = atWork is not null && atWork.Digest == files?.Digest;
+        var isFallbackAtWork = atWork is not null && atWork.Digest == live.Rendered.Fallback?.Digest;
+        var before = atWork is null || isAllAtWork ? null : TextsOf(atWork);
+        var after = before is null || files is null ? null : TextsOf(files);
         foreach (var item in live.Rendered.Selection)
         {
-            var isThere = atWork is not null && files is not null && TextOf(before, item) == TextOf(after, item);
+            var isThere =
+                isAllAtWork || (TextOf(before, item) is { Length: > 0 } text && (isFallbackAtWork || text == TextOf(after, item)));
             yield return new(
                 item.Name,
                 item.Place,
@@ -37,10 +40,10 @@ internal static partial class SelectedParts
     private static string PathOf(string place) => place[..Math.Max(0, place.LastIndexOf(':'))];
 
     /// <summary>Two rules whose files would have the same name have them by turns (<see cref="RuleFile.NamesOf"/>).</summary>
-    private static string? TextOf(Dictionary<string, string> texts, SelectedObject item) =>
+    private static string? TextOf(Dictionary<string, string>? texts, SelectedObject item) =>
         item.Name.Split(' ', '/') is [var kind, var space, var name] && kind == MonitoringKind.PrometheusRule.Name
-            ? texts.GetValueOrDefault($"{space}-{name}.yaml") + texts.GetValueOrDefault($"{space}_{name}.yaml")
-            : texts.GetValueOrDefault(item.Name);
+            ? texts?.GetValueOrDefault($"{space}-{name}.yaml") + texts?.GetValueOrDefault($"{space}_{name}.yaml")
+            : texts?.GetValueOrDefault(item.Name);
 
     /// <summary>Jobs by the monitor that they are of, and files of rules by their name.</summary>
     private static Dictionary<string, string> TextsOf(PrometheusFiles files)
@@ -49,11 +52,12 @@ internal static partial class SelectedParts
             .Rules.SelectMany(map => map.Files)
             .Where(file => file.Key != RuleFile.MarkerFile)
             .ToDictionary(StringComparer.Ordinal);
-        foreach (var job in Job().Split(files.Shards[0].Text).Skip(1))
+        var withJobs = files.Jobs.Select(jobs => jobs.Text).Prepend(files.Shards[0].Text);
+        foreach (var job in withJobs.SelectMany(text => Job().Split(text).Skip(1)))
         {
             if (RenderingWithValues.MonitorOf(job[..Math.Max(0, job.IndexOf('\n', StringComparison.Ordinal))]) is { } monitor)
             {
-                texts[monitor] = texts.GetValueOrDefault(monitor) + End().Split(job)[0];
+                texts[monitor] = texts.GetValueOrDefault(monitor) + End().Split(job)[0].TrimEnd('\n');
             }
         }
 

@@ -17,7 +17,7 @@ internal static class PrometheusBlockers
     public static readonly BlockerRule OtherMode = new("other-mode");
 
     /// <summary>No configuration can be made from the documents.</summary>
-    /// <remarks>Fix the document that the message names; until then everything stays as it is.</remarks>
+    /// <remarks>Fix the document that the message names; until then the Prometheus' own settings and its pods stay as they are.</remarks>
     public static readonly BlockerRule RenderingRefused = new("rendering-refused");
 
     /// <summary>Prometheus refuses its configuration at start, and there is no other one to go back to.</summary>

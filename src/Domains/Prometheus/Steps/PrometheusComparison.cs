@@ -37,11 +37,14 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     protected override PrometheusFiles? FilesForWhatRuns => live.Rendered.ForWhatRuns;
 
     /// <inheritdoc/>
+    public override PrometheusFiles? Fallback => live.Rendered.Fallback;
+
+    /// <inheritdoc/>
     public override (string Reason, string Remediation)? RenderingFault =>
         DesiredFiles is null
             ? (
                 live.Rendered.Refusal ?? "no configuration can be made",
-                "Fix the document that is named; until then everything but rules stays as it is"
+                "Fix the document that is named; until then its own settings and its pods stay as they are"
             )
             : null;
 
@@ -161,7 +164,8 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
 
     /// <inheritdoc/>
     protected override bool IsMoreToRemember =>
-        live.Confirmed!.Sources is null || Shown.Any(shown => live.Shown.GetValueOrDefault(shown.Key)?.Of != shown.Value.Of);
+        live.Confirmed is { Sources: null } or { Own: null }
+        || Shown.Any(shown => live.Shown.GetValueOrDefault(shown.Key)?.Of != shown.Value.Of);
 
     /// <inheritdoc/>
     public override PrometheusLive Remember(ServerFiles files, bool isAllSo, DateTimeOffset now)

@@ -108,9 +108,7 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     private static string? GenerationAfter(PrometheusLive live) => live.Confirmed is null ? null : NextGeneration;
 
     private static int ScrapingShards(PrometheusLive live, ShardLive shard) =>
-        new[] { live.Rendered.Files, live.Rendered.ForWhatRuns, live.Confirmed }
-            .OfType<PrometheusFiles>()
-            .Select(files => files.Shards.ElementAtOrDefault(shard.Index))
+        live.KnownFiles.Select(files => files.Shards.ElementAtOrDefault(shard.Index))
             .FirstOrDefault(text => text?.Digest == shard.ConfigurationDigest)
             ?.ScrapingShards
         ?? 0;

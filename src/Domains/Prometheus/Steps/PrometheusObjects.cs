@@ -75,9 +75,10 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
     {
         var (objects, files) = (writing.Execution.Objects, writing.Files);
         var there = live.Shard(shard)?.FurtherFiles ?? [];
-        for (var index = 0; index < files.JobsOf(shard).Length; index++)
+        var jobs = files.JobsOf(shard);
+        for (var index = 0; index < jobs.Length; index++)
         {
-            if (writing.Step.Writes(there.ElementAtOrDefault(index)?.Digest, files.Jobs[index].Digest))
+            if (writing.Step.Writes(there.ElementAtOrDefault(index)?.Digest, jobs[index].Digest))
             {
                 await objects.ApplyAsync(
                     objects.Kinds.Secrets,

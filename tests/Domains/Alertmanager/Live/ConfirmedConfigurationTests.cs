@@ -21,6 +21,27 @@ public sealed class ConfirmedConfigurationTests
         Assert.Null(ConfirmedConfiguration.Read(new V1Secret { Data = ConfirmedConfiguration.Data(null, rejected) }));
     }
 
+    [Fact]
+    public void What_the_first_release_has_written_is_read()
+    {
+        var secret = new V1Secret
+        {
+            Data = new Dictionary<string, byte[]>
+            {
+                ["file.alertmanager.yaml"] = "# files 0a\nroute: {}\n"u8.ToArray(),
+                ["file.a.tmpl"] = "text"u8.ToArray(),
+                ["rejected.json"] = """{"Digest":"0123456789abcdef","Error":"no such file"}"""u8.ToArray(),
+            },
+        };
+
+        var files = ConfirmedConfiguration.Read(secret)!;
+
+        Assert.Equal("# files 0a\nroute: {}\n", files.Text);
+        Assert.Equal(new("a.tmpl", "text"), Assert.Single(files.Others));
+        Assert.Null(files.Spec);
+        Assert.Equal(new("0123456789abcdef", "no such file"), ConfirmedConfiguration.Rejection(secret));
+    }
+
     /// <summary>As Alertmanager 0.25 and 0.33 show it for just this text.</summary>
     [Fact]
     public void The_hash_is_the_one_that_Alertmanager_shows() =>

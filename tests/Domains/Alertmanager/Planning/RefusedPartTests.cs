@@ -46,6 +46,29 @@ public sealed class RefusedPartTests
         );
     }
 
+    /// <summary>The operator is restarted in between, and knows only what it has written down.</summary>
+    [Theory]
+    [InlineData($"{Base}- name: {Refused}\n", "", "refused-by-alertmanager")]
+    [InlineData($"{Base}- name: {Refused}\n", "b", "refused-by-alertmanager")]
+    [InlineData("route: [", "", "alertmanager-configuration")]
+    [InlineData("route: [", "b", "alertmanager-configuration")]
+    [InlineData(null, "", "alertmanager-configuration")]
+    public async Task A_base_that_cannot_be_used_keeps_nobodys_change_back(string? text, string bad, string blocker)
+    {
+        const string own = $"{Base}inhibit_rules:\n- equal: [own]\n";
+        var before = Teams("", "");
+        var live = await FollowAsync(before, new() { Cluster = before.Cluster }, own);
+        live = live with { Confirmed = ConfirmedConfiguration.Read(new() { Data = ConfirmedConfiguration.Data(live.Confirmed, null) }) };
+
+        var same = await FollowAsync(before, live, text, blocker);
+        var end = await FollowAsync(Teams(bad, "a b"), same, text, blocker);
+
+        Assert.Equal(live.Confirmed!.Digest, same.PublishedDigest);
+        var expected = await RenderAsync(Teams("", bad == "" ? "a b" : "a"), own);
+        Assert.Equal(expected.Files!.Text, end.Confirmed!.Text);
+        Assert.Equal(end.Confirmed.Digest, end.PublishedDigest);
+    }
+
     private static AlertmanagerDesired Teams(string bad, string changed) =>
         Desired(
             "replicas: 2\nalertmanagerConfigSelector: {}",
@@ -67,7 +90,13 @@ public sealed class RefusedPartTests
         );
 
     /// <summary>Does what the planner says until it has nothing more to say. Files are rendered anew before each decision.</summary>
-    private static async Task<AlertmanagerLive> FollowAsync(AlertmanagerDesired desired, AlertmanagerLive live, string text)
+    /// <param name="blocker">The rule of the blocker that it ends with. Null if it converges.</param>
+    private static async Task<AlertmanagerLive> FollowAsync(
+        AlertmanagerDesired desired,
+        AlertmanagerLive live,
+        string? text,
+        string? blocker = null
+    )
     {
         var model = new AlertmanagerModel(desired, AlertmanagerHashes.Rendered);
         var published = live.Confirmed;
@@ -89,7 +118,7 @@ public sealed class RefusedPartTests
             }
             else
             {
-                Assert.IsType<Decision<ServerStep>.Converged>(decision);
+                Assert.Equal(blocker, decision.Blocker?.Rule);
                 return live;
             }
         }

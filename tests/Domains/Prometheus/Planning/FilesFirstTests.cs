@@ -45,16 +45,40 @@ public sealed class FilesFirstTests
         const string far = "remoteWrite: [{url: \"https://far/write\", authorization: {credentials: {name: gone, key: token}}}]";
         var live = await RunningAsync(WithRule(Desired(rules), "1"));
         var faulty = WithRule(Desired($"{rules}\n{far}"), "2");
-        using var promtool = new PromtoolCheck("/there/is/none");
-        var assembly = new PrometheusAssembly(promtool, new NoSecrets());
-        var rendered = await assembly.RenderAsync(faulty.Document, 1, live, TestContext.Current.CancellationToken);
 
-        var (end, _) = FollowFiles(faulty, live with { Rendered = rendered });
+        var (end, _) = FollowFiles(faulty, await SeenWithAsync(live, faulty, secret: null));
 
         Assert.Equal("rendering-refused", PrometheusPlanner.Next(faulty, end).Blocker?.Rule);
         Assert.Contains("record: b2", end.Confirmed!.Rules[0].Files["monitoring-pay.yaml"], StringComparison.Ordinal);
         Assert.Equal(live.Confirmed!.Shards[0].Digest, end.Confirmed.Shards[0].Digest);
         Assert.All(end.Shards[0].Replicas, replica => Assert.True(replica.Process()!.RuleMarks.SetEquals(end.RuleMarks)));
+    }
+
+    /// <summary>The operator is restarted in between, and knows only what it has written down.</summary>
+    [Theory]
+    [InlineData("remoteWrite: [{url: \"https://far/write\", authorization: {credentials: {name: own, key: value}}}]", "hidden", null)]
+    [InlineData("additionalScrapeConfigs: {name: own, key: value}", "- job_name: hidden", "job_name: [")]
+    public async Task A_Secret_of_the_Prometheus_that_is_gone_or_wrong_keeps_nobodys_monitors_out(string own, string value, string? later)
+    {
+        var desired = Desired($"{own}\n{Selecting}");
+        var before = desired with { Document = desired.Document with { Objects = [] } };
+        var (live, _) = Walk(before, await SeenWithAsync(Nothing(before), before, value));
+        var stored = ConfirmedFiles.Data(live.Confirmed, null, live.Shown);
+        live = live with { Confirmed = ConfirmedFiles.Read(new() { Data = stored }, _ => null) };
+
+        var (end, _) = FollowFiles(desired, await SeenWithAsync(live, desired, later));
+
+        Assert.Equal("rendering-refused", PrometheusPlanner.Next(desired, await SeenWithAsync(end, desired, later)).Blocker?.Rule);
+        Assert.Contains("serviceMonitor/monitoring/api/0", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
+        Assert.Contains("hidden", end.Confirmed.Shards[0].Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", end.Confirmed.Shown, StringComparison.Ordinal);
+    }
+
+    private static async Task<PrometheusLive> SeenWithAsync(PrometheusLive live, PrometheusDesired desired, string? secret)
+    {
+        using var promtool = new PromtoolCheck("/there/is/none");
+        var assembly = new PrometheusAssembly(promtool, new OneSecret(secret));
+        return live with { Rendered = await assembly.RenderAsync(desired.Document, 1, live, TestContext.Current.CancellationToken) };
     }
 
     /// <summary>The next one is refused, as by an admission policy, or somebody has deleted it.</summary>
@@ -75,11 +99,14 @@ public sealed class FilesFirstTests
         );
     }
 
-    /// <summary>A cluster without any Secret.</summary>
-    private sealed class NoSecrets : IReferencedObjects
+    /// <summary>A cluster whose Secrets all have one entry.</summary>
+    /// <param name="value">Null for a cluster without any Secret.</param>
+    private sealed class OneSecret(string? value) : IReferencedObjects
     {
         public Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken) =>
-            Task.FromResult<IReadOnlyDictionary<string, string>?>(null);
+            Task.FromResult<IReadOnlyDictionary<string, string>?>(
+                value is null ? null : new Dictionary<string, string> { ["value"] = value }
+            );
     }
 
     private static PrometheusDesired WithRule(PrometheusDesired desired, string name)

@@ -10,6 +10,8 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 /// <summary>Targets go from shard to shard: whoever gets them has found them before the other lets go.</summary>
 public sealed class PrometheusShardTests
 {
+    private const string ByZone = "shardingStrategy: {mode: Topology, topology: {values: [north, south]}}";
+
     private static readonly PrometheusDesired One = Desired("replicas: 1\nserviceMonitorSelector: {}");
     private static readonly PrometheusDesired Three = Desired("replicas: 1\nserviceMonitorSelector: {}\nshards: 3");
 
@@ -55,6 +57,38 @@ public sealed class PrometheusShardTests
         Assert.DoesNotContain(steps, step => step is PrometheusStep.ApplyShard { IsNew: true } or PrometheusStep.RestartReplica);
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Three, end));
     }
+
+    /// <summary>The pod of the second shard may wait for a node for as long as it likes.</summary>
+    [Fact]
+    public async Task The_first_shard_keeps_all_zones_until_the_others_have_found_their_targets()
+    {
+        var zoned = Desired($"replicas: 1\nserviceMonitorSelector: {{}}\nshards: 2\n{ByZone}");
+        var running = await RunningAsync(One);
+
+        var live = await running.SeenByAsync(zoned);
+
+        var files = new PrometheusComparison(zoned, live, Hashes).Files!;
+        Assert.Equal(running.Confirmed!.Shards[0].Digest, files.Shards[0].Digest);
+        Assert.Equal(live.Rendered.Files!.Shards[1].Digest, files.Shards[1].Digest);
+        Assert.DoesNotContain(PrometheusForecast.Unfold(zoned, live).Warnings, IsAboutGaps);
+    }
+
+    [Theory]
+    [InlineData("", ByZone, true)]
+    [InlineData(ByZone, "", true)]
+    [InlineData(ByZone, "shardingStrategy: {mode: Topology, topology: {values: [south, north]}}", true)]
+    [InlineData(ByZone, $"{ByZone}\nscrapeInterval: 10s", false)]
+    public async Task A_plan_warns_of_gaps_where_shards_get_other_zones(string before, string after, bool warns)
+    {
+        const string two = "replicas: 1\nserviceMonitorSelector: {}\nshards: 2";
+        var desired = Desired($"{two}\n{after}");
+
+        var plan = PrometheusForecast.Unfold(desired, await (await RunningAsync(Desired($"{two}\n{before}"))).SeenByAsync(desired));
+
+        Assert.Equal(warns, plan.Warnings.Any(IsAboutGaps));
+    }
+
+    private static bool IsAboutGaps(string warning) => warning.Contains("some not at all", StringComparison.Ordinal);
 
     [Fact]
     public async Task A_plan_shows_the_lines_of_the_configuration_that_change()

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Planning;
+using GitOpsOperator.Domains.Prometheus.Reporting;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
@@ -13,6 +14,8 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 public sealed class RefusedPartTests
 {
     private const string Refused = "refused";
+    private const string Usual = "scrapeInterval: 30s";
+    private const string Rejected = "configuration-rejected";
 
     /// <summary>Names of those whose change is refused, and of all that change.</summary>
     [Theory]
@@ -22,9 +25,9 @@ public sealed class RefusedPartTests
     [InlineData("rule-c", "rule-c")]
     public async Task Only_who_is_refused_stays_as_it_was(string bad, string changed)
     {
-        var before = Team("30s", "", "");
+        var before = Team(Usual, "", "");
         var live = await FollowAsync(before, Nothing(before));
-        var after = Team("30s", bad, changed);
+        var after = Team(Usual, bad, changed);
 
         var end = await FollowAsync(after, live);
 
@@ -36,26 +39,83 @@ public sealed class RefusedPartTests
         );
 
         // Who is refused has the next word.
-        AssertAtWork(await FollowAsync(Team("30s", "", changed), end), "", changed);
+        AssertAtWork(await FollowAsync(Team(Usual, "", changed), end), "", changed);
     }
 
     /// <summary>A change of the Prometheus itself comes in the same commit, and is not to blame.</summary>
     [Fact]
     public async Task The_document_itself_is_tried_before_the_parts()
     {
-        var before = Team("30s", "", "");
+        var before = Team(Usual, "", "");
         var live = await FollowAsync(before, Nothing(before));
 
-        var end = await FollowAsync(Team("40s", "rule-b", "rule-a rule-b monitor-a"), live);
+        var end = await FollowAsync(Team("scrapeInterval: 40s", "rule-b", "rule-a rule-b monitor-a"), live);
 
         AssertAtWork(end, "rule-b", "rule-a rule-b monitor-a");
         Assert.Contains("scrape_interval: 40s", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
     }
 
+    /// <summary>The second field is rendered into the job of every monitor.</summary>
+    [Theory]
+    [InlineData($"externalLabels: {{a: {Refused}}}", "")]
+    [InlineData($"externalLabels: {{a: {Refused}}}", "rule-b monitor-a")]
+    [InlineData($"enforcedNamespaceLabel: {Refused}", "")]
+    [InlineData($"enforcedNamespaceLabel: {Refused}", "monitor-a")]
+    public async Task A_refused_field_of_the_Prometheus_keeps_nobodys_change_back(string own, string bad)
+    {
+        const string first = "rule-a rule-b monitor-a monitor-b";
+        const string later = $"{first} rule-c monitor-c";
+        var before = Team(Usual, "", "");
+        var live = await FollowAsync(before, Nothing(before));
+
+        live = await FollowAsync(Team(own, bad, first), live, Rejected);
+        AssertAtWork(live, bad, first);
+
+        live = await FollowAsync(Team(own, bad, later), live, Rejected);
+        AssertAtWork(live, bad, later);
+        Assert.False(IsRefused(live.Confirmed!));
+        Assert.All(
+            SelectedParts.Of(Team(own, bad, later), live),
+            part => Assert.Equal(!bad.Split(' ').Contains(part.Name.Split('/')[^1]), part.State == "at work")
+        );
+
+        live = await FollowAsync(Team("scrapeInterval: 40s", "", later), live);
+        AssertAtWork(live, "", later);
+        Assert.Null(live.Rejected);
+    }
+
+    /// <summary>The refused monitor has another job with each of the two documents.</summary>
+    [Fact]
+    public async Task A_refused_monitor_keeps_no_change_of_the_Prometheus_back()
+    {
+        var before = Team(Usual, "", "");
+        var live = await FollowAsync(before, Nothing(before));
+
+        var end = await FollowAsync(Team("enforcedSampleLimit: 77", "monitor-b", "monitor-a monitor-b"), live);
+
+        AssertAtWork(end, "monitor-b", "monitor-a monitor-b");
+        Assert.Contains("sample_limit: 77", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
+    }
+
+    /// <summary>What was at work is refused as well by now, and nothing that has changed can be held back.</summary>
+    [Fact]
+    public async Task A_refused_fallback_is_not_tried_for_ever()
+    {
+        var before = Team(Usual, "", "");
+        var live = await FollowAsync(before, Nothing(before));
+        var after = Team($"externalLabels: {{a: {Refused}}}", "", "");
+        after = after with { Document = after.Document with { Objects = after.Document.Objects.RemoveAt(0) } };
+
+        var end = await FollowAsync(after, live, Rejected, files => files.Digest != live.Confirmed!.Digest);
+
+        Assert.NotNull(end.Rejected!.Fallback);
+        Assert.Equal(live.Confirmed!.Digest, end.PublishedDigest);
+    }
+
     [Fact]
     public async Task A_new_Prometheus_starts_without_what_it_refuses()
     {
-        var desired = Team("30s", "monitor-b", "monitor-a monitor-b");
+        var desired = Team(Usual, "monitor-b", "monitor-a monitor-b");
 
         var end = await FollowAsync(desired, Nothing(desired));
 
@@ -78,7 +138,7 @@ public sealed class RefusedPartTests
         }
     }
 
-    private static PrometheusDesired Team(string interval, string bad, string changed)
+    private static PrometheusDesired Team(string own, string bad, string changed)
     {
         string[] names = ["a", "b", "c"];
         var monitors = names.Select(name =>
@@ -108,7 +168,7 @@ public sealed class RefusedPartTests
                 apiVersion: monitoring.coreos.com/v1
                 kind: Prometheus
                 metadata: {name: main, namespace: monitoring}
-                spec: {version: v3.5.3, replicas: 2, scrapeInterval: {{interval}}, serviceMonitorSelector: {}, ruleSelector: {} }
+                spec: {version: v3.5.3, replicas: 2, {{own}}, serviceMonitorSelector: {}, ruleSelector: {} }
                 """
             ),
             ("clusters/objects.yaml", string.Concat(monitors.Concat(rules)))
@@ -119,8 +179,15 @@ public sealed class RefusedPartTests
     }
 
     /// <summary>Does what the planner says until it has nothing more to say. Files are rendered anew before each decision.</summary>
-    private static async Task<PrometheusLive> FollowAsync(PrometheusDesired desired, PrometheusLive live)
+    /// <param name="blocker">The rule of the blocker that it ends with. Null if it converges.</param>
+    private static async Task<PrometheusLive> FollowAsync(
+        PrometheusDesired desired,
+        PrometheusLive live,
+        string? blocker = null,
+        Func<PrometheusFiles, bool>? isRefused = null
+    )
     {
+        isRefused ??= IsRefused;
         var model = new PrometheusModel(desired, Hashes);
         var published = live.Confirmed;
         for (var turn = 0; turn < 200; turn++)
@@ -131,7 +198,7 @@ public sealed class RefusedPartTests
             {
                 published = step is ServerStep.Publish publish ? (PrometheusFiles)publish.Files : published;
                 live =
-                    step is ServerStep.Reload reload && IsRefused(published!)
+                    step is ServerStep.Reload reload && isRefused(published!)
                         ? live.With(
                             reload.Shard,
                             reload.Ordinal,
@@ -147,7 +214,7 @@ public sealed class RefusedPartTests
             }
             else
             {
-                Assert.IsType<Decision<ServerStep>.Converged>(decision);
+                Assert.Equal(blocker, decision.Blocker?.Rule);
                 return live;
             }
         }

@@ -114,6 +114,55 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         static int Restarts(IEnumerable<ServerStep> steps) => steps.Count(step => step is PrometheusStep.RestartReplica);
     }
 
+    [Fact]
+    public async Task A_new_monitor_is_loaded_before_a_further_shard_has_a_pod()
+    {
+        var running = await PrometheusScene.RunningAsync(Desired(Many));
+        var desired = Desired(Many + 1, more: "shards: 2");
+
+        var live = UntilPodsChange(desired, await running.SeenByAsync(desired));
+
+        var stored = ConfirmedFiles.Data(live.Confirmed, null, live.Shown);
+        var files = ConfirmedFiles.Read(new() { Data = stored }, _ => null)!;
+        Assert.Contains(NameOf(Many), files.JobsOf(0).SelectMany(JobsOf));
+        Assert.All(files.JobsOf(0), jobs => Assert.Contains("modulus: 1\n", jobs.Text, StringComparison.Ordinal));
+        Assert.Equal(live.Rendered.Files!.Jobs, files.JobsOf(1));
+        Assert.Contains("modulus: 2\n", Encoding.UTF8.GetString(PrometheusRendering.Jobs(desired, files, 1, 0).Data.Single().Value));
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, PrometheusScene.Walk(desired, live).End));
+    }
+
+    [Theory]
+    [InlineData("ruleSelector: {}")]
+    [InlineData("ruleSelector: {}, shards: 2")]
+    public async Task A_new_rule_is_loaded_before_pods_have_room_for_the_jobs(string more)
+    {
+        const string rule = """
+            apiVersion: monitoring.coreos.com/v1
+            kind: PrometheusRule
+            metadata: {name: pay, namespace: monitoring}
+            spec: {groups: [{name: a, rules: [{record: b, expr: "1"}]}]}
+            """;
+        var running = await PrometheusScene.RunningAsync(Desired(Few, more: "ruleSelector: {}"));
+        var desired = Desired(Many, more: more, others: rule);
+
+        var live = UntilPodsChange(desired, await running.SeenByAsync(desired));
+
+        Assert.Contains("monitoring-pay.yaml", live.Confirmed!.Rules[0].Files.Keys);
+        Assert.Equal(running.Confirmed!.Shards[0].Digest, live.Confirmed.Shards[0].Digest);
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, PrometheusScene.Walk(desired, live).End));
+    }
+
+    private static PrometheusLive UntilPodsChange(PrometheusDesired desired, PrometheusLive live)
+    {
+        var model = new PrometheusModel(desired, PrometheusScene.Hashes);
+        while (PrometheusPlanner.Next(desired, live) is Decision<ServerStep>.Act { Step: not ServerStep.ApplySet and var step })
+        {
+            live = model.Apply(live, step);
+        }
+
+        return live;
+    }
+
     /// <summary>A real process, which finds the files, then does not find them: that is no error to it, and does not pass unseen.</summary>
     [Fact]
     [Trait("starts", "processes")]
@@ -204,7 +253,13 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     private static string NameOf(int number) =>
         string.Create(CultureInfo.InvariantCulture, $"serviceMonitor/monitoring/team-{number * 7919 % 100003}-service-{number}/0");
 
-    private static PrometheusDesired Desired(int monitors, string version = "3.5.3", string name = "main") =>
+    private static PrometheusDesired Desired(
+        int monitors,
+        string version = "3.5.3",
+        string name = "main",
+        string more = "paused: false",
+        string others = ""
+    ) =>
         PrometheusScene.Of([
             (
                 "main.yaml",
@@ -212,7 +267,9 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
                 apiVersion: monitoring.coreos.com/v1
                 kind: Prometheus
                 metadata: {name: {{name}}, namespace: monitoring}
-                spec: {version: v{{version}}, replicas: 2, retention: 15d, serviceMonitorSelector: {} }
+                spec: {version: v{{version}}, replicas: 2, retention: 15d, serviceMonitorSelector: {}, {{more}} }
+                ---
+                {{others}}
                 """
             ),
             .. Enumerable

@@ -1,0 +1,242 @@
+using System.Collections.Immutable;
+using System.Text;
+using GitOpsOperator.Domains.Prometheus.Checking;
+using GitOpsOperator.Domains.Prometheus.Configuration;
+using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Specs.Kubernetes;
+
+namespace GitOpsOperator.Domains.Prometheus.Assembling;
+
+/// <summary>
+/// From what git says to the files that pods read: selects, has promtool read every rule by itself, so that a bad one keeps nothing else
+/// out, renders with the values that the cluster has, and has promtool read the whole.
+/// </summary>
+internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? referenced, ISelectableObjects? cluster, TimeProvider time)
+{
+    private static readonly string TooLarge =
+        $"with it the configuration and its certificates would be larger than {PrometheusLimits.ConfigurationBytes >> 10} KiB, which a "
+        + "Secret cannot hold";
+
+    private static readonly ImmutableDictionary<string, Replacement> None = ImmutableDictionary<string, Replacement>.Empty;
+
+    private readonly IncompleteParts _incomplete = new(time);
+
+    /// <param name="shards">How many are to have a configuration.</param>
+    /// <param name="live">Null where nobody looked.</param>
+    /// <param name="former">The settings whose values are taken instead of those in the cluster. Null for the cluster's.</param>
+    public Task<RenderedFiles> RenderAsync(
+        PrometheusDocument document,
+        int shards,
+        PrometheusLive? live,
+        OwnSettings? former,
+        CancellationToken cancellationToken
+    ) => RenderOnceAsync(document, shards, live, former, None, cancellationToken);
+
+    /// <param name="replaced">
+    /// What takes the place of monitors that are too large, or that a running Prometheus refuses, by <c>Kind namespace/name</c>.
+    /// </param>
+    private async Task<RenderedFiles> RenderOnceAsync(
+        PrometheusDocument document,
+        int shards,
+        PrometheusLive? live,
+        OwnSettings? former,
+        ImmutableDictionary<string, Replacement> replaced,
+        CancellationToken cancellationToken
+    )
+    {
+        var prometheus = document.Prometheus;
+        var candidates = SelectionCandidates.Of(document, cluster);
+        var judged = candidates
+            .Objects.Select(item =>
+                (Item: item, Verdict: MonitorSelection.Evaluate(prometheus, item, candidates.LabelsOf(item.Key.Namespace)))
+            )
+            .ToList();
+        var selected = judged.Where(entry => entry.Verdict.IsSelected).Select(entry => entry.Item).ToArray();
+        var unread = UnreadObjects.Of(document, candidates.Objects, live?.Confirmed);
+        var input = SelectedObjects.InputOf(prometheus, selected, live?.Version) with
+        {
+            Kept = unread.Monitors,
+            OwnValues = former?.Values,
+        };
+        var sound = await SoundRules.OfAsync(input, selected, unread.Rules, live, promtool, cancellationToken);
+        var selection = new SelectionVerdicts(document, candidates, live?.Confirmed);
+        foreach (var (item, verdict) in judged)
+        {
+            selection.Judge(item, verdict, sound);
+        }
+
+        selection.KeepUnread(unread.Monitors.Select(monitor => monitor.FullName).Concat(sound.Unread.Select(UnreadObjects.NameOf)));
+        ImmutableArray<string> notes =
+        [
+            .. candidates.NotesOn(selected.Select(item => item.Key).ToHashSet()),
+            .. sound.Notes,
+            .. promtool.Reader(input.Version) is null
+                ? new[] { $"there is no promtool of version {input.Version.Major} where this runs, to check what Prometheus gets" }
+                : [],
+        ];
+
+        var hasRules = prometheus.Spec["ruleSelector"].Exists;
+        var rules = hasRules ? RuleFile.Distribute(sound.Files, live?.Confirmed?.Rules ?? [], PrometheusLayout.Mounted(live).RuleMaps) : [];
+        var names = new PrometheusNames(document.Key);
+        var (rendering, fault) = await SoundRendering.OfAsync(
+            input.Without(replaced.Keys).With(replaced.Values.Select(one => one.Former).OfType<KeptMonitor>()) with
+            {
+                RuleFolders = [.. rules.Select((_, index) => names.RuleFolder(index))],
+            },
+            referenced,
+            new(document.Key, live?.Confirmed, _incomplete),
+            promtool,
+            cancellationToken
+        );
+        selection.Keep(rendering.Kept);
+        var reasons = replaced.ToLookup(one => one.Value.Former is null, one => KeyValuePair.Create(one.Key, one.Value.Why));
+        selection.Keep(reasons[false]);
+        selection.LeaveOut(reasons[true]);
+        selection.LeaveOut(rendering.LeftOut);
+        notes = [.. selection.Notes, .. notes];
+        if (rendering.Missing is { } missing)
+        {
+            return Refuse(missing);
+        }
+
+        var (rendered, assets) = (rendering.Result, rendering.Assets);
+        notes = notes.AddRange(rendered.Notes.Where(note => !note.Refuses).Select(note => $"{note.Job}: {note.Message}"));
+        if (rendered.Configuration is not { } configuration)
+        {
+            return Refuse(string.Join("; ", rendered.Notes.Where(note => note.Refuses).Select(note => $"{note.Job}: {note.Message}")));
+        }
+
+        var assetBytes = assets.Sum(asset => (long)Encoding.UTF8.GetByteCount(asset.Value));
+        var canDivide = !input.OnEachNode && VersionGates.ScrapeConfigFiles.Admits(input.Version);
+        var (rest, all) = (configuration.Without("scrape_configs"), (ConfigSequence)configuration["scrape_configs"]!);
+        var bytes = Encoding.UTF8.GetByteCount(ConfigWriter.Write(rest)) + all.Sum(job => (long)JobText.Of(job).Bytes) + assetBytes;
+        ImmutableArray<MarkedJobs> jobs =
+            canDivide && (bytes > PrometheusLimits.ConfigurationBytes || live?.Confirmed?.Jobs.IsEmpty == false)
+                ? RenderedJobs.Of(input).Divide(all, live?.Confirmed?.Jobs.Length ?? 0)
+                : [];
+        if (!jobs.IsEmpty)
+        {
+            configuration = rest;
+            configuration.Add("scrape_config_files", ConfigSequence.OfTexts([JobFiles.Pattern(jobs.Length)]));
+        }
+        else if (!canDivide && bytes > PrometheusLimits.ConfigurationBytes * PrometheusLimits.WarnedShare)
+        {
+            notes = notes.Add(
+                $"the configuration has {bytes >> 10} of {PrometheusLimits.ConfigurationBytes >> 10} KiB, which is all that Prometheus "
+                    + $"{input.Version} can have; {VersionGates.ScrapeConfigFiles.Range} can have any number of monitors"
+            );
+        }
+
+        var texts = Enumerable.Range(0, shards).Select(shard => Mark(configuration, shard, input, assets, jobs)).ToImmutableArray();
+        var excess = Encoding.UTF8.GetByteCount(texts[0].Text) + assetBytes - PrometheusLimits.ConfigurationBytes;
+        if (excess > 0 && LargeMonitors.Choose(excess, assets, rendered.Uses, live?.Confirmed) is { IsEmpty: false } large)
+        {
+            var smaller = large.Select(one => KeyValuePair.Create(one.Key, new Replacement(one.Value, TooLarge)));
+            return await RenderOnceAsync(document, shards, live, former, replaced.AddRange(smaller), cancellationToken);
+        }
+
+        var remediation = canDivide
+            ? "certificates, or the jobs of one monitor, are too large"
+            : "select fewer monitors, or give a newer version";
+        var refusal =
+            excess > 0
+                ? $"the configuration with its certificates is larger than {PrometheusLimits.ConfigurationBytes >> 10} KiB, which a Secret "
+                    + $"cannot hold; {remediation}"
+            : texts.Sum(text => (long)text.Text.Length + assetBytes) + jobs.Sum(one => (long)one.Text.Length) + rules.Sum(SizeOf)
+            > PrometheusLimits.AllFilesBytes
+                ? $"all files of its {shards} shards together are larger than {PrometheusLimits.AllFilesBytes >> 20} MiB, more than "
+                    + "is kept to go back to; give fewer shards or rules"
+            : fault is { IsUnknown: false } && !promtool.IsOlder(input.Version) ? $"promtool refuses the configuration: {fault.Text}"
+            : null;
+        if (fault is not null && refusal is null)
+        {
+            notes = notes.Add(
+                $"promtool {promtool.Reader(input.Version)} does not know all that Prometheus {input.Version} may, so that it "
+                    + $"judges the configuration: {fault.Text}"
+            );
+        }
+
+        if (refusal is not null)
+        {
+            return Refuse(refusal);
+        }
+
+        var files = new PrometheusFiles(texts, rules)
+        {
+            ShownLater = ShownLater(rendering.Shown, isDivided: !jobs.IsEmpty, input.Spec),
+            Jobs = jobs,
+            Own = new(input.Spec, rendering.OwnValues),
+            Sources = selection.Sources,
+        };
+        var suspects = SuspectsIn(files, live).Where(one => !replaced.ContainsKey(one.Key)).ToImmutableDictionary();
+        return suspects.IsEmpty
+            ? new(files, null, selection.All, notes)
+            : await RenderOnceAsync(document, shards, live, former, replaced.AddRange(suspects), cancellationToken);
+
+        // Rules are files of their own. They go on also where the Prometheus' former settings are not known, or are refused as well.
+        RenderedFiles Refuse(string why) =>
+            new(null, why, selection.All, notes)
+            {
+                ForWhatRuns =
+                    live?.Confirmed is { } confirmed && confirmed.Rules.Length == rules.Length
+                        ? confirmed with
+                        {
+                            Rules = rules,
+                            Sources = selection.Sources,
+                        }
+                        : null,
+            };
+    }
+
+    /// <summary>Returns the monitors that a running Prometheus has refused as they are now.</summary>
+    private static IEnumerable<KeyValuePair<string, Replacement>> SuspectsIn(PrometheusFiles files, PrometheusLive? live)
+    {
+        if (live is null || live.Suspects.ByName.IsEmpty)
+        {
+            return [];
+        }
+
+        var former = MonitorsAtWork.Of(live.Confirmed);
+        return from monitor in MonitorsAtWork.Of(files).Keys
+            let why = live.WhyHeld(monitor, FileParts.Of(files)[monitor])
+            where why is not null
+            select KeyValuePair.Create(monitor, new Replacement(former.GetValueOrDefault(monitor), why));
+    }
+
+    private static long SizeOf(MarkedRules rules) => rules.Files.Sum(file => (long)file.Value.Length);
+
+    /// <summary>By itself, so that nothing else of the rendering is kept for it.</summary>
+    private static Lazy<string?> ShownLater(ConfigMapping? tree, bool isDivided, SpecNode spec) =>
+        new(() =>
+            tree is null ? null
+            : isDivided ? JobText.Join(tree.Without("scrape_configs"), (ConfigSequence)tree["scrape_configs"]!, spec)
+            : ShardConfiguration.TextOf(tree, 0, spec)
+        );
+
+    /// <summary>A shard that there is to be no more is kept for its history, and scrapes nothing.</summary>
+    private static MarkedText Mark(
+        ConfigMapping configuration,
+        int shard,
+        RenderingInput input,
+        ImmutableSortedDictionary<string, string> assets,
+        ImmutableArray<MarkedJobs> jobs
+    )
+    {
+        var scraping = (int)Math.Max(1, input.Spec["shards"].WholeNumber ?? 1);
+        var isKept = shard >= scraping;
+        var mapping = ShardConfiguration.Of(configuration, shard, input.Spec);
+        mapping = isKept ? mapping.Without("scrape_configs").Without("scrape_config_files") : mapping;
+
+        var digest = Digests.Of([
+            ConfigWriter.Write(mapping),
+            .. assets.SelectMany(asset => new[] { asset.Key, asset.Value }),
+            .. isKept ? [] : jobs.Select(one => one.Digest),
+        ]);
+        ConfigurationMark.AddTo(mapping, digest, isKept ? 0 : scraping, input.IsAgent);
+        return new(digest, ConfigWriter.Write(mapping)) { Assets = assets };
+    }
+
+    /// <param name="Former">The monitor as it was last at work. Null if it is left out.</param>
+    private sealed record Replacement(KeptMonitor? Former, string Why);
+}
