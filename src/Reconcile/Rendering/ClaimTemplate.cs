@@ -7,9 +7,12 @@ namespace GitOpsOperator.Reconcile.Rendering;
 
 /// <summary>The volume claim template of a StatefulSet.</summary>
 /// <param name="Name">Name of the template. The claim of a pod is named <c>NAME-POD</c>.</param>
-/// <param name="Kind">All fields but the size, as text that is equal for equal volumes.</param>
+/// <param name="Kind">What the volume is apart from its size, as text that is equal for equal volumes.</param>
 public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
 {
+    /// <summary>Its labels and annotations, as text that is equal for equal ones. They are no reason for another volume.</summary>
+    public string Metadata { get; init; } = "";
+
     /// <param name="template">The template, rendered or live. Defaults that the API server has added make no difference.</param>
     public static ClaimTemplate? Of(V1PersistentVolumeClaim? template)
     {
@@ -22,8 +25,14 @@ public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
         var kind =
             $"{string.Join(",", spec.AccessModes ?? [])} {spec.VolumeMode ?? "Filesystem"} of "
             + $"{(spec.StorageClassName is { } name ? $"class {name}" : "the default class")}{selector}";
-        return new(template.Metadata.Name, SizeOf(template), kind);
+        return new(template.Metadata.Name, SizeOf(template), kind)
+        {
+            Metadata = Text("label", template.Metadata.Labels) + Text("annotation", template.Metadata.Annotations),
+        };
     }
+
+    private static string Text(string kind, IDictionary<string, string>? entries) =>
+        string.Concat(entries?.Select(entry => $"{kind} {entry.Key}={entry.Value}\n").Order(StringComparer.Ordinal).ToArray() ?? []);
 
     /// <summary>Returns the requested size, or zero if there is none.</summary>
     public static Quantity SizeOf(V1PersistentVolumeClaim claim) => ClaimRequest.SizeOf(claim) ?? default;

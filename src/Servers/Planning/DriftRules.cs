@@ -23,6 +23,18 @@ internal static class DriftRules
         && context.DesiredFiles is { } files
         && context.Live.Confirmed?.Digest == files.Digest;
 
+    /// <summary>
+    /// Returns whether a step answers nobody's edit: it only writes something down, or takes back files that were published for git and
+    /// never confirmed. A reload comes only while all files are as they were written.
+    /// </summary>
+    public static bool EndsOwnChange(ServerComparison context, ServerStep step) =>
+        step switch
+        {
+            ServerStep.Confirm or ServerStep.Suspect or ServerStep.Reload or ServerStep.TakeApproval { Digest: null } => true,
+            ServerStep.Publish publish => context.HasPublishedOtherThan(publish.Files),
+            _ => false,
+        };
+
     public static Blocked NotDone(ServerComparison context, ServerStep step) =>
         new(
             ReconcileBlockers.ReportOnly,

@@ -26,7 +26,11 @@ internal static class FileRules
     /// <summary>While what git says is refused and has no fallback, what was last in force is published, whatever came between.</summary>
     public static Act? RollBack(ServerComparison context)
     {
-        if (context.Live is not { Confirmed: { } confirmed, Rejected: { } rejected } || context.IsPublished(confirmed))
+        if (
+            context.Live is not { Confirmed: { } confirmed, Rejected: { } rejected }
+            || context.IsPublished(confirmed)
+            || !context.CanStartWith(confirmed)
+        )
         {
             return null;
         }

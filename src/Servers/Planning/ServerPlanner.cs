@@ -55,6 +55,7 @@ public sealed class ServerPlanner<TContext>
             new("orphan-statefulset", StorageRules.Orphan),
             new("begin", SetRules.Begin),
             new("new-shards", SetRules.NewShards),
+            new("orphaned-shard", SetRules.OrphanedShard),
             new("statefulset", SetRules.StatefulSet),
             new("restart-outdated", ReplicaRules.RestartOutdated),
             // Is everything in force?
@@ -84,7 +85,7 @@ public sealed class ServerPlanner<TContext>
 
     /// <summary>
     /// Once everything that git says was in force, mode <c>report</c> lets no rule below act: whatever they would do answers a change of
-    /// the live servers. A change of git is carried out until it is in force. What is only written down changes nothing.
+    /// the live servers. A change of git is carried out until it is in force, or is taken back.
     /// </summary>
     private Decision<ServerStep>? ReportOnly(TContext context)
     {
@@ -94,7 +95,7 @@ public sealed class ServerPlanner<TContext>
         }
 
         var would = _rules.DecideAfter(ReconcileBlockers.ReportOnly.Id, context);
-        return would is Decision<ServerStep>.Act { Step: not (ServerStep.Confirm or ServerStep.Suspect) and var step }
+        return would is Decision<ServerStep>.Act { Step: var step } && !DriftRules.EndsOwnChange(context, step)
             ? DriftRules.NotDone(context, step)
             : would;
     }

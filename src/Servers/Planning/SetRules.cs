@@ -84,6 +84,19 @@ internal static class SetRules
         return null;
     }
 
+    /// <summary>The pods of a removed shard get their set back if it was deleted for a change that it could not take.</summary>
+    public static Act? OrphanedShard(ServerComparison context)
+    {
+        var shard = context.Live.Shards.FirstOrDefault(one =>
+            one.Index >= context.Desired.Shards
+            && one.Set is null
+            && one.Replicas.Any(replica => replica is { Terminating: false, TemplateHash: not null })
+        );
+        return shard is null || context.IsReached
+            ? null
+            : new(context.ApplySet(shard.Index, shard.Replicas.Max(replica => replica.Ordinal) + 1, isNew: true));
+    }
+
     public static Decision<ServerStep>? StatefulSet(ServerComparison context)
     {
         if (context.Running.FirstOrDefault(shard => !context.IsAsAsked(shard)) is not { } shard)

@@ -24,6 +24,7 @@ internal static class StorageRules
             {
                 return Refuse(
                     context,
+                    shard,
                     $"{Text(has)} -> {Text(desired)} would need other volumes for every replica of {context.Names.Shard(shard.Index)}"
                 );
             }
@@ -31,7 +32,7 @@ internal static class StorageRules
             // A size that no volume has reached can be taken back, as one that was a typing error.
             if (desired.Size < has.Size && shard.Claims.Any(claim => (claim.Capacity ?? claim.Size) > desired.Size))
             {
-                return Refuse(context, $"{has.Size} -> {desired.Size} would need smaller volumes, and Kubernetes shrinks none");
+                return Refuse(context, shard, $"{has.Size} -> {desired.Size} would need smaller volumes, and Kubernetes shrinks none");
             }
         }
 
@@ -91,22 +92,39 @@ internal static class StorageRules
     }
 
     public static Act? Orphan(ServerComparison context) =>
-        context.Active.FirstOrDefault(shard => IsToBeAnother(context, shard.Set!)) is { } shard
+        context.Running.FirstOrDefault(shard => IsApplied(context, shard) && IsToBeAnother(context, shard)) is { } shard
             ? new(new ServerStep.OrphanStatefulSet(shard.Index, shard.Set!.Uid))
             : null;
 
-    private static bool IsToBeAnother(ServerComparison context, ShardSetLive set)
+    /// <summary>A change of git reaches the set of a removed shard, too, until its pods have ended.</summary>
+    private static bool IsApplied(ServerComparison context, ShardLive shard)
     {
-        var isOtherSet = set.ServiceName != context.ServiceName || set.PodManagement != context.PodManagement;
-        return set.Claim?.Size != context.Claim?.Size || (isOtherSet && !context.Desired.OnEachNode);
+        var hasEnded = context.Desired.IsLeaving(shard) && shard.Set!.Replicas == 0;
+        return shard.Index < context.Desired.Shards || (!context.IsReached && !hasEnded);
     }
 
-    private static Refused Refuse(ServerComparison context, string why) =>
+    private static bool IsToBeAnother(ServerComparison context, ShardLive shard)
+    {
+        var set = shard.Set!;
+        var isOtherSet = set.ServiceName != context.ServiceName || set.PodManagement != context.PodManagement;
+
+        // A webhook may add labels to every set that is made, so they count only while the set has to be applied.
+        var hasOtherLabels =
+            set.Claim?.Metadata != context.Claim?.Metadata && !context.IsReached && set.Hash != context.SetHash(shard.Index);
+        return set.Claim?.Size != context.Claim?.Size || hasOtherLabels || (isOtherSet && !context.Desired.OnEachNode);
+    }
+
+    private static Refused Refuse(ServerComparison context, ShardLive shard, string why) =>
         new(
             ReconcileBlockers.StorageChange,
             $"spec.storage {why}; the pods stay as they are",
             $"Put spec.storage back; another {context.Words.Name} with the other storage can be made beside this one"
+                + (shard.Claims.All(claim => claim.Capacity is null) ? WithoutVolumes(context, shard) : "")
         );
+
+    private static string WithoutVolumes(ServerComparison context, ShardLive shard) =>
+        $". If its claims are Pending, as with a mistyped class, delete StatefulSet {context.Names.Shard(shard.Index)} with "
+        + "--cascade=orphan, then these claims and their pods: all are made anew as git says";
 
     private static string Text(ClaimTemplate? claim) => claim is null ? "without claims" : $"{claim.Size} {claim.Kind}, named {claim.Name}";
 }

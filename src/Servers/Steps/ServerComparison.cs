@@ -79,6 +79,12 @@ public abstract class ServerComparison
     /// <summary>Whether files are in Kubernetes as they are. What is there for shards beyond theirs does not matter.</summary>
     public abstract bool IsPublished(ServerFiles files);
 
+    /// <summary>Whether other files than these were written. An object that somebody has edited or deleted does not count.</summary>
+    public virtual bool HasPublishedOtherThan(ServerFiles files) => Published is { } digest && digest != files.Digest;
+
+    /// <summary>Whether a pod that its set makes now loses nothing if it starts with files that were made for other pods.</summary>
+    public virtual bool CanStartWith(ServerFiles files) => true;
+
     /// <summary>Returns the shards whose configuration is not what these files say.</summary>
     public abstract ImmutableArray<int> Differing(ServerFiles files, IEnumerable<int> shards);
 

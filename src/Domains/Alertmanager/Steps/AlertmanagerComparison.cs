@@ -146,7 +146,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
 
         var (peers, gossip) = (replica.Process()!.Peers, replica.Gossip());
         return live
-            .Replicas.Where(other => !other.Terminating && other.Gossip() == gossip)
+            .Replicas.Where(other => !other.Terminating && !IsGivenUp(other) && other.Gossip() == gossip)
             .All(other => other.PodIp is { } address && peers.Contains(address));
     }
 
@@ -190,6 +190,9 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     private bool IsFirstMissing =>
         live.Replicas.Any(replica => replica is { Ordinal: > 0, Terminating: false })
         && !live.Replicas.Any(replica => replica.Ordinal == 0 && HasCaughtUp(replica));
+
+    /// <summary>Git does not ask for it any more, and it does not come up.</summary>
+    private bool IsGivenUp(ReplicaLive replica) => replica.Ordinal >= Desired.Replicas && replica.CannotStart;
 
     private bool RunsOlderRelease(ReplicaLive replica) =>
         AlertmanagerVersion.TryParse(replica.Server?.Version, out var version) && version < Desired.Version;

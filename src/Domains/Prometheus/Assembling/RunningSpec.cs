@@ -51,6 +51,7 @@ internal static class RunningSpec
         live
             .Shards.SelectMany(shard => shard.Replicas)
             .Select(replica => replica.Process()?.Retention)
+            .Append(live.Kept?.Retention)
             .OfType<Retention>()
             .Where(kept => Retention.Desired(spec).IsShorterThan(kept))
             .MaxBy(kept => (kept.Time ?? TimeSpan.MaxValue, kept.Bytes ?? long.MaxValue));

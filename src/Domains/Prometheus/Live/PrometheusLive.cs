@@ -63,11 +63,23 @@ public sealed record PrometheusLive : ServersLive
                 )
                 .ToLookup(entry => entry.IsNewest, entry => entry.replica);
             var isAnyMissing = replicas[true].Any() || Shards.Any(shard => shard.Set?.PodRefusal is not null);
-            return isAnyMissing && replicas[true].All(replica => replica.CannotStart)
-                ? replicas[false].Select(replica => replica.Process()?.Release).Min()
-                : null;
+            if (!isAnyMissing || !replicas[true].All(replica => replica.CannotStart))
+            {
+                return null;
+            }
+
+            // The new pod may start at any moment, and would find no retention in files of a release that has it as a flag.
+            var oldest = replicas[false].Select(replica => replica.Process()?.Release).Min();
+            return HasRetentionInFiles && oldest is { } release && !ReadsRetention(release) ? null : oldest;
         }
     }
+
+    /// <summary>Whether pods that are made now take their retention from their files alone.</summary>
+    public bool HasRetentionInFiles =>
+        !Names.Mode.IsAgent
+        && Shards.Any(shard => PrometheusVersion.TryParse(shard.Set?.Version, out var version) && ReadsRetention(version));
+
+    private static bool ReadsRetention(PrometheusVersion release) => (release.Major, release.Minor).CompareTo((3, 11)) >= 0;
 
     /// <summary>What git's documents come to, with what the cluster has of what they name; the observer does not fill it in.</summary>
     public RenderedFiles Rendered { get; init; } = RenderedFiles.None;

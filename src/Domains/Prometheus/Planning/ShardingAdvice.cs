@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Specs.Kubernetes;
@@ -21,5 +22,5 @@ internal static class ShardingAdvice
         }
     }
 
-    private static IEnumerable<string> ZonesOf(SpecNode spec) => ZoneShards.Of(spec)?.Zones ?? [];
+    private static ImmutableArray<string> ZonesOf(SpecNode spec) => ZoneShards.Of(spec)?.Zones ?? [];
 }

@@ -114,6 +114,19 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
         && live.RuleDigests.OfType<string>().SequenceEqual(((PrometheusFiles)files).Rules.Select(rules => rules.Digest));
 
     /// <inheritdoc/>
+    public override bool HasPublishedOtherThan(ServerFiles files)
+    {
+        var rules = ((PrometheusFiles)files).Rules;
+        var written = live.Shards.Where(shard => shard.ConfigurationDigest is not null).Select(shard => shard.Index);
+        return !Differing(files, written).IsEmpty
+            || live.RuleDigests.Where((digest, index) => digest is not null && digest != rules.ElementAtOrDefault(index)?.Digest).Any();
+    }
+
+    /// <summary>A release that has no flag for its retention deletes all but 15 days of history if its files name none.</summary>
+    public override bool CanStartWith(ServerFiles files) =>
+        !live.HasRetentionInFiles || ((PrometheusFiles)files).Shards[0].Text.Contains("\n    retention:\n", StringComparison.Ordinal);
+
+    /// <inheritdoc/>
     public override ImmutableArray<int> Differing(ServerFiles files, IEnumerable<int> shards)
     {
         var texts = ((PrometheusFiles)files).Shards;
@@ -190,14 +203,22 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
             .ToImmutableSortedDictionary(entry => entry.Name, entry => entry.Shows!, StringComparer.Ordinal);
 
     /// <summary>History that git no longer asks for is still kept, and nobody has approved that it goes.</summary>
-    private bool KeepsHistory =>
-        !live.Approval.Effects.Contains(Desired.Retention.Effect)
-        && live.Shards.SelectMany(shard => shard.Replicas)
-            .Any(replica => replica.Process()?.Retention is { } kept && Desired.Retention.IsShorterThan(kept));
+    private bool KeepsHistory => !live.Approval.Effects.Contains(Desired.Retention.Effect) && PrometheusLosses.ShortensRetention(this);
 
     private PrometheusFiles? FilesForNow()
     {
-        var waits = WaitsForShards || KeepsHistory || live.VersionLeftServing is not null || !Active.All(IsTemplateAsAsked);
+        var keepsHistory = KeepsHistory;
+        if (
+            keepsHistory
+            && live.Rendered.ForWhatRuns is null
+            && VersionGates.Storage.Retention.Admits(PrometheusRendering.VersionOf(Desired))
+        )
+        {
+            // Git's files have the shorter retention in them.
+            return null;
+        }
+
+        var waits = WaitsForShards || keepsHistory || live.VersionLeftServing is not null || !Active.All(IsTemplateAsAsked);
         var files = waits || DesiredFiles is null ? live.Rendered.ForWhatRuns ?? DesiredFiles : DesiredFiles;
         return files is null || Active.All(shard => shard.Set!.IsOthers || shard.Set.Layout.Covers(files)) ? files : null;
     }

@@ -14,6 +14,8 @@ internal static class PrometheusLosses
     public static ImmutableArray<DataEffect> Of(PrometheusComparison s) =>
         s.Desired.IsAgent ? [] : [.. Retention(s), .. Replicas(s), .. Storage(s), .. Version(s)];
 
+    public static bool ShortensRetention(PrometheusComparison s) => !s.Desired.IsAgent && Retention(s).Any();
+
     private static IEnumerable<DataEffect> Retention(PrometheusComparison s)
     {
         var desired = s.Desired.Retention;
@@ -57,17 +59,25 @@ internal static class PrometheusLosses
             );
     }
 
-    /// <summary>By the processes' own word, or else by the flags that they are started with.</summary>
+    /// <summary>By the processes' own word, or else by their flags, or else by what was written down.</summary>
     private static (string Name, Retention Retention, HistoryLive? History)[] Kept(PrometheusComparison s, ShardLive shard)
     {
         var told = shard
             .Replicas.Where(replica => replica.Process()?.Retention is not null)
             .Select(replica => (s.Replica(shard, replica), replica.Process()!.Retention!, replica.Process()!.History))
             .ToArray();
-        return told.Length > 0 ? told
-            : Live.Retention.OfArguments(shard.Set?.Arguments ?? []) is { } flags ? [(s.Names.Shard(shard.Index), flags, null)]
-            : [];
+        if (told.Length > 0)
+        {
+            return told;
+        }
+
+        var known = Live.Retention.OfArguments(shard.Set?.Arguments ?? []) ?? WrittenDown(s, shard)?.Retention;
+        return known is null ? [] : [(s.Names.Shard(shard.Index), known, null)];
     }
+
+    /// <summary>Returns by what the history of a shard was last kept. Null if it has neither volumes nor pods.</summary>
+    private static KeptHistory? WrittenDown(PrometheusComparison s, ShardLive shard) =>
+        shard.Set?.Claim is not null || !shard.Replicas.IsEmpty ? s.Live.Kept : null;
 
     /// <summary>
     /// Shards of which neither a pod nor a StatefulSet is left to say by what their volumes were written: what was written down says it.
@@ -144,10 +154,12 @@ internal static class PrometheusLosses
     {
         // Patch releases change no format.
         var desired = PrometheusRendering.VersionOf(s.Desired);
+        var unheard = s.Live.Shards.Where(shard => shard.Replicas.All(replica => replica.Server is null));
         var newer = s
             .Live.Shards.SelectMany(shard => shard.Replicas)
             .Select(replica => PrometheusVersion.TryParse(replica.Server?.Version, out var version) ? version : desired)
             .Concat(LeftBehind(s).Select(left => left.Kept.Version))
+            .Concat(unheard.Select(shard => WrittenDown(s, shard)?.Version ?? desired))
             .Where(version => (version.Major, version.Minor).CompareTo((desired.Major, desired.Minor)) > 0)
             .ToArray();
         if (newer.Length > 0)

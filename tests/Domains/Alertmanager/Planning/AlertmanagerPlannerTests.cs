@@ -109,6 +109,31 @@ public sealed class AlertmanagerPlannerTests
         );
     }
 
+    [Theory]
+    [InlineData(1, null)]
+    [InlineData(2, null)]
+    [InlineData(2, "pod-0-2")]
+    public async Task A_replica_that_does_not_come_up_can_be_taken_back(int replicas, string? address)
+    {
+        var desired = Desired($"replicas: {replicas}");
+        var live = (await ReachedAsync(Desired($"replicas: {replicas + 1}")))
+            .WithAll(replica =>
+                replica with
+                {
+                    Server = replica.Process()! with { Peers = replica.Process()!.Peers.Remove($"pod-0-{replicas}") },
+                }
+            )
+            .With(
+                replicas,
+                replica => replica with { Running = false, Ready = false, Server = null, PodIp = address, NotReadyReason = "Unschedulable" }
+            );
+        live = await (live with { Reached = null }).SeenByAsync(desired);
+
+        var act = Assert.IsType<Decision<ServerStep>.Act>(AlertmanagerPlanner.Decide(desired, live).Decision);
+
+        Assert.Equal(replicas, Assert.IsType<AlertmanagerStep.ApplyStatefulSet>(act.Step).Replicas);
+    }
+
     [Fact]
     public async Task A_configuration_that_one_refuses_is_taken_back_and_said_to_be_refused()
     {

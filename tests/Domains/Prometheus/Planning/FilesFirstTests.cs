@@ -145,6 +145,46 @@ public sealed class FilesFirstTests
         Assert.Contains("time: \"15d\"", end.Confirmed.Shards[0].Text, StringComparison.Ordinal);
     }
 
+    /// <summary>Its pods are being made anew, or answer inside themselves alone.</summary>
+    [Theory]
+    [InlineData("version: v3.11.0\nretention: 5d")]
+    [InlineData("version: v3.5.3")]
+    public async Task An_approval_is_needed_also_while_no_process_says_what_it_keeps(string change)
+    {
+        var desired = Desired($"{change}\n{Selecting}");
+        var live = await RunningAsync(Desired("version: v3.11.0"));
+        live = await live.With(0, 0, replica => replica.Silent()).With(0, 1, replica => replica.Silent()).SeenByAsync(desired);
+
+        var (end, steps) = FollowFiles(desired, live);
+
+        Assert.Equal("needs-approval", PrometheusPlanner.Next(desired, end).Blocker?.Rule);
+        var published = (PrometheusFiles)Assert.IsType<ServerStep.Publish>(Assert.Single(steps)).Files;
+        Assert.Contains("time: \"15d\"", published.Shards[0].Text, StringComparison.Ordinal);
+    }
+
+    /// <summary>It has no flag for that, and would delete all but 15 days as soon as it starts.</summary>
+    [Fact]
+    public async Task A_release_that_reads_its_retention_from_its_files_is_never_given_files_without()
+    {
+        var changed = Desired("version: v3.11.0");
+        var running = Settled(await RunningAsync(Desired()));
+        var live = await running.SeenByAsync(changed);
+        while (!live.Shards[0].Replicas.Any(replica => replica.NotReadyReason is not null))
+        {
+            var step = Step(changed, live);
+            live = Settled(new PrometheusModel(changed, Hashes).Apply(live, step));
+            live = step is PrometheusStep.RestartReplica ? WithUnpulled(live) : live;
+        }
+
+        live = await (live with { Confirmed = running.Confirmed }).SeenByAsync(changed);
+        var context = new PrometheusComparison(changed, live, Hashes);
+        Assert.Equal(live.Rendered.Files, context.Files);
+        Assert.True(context.CanStartWith(live.Rendered.Files!));
+
+        var refused = live with { Rejected = new(live.Rendered.Files!.Digest, "no such file") };
+        Assert.False(PrometheusPlanner.Next(changed, refused) is Decision<ServerStep>.Act { Step: ServerStep.Publish });
+    }
+
     [Fact]
     public async Task A_replica_that_waits_for_its_restart_loads_new_files_too()
     {

@@ -49,6 +49,39 @@ public sealed class PrometheusDriftTests
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(asked, end));
     }
 
+    /// <summary>The commit is reverted, or the part that a server has refused stays as it was.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task In_mode_report_files_that_were_never_confirmed_are_taken_back(int stepsDone)
+    {
+        var (before, faster) = (Reporting(Desired()), Reporting(Desired("scrapeInterval: 10s")));
+        var live = await (await RunningAsync(before)).SeenByAsync(faster);
+        for (var step = 0; step < stepsDone; step++)
+        {
+            var act = Assert.IsType<Decision<ServerStep>.Act>(PrometheusPlanner.Next(faster, live));
+            live = new PrometheusModel(faster, Hashes).Apply(live, act.Step);
+        }
+
+        var (end, _) = Walk(before, await live.SeenByAsync(before));
+
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(before, end));
+        var deleted = end with { Shards = [.. end.Shards.Select(shard => shard with { ConfigurationDigest = null })] };
+        Assert.Equal("report-only", PrometheusPlanner.Next(before, deleted).Blocker?.Rule);
+    }
+
+    [Fact]
+    public async Task In_mode_report_an_approval_counts_once()
+    {
+        var live = await (await RunningAsync(Desired())).SeenByAsync(Desired("retention: 5d"));
+        var approved = Reporting(Desired("retention: 5d", PrometheusPlanner.Next(Desired("retention: 5d"), live).Blocker!.Approval!));
+
+        var (end, _) = Walk(approved, live);
+
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(approved, end));
+        Assert.False(end.Approval.InForce);
+    }
+
     /// <summary>An earlier version of the operator has rendered it, or a neighbour in the namespace.</summary>
     [Fact]
     public async Task In_mode_report_another_form_of_the_shared_Service_stops_nothing()

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
@@ -32,6 +33,51 @@ public sealed class PrometheusStorageTests
             steps.Select(step => step.GetType().Name)
         );
         Assert.Equal(live.Shards[0].Replicas.Select(replica => replica.PodUid), end.Shards[0].Replicas.Select(replica => replica.PodUid));
+    }
+
+    /// <summary>Kubernetes refuses each of these changes of a StatefulSet.</summary>
+    [Theory]
+    [InlineData(Larger)]
+    [InlineData("serviceName: other")]
+    [InlineData("storage: {volumeClaimTemplate: {metadata: {labels: {a: b}}, spec: {resources: {requests: {storage: 1Gi}}}}}")]
+    public async Task The_StatefulSet_of_a_removed_shard_is_made_anew_too(string change)
+    {
+        var (kept, _) = Walk(Desired(), await (await RunningAsync(Desired("shards: 2"))).SeenByAsync(Desired()));
+
+        var (end, steps) = Walk(Desired(change), await kept.SeenByAsync(Desired(change)));
+
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(change), end));
+        Assert.Equal([0, 1], steps.OfType<ServerStep.OrphanStatefulSet>().Select(step => step.Shard));
+        Assert.Equal([(0, true), (1, true)], steps.OfType<ServerStep.ApplySet>().Select(step => (step.Shard, step.IsNew)));
+    }
+
+    [Fact]
+    public async Task A_mistyped_class_has_a_way_out()
+    {
+        var desired = Desired("storage: {volumeClaimTemplate: {spec: {storageClassName: fast, resources: {requests: {storage: 1Gi}}}}}");
+        var live = await (await RunningAsync(Desired())).SeenByAsync(desired);
+        Assert.Contains(
+            "delete StatefulSet prometheus-main with --cascade=orphan, then these claims and their pods",
+            PrometheusPlanner.Next(desired, live).Blocker!.Remediation,
+            StringComparison.Ordinal
+        );
+
+        var (end, _) = Walk(desired, live with { Shards = [live.Shards[0] with { Set = null, Claims = [], Replicas = [] }] });
+
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, end));
+    }
+
+    [Theory]
+    [InlineData("storage: {emptyDir: {}}", RiskClass.Data)]
+    [InlineData("", RiskClass.Availability)]
+    public async Task A_plan_says_that_a_restart_without_a_volume_loses_the_history(string storage, RiskClass risk)
+    {
+        var desired = Desired($"{storage}\nlogLevel: debug");
+
+        var plan = PrometheusForecast.Unfold(desired, await (await RunningAsync(Desired(storage))).SeenByAsync(desired));
+
+        var restarts = plan.Steps.Where(step => step.Sentence.StartsWith("restart", StringComparison.Ordinal));
+        Assert.Equal([risk, risk], restarts.Select(step => step.Risk));
     }
 
     /// <summary>Such as 10Ti for 1Ti, which the provider refuses.</summary>

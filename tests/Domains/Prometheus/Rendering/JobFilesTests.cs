@@ -127,7 +127,8 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         Assert.Contains(NameOf(Many), files.JobsOf(0).SelectMany(JobsOf));
         Assert.All(files.JobsOf(0), jobs => Assert.Contains("modulus: 1\n", jobs.Text, StringComparison.Ordinal));
         Assert.Equal(live.Rendered.Files!.Jobs, files.JobsOf(1));
-        Assert.Contains("modulus: 2\n", Encoding.UTF8.GetString(PrometheusRendering.Jobs(desired, files, 1, 0).Data.Single().Value));
+        var written = Encoding.UTF8.GetString(PrometheusRendering.Jobs(desired, files, 1, 0).Data.Single().Value);
+        Assert.Contains("modulus: 2\n", written, StringComparison.Ordinal);
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(desired, PrometheusScene.Walk(desired, live).End));
     }
 
