@@ -88,6 +88,11 @@ spec:
     - expression: >-
         request.resource.resource != 'services' || request.operation == 'DELETE' || !has(dyn(object).spec.externalIPs)
       message: Services of the operator have no externalIPs.
+    # Kubernetes would fill it with a token of any service account of the namespace.
+    - expression: >-
+        request.resource.resource != 'secrets' || request.operation == 'DELETE'
+        || !has(dyn(object).type) || dyn(object).type != 'kubernetes.io/service-account-token'
+      message: The operator writes no Secret of the type kubernetes.io/service-account-token.
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -121,6 +126,10 @@ spec:
   variables:
     - name: pod
       expression: "request.resource.resource == 'pods' ? dyn(object).spec : dyn(object).spec.template.spec"
+    - name: podHolder
+      expression: "request.resource.resource == 'pods' ? dyn(object) : dyn(object).spec.template"
+    - name: podAnnotations
+      expression: "has(variables.podHolder.metadata) && has(variables.podHolder.metadata.annotations) ? variables.podHolder.metadata.annotations : {}"
     - name: volumes
       expression: "has(variables.pod.volumes) ? variables.pod.volumes : []"
     - name: containers
@@ -187,6 +196,11 @@ spec:
         && ('privileged' in variables.privileges
         || !has(c.windowsOptions) || !has(c.windowsOptions.hostProcess) || !c.windowsOptions.hostProcess))
       message: Pods of the operator keep the profiles of their runtime (seccomp, AppArmor, SELinux, procMount), and are no process of their node.
+    - expression: >-
+        'appArmor' in variables.privileges
+        || variables.podAnnotations.all(key, !key.startsWith('container.apparmor.security.beta.kubernetes.io/')
+        || variables.podAnnotations[key] == 'runtime/default' || variables.podAnnotations[key].startsWith('localhost/'))
+      message: Pods of the operator have no annotation that frees them from AppArmor.
     - expression: >-
         'capabilities' in variables.privileges
         || variables.contexts.all(c, !has(c.capabilities) || !has(c.capabilities.add) || c.capabilities.add.all(name, name in

@@ -137,6 +137,8 @@ public sealed class KubeServer : IApiServer
             At("tokens.csv"),
             "--authorization-mode",
             "RBAC",
+            // As kubeadm and hosted clusters have it: privileged pods are left to admission.
+            "--allow-privileged=true",
             "--service-cluster-ip-range",
             "10.96.0.0/16",
             "--endpoint-reconciler-type",

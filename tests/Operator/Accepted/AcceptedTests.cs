@@ -90,6 +90,24 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
         Property.Holds(generator, count, document => known.GetOrAdd(document.Yaml, FirstRefusal));
     }
 
+    [Fact]
+    public async Task Each_rule_of_the_policies_refuses_what_it_is_for_and_allows_the_nearest_thing()
+    {
+        await kubernetes.StartAsync(Token);
+        var rules = new PolicyRules(kubernetes, Token);
+
+        await rules.TryPodsAsync();
+        await rules.TryObjectsAsync();
+
+        var messages = File.ReadLines(Checkout.File("deploy", "admission", "policy.yaml"))
+            .Select(line => line.Split("message: "))
+            .Where(parts => parts.Length == 2)
+            .Select(parts => parts[1])
+            .ToList();
+        Assert.InRange(messages.Count, 10, 100);
+        Assert.All(messages, message => Assert.Contains(rules.Refusals, refusal => refusal.Contains(message, StringComparison.Ordinal)));
+    }
+
     private string? FirstRefusal(string yaml) => FirstRefusalAsync(yaml, Token).GetAwaiter().GetResult();
 
     private async Task<string?> FirstRefusalAsync(string yaml, CancellationToken cancellationToken) =>

@@ -92,6 +92,35 @@ public sealed class RealKubernetes : IAsyncDisposable
         return SendAsync(request, item, KubernetesJson.Serialize(item), "application/json", cancellationToken);
     }
 
+    /// <summary>Stores an object as the administrator, as something that the operator then finds.</summary>
+    /// <inheritdoc cref="ApplyAsync"/>
+    public Task<string?> StoreAsync(IKubernetesObject<V1ObjectMeta> item, string @namespace, CancellationToken cancellationToken) =>
+        SendAsync(
+            new(HttpMethod.Post, Url(item, @namespace, "")),
+            item,
+            KubernetesJson.Serialize(item),
+            "application/json",
+            cancellationToken
+        );
+
+    /// <summary>Shows a patch of a stored object, as the operator.</summary>
+    /// <param name="patch">A strategic merge patch. Null to delete the object.</param>
+    /// <inheritdoc cref="ApplyAsync"/>
+    public Task<string?> ChangeAsync(
+        IKubernetesObject<V1ObjectMeta> item,
+        string @namespace,
+        string? patch,
+        CancellationToken cancellationToken
+    )
+    {
+        var url = Url(item, @namespace, $"/{item.Metadata.Name}?dryRun=All");
+        var request = new HttpRequestMessage(patch is null ? HttpMethod.Delete : HttpMethod.Patch, url);
+        request.Headers.Add("Impersonate-User", Account);
+        return patch is null
+            ? SendAsync(request, item, """{"dryRun": ["All"]}""", "application/json", cancellationToken)
+            : SendAsync(request, item, patch, "application/strategic-merge-patch+json", cancellationToken);
+    }
+
     public async ValueTask DisposeAsync()
     {
         _client?.Dispose();
