@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Reconcile.Checking;
 
@@ -27,6 +29,9 @@ public static partial class ConfigurationTool
     private const int MaxRuns = 2;
 
     private static readonly SemaphoreSlim Runs = new(MaxRuns);
+
+    /// <summary>A team's runs queue behind each other first, so that another team waits for one run and not for all of them.</summary>
+    private static readonly ConcurrentDictionary<string, SemaphoreSlim> RunsByAccount = [];
 
     /// <summary>If a run takes longer, the machine is too slow to judge the text.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
@@ -68,14 +73,24 @@ public static partial class ConfigurationTool
             return (true, $"it has more than {MaxTextBytes >> 20} MiB of text, which nothing checks; make it smaller");
         }
 
-        await Runs.WaitAsync(cancellationToken);
+        var ofAccount = RunsByAccount.GetOrAdd(Impersonation.Account ?? "", _ => new(MaxRuns));
+        return await InTurnAsync(
+            ofAccount,
+            () => InTurnAsync(Runs, () => RunAsync(program, texts, command, limits, cancellationToken), cancellationToken),
+            cancellationToken
+        );
+    }
+
+    private static async Task<T> InTurnAsync<T>(SemaphoreSlim turns, Func<Task<T>> work, CancellationToken cancellationToken)
+    {
+        await turns.WaitAsync(cancellationToken);
         try
         {
-            return await RunAsync(program, texts, command, limits, cancellationToken);
+            return await work();
         }
         finally
         {
-            Runs.Release();
+            turns.Release();
         }
     }
 

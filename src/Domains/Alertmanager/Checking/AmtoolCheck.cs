@@ -13,8 +13,8 @@ public sealed class AmtoolCheck : IDisposable
 {
     private const int MaxRemembered = 2_000;
 
-    /// <summary>Thousands of receivers take a second.</summary>
-    private static readonly ReadingCost Limits = new(TimeSpan.FromSeconds(20), 512 << 20);
+    /// <summary>Thousands of receivers take a second. The memory is less than half of the operator's container.</summary>
+    private static readonly ReadingCost Limits = new(TimeSpan.FromSeconds(20), 192 << 20);
 
     private readonly ConcurrentDictionary<(AlertmanagerVersion, string), string?> _known = [];
     private readonly SemaphoreSlim _few = new(2);

@@ -1,0 +1,44 @@
+using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Reconcile.Writing;
+
+namespace GitOpsOperator.Operator.Tests.Tenants;
+
+/// <summary>Runs of promtool and amtool are limited for the whole process, so no other test runs beside this one.</summary>
+[Trait("starts", "processes")]
+[Collection(nameof(CheckTurnTests))]
+[CollectionDefinition(nameof(CheckTurnTests), DisableParallelization = true)]
+public sealed class CheckTurnTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("turns-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    /// <summary>All runs of the first team but one go on until the second team has had its turn.</summary>
+    [Fact]
+    public async Task A_team_waits_for_one_check_of_another_and_not_for_all_of_them()
+    {
+        var (queued, checkedB) = (Path.Combine(_folder.FullName, "queued"), Path.Combine(_folder.FullName, "checked"));
+        List<Task<(bool, string?)>> runs = [CheckAsync("team-a/deployer", Until(queued))];
+        runs.AddRange(Enumerable.Range(0, 5).Select(_ => CheckAsync("team-a/deployer", Until(checkedB))));
+        runs.Add(CheckAsync("team-b/deployer", $"touch '{checkedB}'"));
+
+        await File.WriteAllTextAsync(queued, "", TestContext.Current.CancellationToken);
+
+        Assert.All(await Task.WhenAll(runs), answer => Assert.Equal((true, null), answer));
+    }
+
+    private static string Until(string file) => $"until [ -e '{file}' ]; do sleep 0.05; done";
+
+    private static Task<(bool, string?)> CheckAsync(string account, string script) =>
+        Impersonation.RunAsync<(bool, string?)>(
+            account,
+            () =>
+                ConfigurationTool.ReadAsync(
+                    "/bin/sh",
+                    [script],
+                    [],
+                    new(TimeSpan.FromMinutes(1), 64 << 20),
+                    TestContext.Current.CancellationToken
+                )
+        );
+}
