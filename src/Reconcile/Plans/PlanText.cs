@@ -8,7 +8,7 @@ public static class PlanText
     public static string Write(PlanForecast plan)
     {
         var text = new StringBuilder();
-        text.Append($"{plan.Cluster}  ({plan.Source} at {ShortCommit(plan.Commit)})\n");
+        text.Append($"{plan.Cluster}  ({Printable(plan.Source)} at {ShortCommit(plan.Commit)})\n");
         foreach (var change in plan.Change)
         {
             text.Append($"  {Printable(change)}\n");
@@ -26,7 +26,7 @@ public static class PlanText
             text.Append("\nAssumptions\n");
             foreach (var assumption in plan.Assumptions)
             {
-                text.Append($"  * {assumption}\n");
+                text.Append($"  * {Printable(assumption)}\n");
             }
         }
 
@@ -35,7 +35,7 @@ public static class PlanText
             text.Append($"\nWith one fault\n  {faults.Verdict}.\n");
             foreach (var detail in faults.Details)
             {
-                text.Append($"  * {detail}\n");
+                text.Append($"  * {Printable(detail)}\n");
             }
         }
 
@@ -93,7 +93,7 @@ public static class PlanText
             text.Append($"        {string.Join(", ", figures)}\n");
             if (step.ClientImpact.Length > 0)
             {
-                text.Append($"        clients: {step.ClientImpact}\n");
+                text.Append($"        clients: {Printable(step.ClientImpact)}\n");
             }
 
             if (!step.Reversible)

@@ -57,6 +57,17 @@ public sealed partial class SupplyChainTests
         Assert.All(uses, match => Assert.Matches(@"^[a-z-]+/[a-z-]+@[0-9a-f]{40} # v\d+\.\d+\.\d+$", match.Groups[1].Value));
     }
 
+    /// <summary>A job of <c>pull_request</c> runs as its branch has it, and a secret of the repository goes to every branch.</summary>
+    [Fact]
+    public void The_example_workflow_runs_as_main_has_it_and_takes_the_kubeconfig_from_an_environment()
+    {
+        var text = File.ReadAllText(Checkout.File("examples", "ci", "github-actions.yaml"));
+
+        Assert.Matches(@"(?m)^on:\n  pull_request_target:\n    branches: \[main\]\n\S", text);
+        Assert.Matches(@"(?m)^    environment: plan$", text);
+        Assert.DoesNotMatch(Uses(), text);
+    }
+
     [GeneratedRegex(@"^ +image: (\S.*)$", RegexOptions.Multiline)]
     private static partial Regex Image();
 

@@ -1,0 +1,68 @@
+using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Reconcile.Plans;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace GitOpsOperator.Operator.Tests.Hostile;
+
+/// <summary>Text of documents and servers gives no order to a terminal, a CI runner or a forge.</summary>
+public sealed class ForeignTextTests
+{
+    private const string Orders = "a\u001b[2J ##vso[task.setvariable variable=x]y";
+
+    [Fact]
+    public void Not_in_the_log()
+    {
+        using var line = new StringWriter();
+
+        new LineFormatter(TimeProvider.System).Write(
+            new LogEntry<string>(LogLevel.Warning, "pod", default, Orders, null, (text, _) => text),
+            null,
+            line
+        );
+
+        AssertHarmless(line.ToString(), times: 1);
+    }
+
+    [Fact]
+    public void Not_in_a_plan()
+    {
+        var plan = new PlanForecast(
+            new("etcd", "default", "a"),
+            Orders,
+            "c0ffee05",
+            [Orders],
+            [],
+            default,
+            [],
+            PlanVerdict.NothingToDo,
+            null
+        )
+        {
+            Noun = "member",
+            Warnings = [Orders],
+        };
+
+        AssertHarmless(PlanText.Write(plan), times: 3);
+    }
+
+    [Theory]
+    [InlineData("%3")]
+    [InlineData("GL-12")]
+    [InlineData("GH-12")]
+    [InlineData("!4")]
+    public void Not_as_a_reference_in_a_comment(string reference)
+    {
+        var escaped = MarkdownText.Escape($"see {reference}");
+
+        Assert.DoesNotContain(reference, escaped, StringComparison.Ordinal);
+        Assert.Equal($"see {reference}", escaped.Replace("\u200b", "", StringComparison.Ordinal));
+    }
+
+    private static void AssertHarmless(string text, int times)
+    {
+        Assert.Equal(times, text.AsSpan().Count("task.setvariable"));
+        Assert.DoesNotContain('\u001b', text);
+        Assert.DoesNotContain("##vso[", text, StringComparison.Ordinal);
+    }
+}
