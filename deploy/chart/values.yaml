@@ -27,7 +27,7 @@ priorityClassName: ""
 # The Secret with credentials of git servers, mounted at /var/run/secrets/gitops-operator/git. A public repository needs none.
 gitSecret: gitops-operator-git
 
-# Room for the mirrors of repositories. A pod that uses more is evicted. Left out: 2 GiB for each, or twice its limits.maxMirrorBytes.
+# Room for the mirrors of repositories. The operator shares it out among them. Left out: 2 GiB for each, or twice its limits.maxMirrorBytes.
 stateSize: ""
 
 networkPolicy:

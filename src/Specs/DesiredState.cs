@@ -12,6 +12,9 @@ public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, Imm
     /// <summary>Documents that are parts of clusters, such as a monitor that any number of Prometheus may select.</summary>
     public ImmutableArray<ClusterDocument> Parts { get; init; } = [];
 
+    /// <summary>Estimated memory of its documents and findings.</summary>
+    public long Bytes { get; init; }
+
     /// <summary>Digests that any of the documents approves.</summary>
     public ImmutableArray<string> Approvals { get; } = [.. Documents.SelectMany(document => document.Approvals).Distinct()];
 

@@ -29,6 +29,9 @@ public sealed class DocumentReader
         _files = new(_kinds, _limits);
     }
 
+    /// <summary>What the repository may decide on.</summary>
+    public DocumentPolicy Policy => _policy;
+
     public static bool IsDocumentFile(string path) =>
         path.EndsWith(".yaml", StringComparison.OrdinalIgnoreCase) || path.EndsWith(".yml", StringComparison.OrdinalIgnoreCase);
 
@@ -38,7 +41,25 @@ public sealed class DocumentReader
     public DesiredState Read(
         IReadOnlyCollection<SourceFile> files,
         IReadOnlyCollection<string>? refused = null,
-        IReadOnlyCollection<string>? skipped = null
+        IReadOnlyCollection<string>? skipped = null,
+        IReadingMeter? meter = null
+    ) => Read(files, refused ?? [], skipped ?? [], meter, isKept: true);
+
+    /// <summary>Reads a variation of the last read, such as a pull request. It shares that read's files, which stay.</summary>
+    /// <returns>The state. Its bytes are those of the files that differ.</returns>
+    public DesiredState ReadBeside(
+        IReadOnlyCollection<SourceFile> files,
+        IReadOnlyCollection<string> refused,
+        IReadOnlyCollection<string> skipped,
+        IReadingMeter? meter
+    ) => Read(files, refused, skipped, meter, isKept: false);
+
+    private DesiredState Read(
+        IReadOnlyCollection<SourceFile> files,
+        IReadOnlyCollection<string> refused,
+        IReadOnlyCollection<string> skipped,
+        IReadingMeter? meter,
+        bool isKept
     )
     {
         var yaml = files
@@ -51,11 +72,24 @@ public sealed class DocumentReader
         }
 
         var known = _lastRead;
+        Action<long>? spend = meter is null ? null : meter.Spend;
         var contents = yaml.Select(file => (Key: (file.Path, file.BlobId), File: file))
-            .Select(file => KeyValuePair.Create(file.Key, known.GetValueOrDefault(file.Key) ?? Judge(_files.Read(file.File))))
+            .Select(file => KeyValuePair.Create(file.Key, known.GetValueOrDefault(file.Key) ?? Judge(_files.Read(file.File, spend))))
             .ToArray();
-        _lastRead = contents.Where(content => content.Key.BlobId.Length > 0).DistinctBy(content => content.Key).ToImmutableDictionary();
-        return Combine([.. contents.Select(content => content.Value)], findings => Unread(findings, refused ?? [], skipped ?? [], yaml));
+        var state = Combine([.. contents.Select(content => content.Value)], findings => Unread(findings, refused, skipped, yaml), meter);
+        state = state with
+        {
+            Bytes = isKept
+                ? state.Bytes + contents.Sum(content => content.Value.Bytes)
+                : contents.Where(content => !known.ContainsKey(content.Key)).Sum(content => content.Value.Bytes),
+        };
+        meter?.Finish(state);
+        if (isKept)
+        {
+            _lastRead = contents.Where(content => content.Key.BlobId.Length > 0).DistinctBy(content => content.Key).ToImmutableDictionary();
+        }
+
+        return state;
     }
 
     private static UnreadFiles Unread(
@@ -87,7 +121,7 @@ public sealed class DocumentReader
             ],
         };
 
-    private DesiredState Combine(FileContent[] contents, Func<IEnumerable<Finding>, UnreadFiles> unreadBy)
+    private DesiredState Combine(FileContent[] contents, Func<IEnumerable<Finding>, UnreadFiles> unreadBy, IReadingMeter? meter)
     {
         var documents = contents.SelectMany(content => content.Documents).ToArray();
         var findings = contents.SelectMany(content => content.Findings).ToList();
@@ -120,7 +154,8 @@ public sealed class DocumentReader
             .Where(document => !held.Contains(document.Key))
             .OrderBy(document => document.Key)
             .ToArray();
-        var beside = valid.SelectMany(document => Kind(document).FindingsBeside(document, valid)).Concat(SharedNames.Find(valid)).ToArray();
+        var bytes = 0L;
+        var beside = valid.SelectMany(FindBeside).Concat(SharedNames.Find(valid)).ToArray();
         findings.AddRange(beside);
         held.UnionWith(beside.Where(finding => finding.Severity == FindingSeverity.Error).Select(finding => finding.Subject));
         valid = [.. valid.Where(document => !held.Contains(document.Key))];
@@ -128,11 +163,7 @@ public sealed class DocumentReader
         var unread = unreadBy(findings);
         var parts = _kinds.Where(kind => !kind.DefinesCluster).Select(kind => kind.Domain).ToHashSet();
         return new(
-            [
-                .. valid
-                    .Where(document => !parts.Contains(document.Key.Domain))
-                    .Select(document => Kind(document).Assemble(document, valid, broken, unread) with { Policy = _policy }),
-            ],
+            [.. valid.Where(document => !parts.Contains(document.Key.Domain)).Select(Assemble)],
             [
                 .. findings
                     .OrderBy(finding => finding.Location.Path, StringComparer.Ordinal)
@@ -143,7 +174,33 @@ public sealed class DocumentReader
         )
         {
             Parts = [.. valid.Where(document => parts.Contains(document.Key.Domain))],
+            Bytes = bytes,
         };
+
+        // Each document meets all others in these two, so they can cost far more than the files did.
+        Finding[] FindBeside(ClusterDocument document)
+        {
+            Finding[] found = [.. Kind(document).FindingsBeside(document, valid)];
+            Spend(found.Sum(MemoryEstimate.ForFinding));
+            return found;
+        }
+
+        ClusterDocument Assemble(ClusterDocument document)
+        {
+            var whole = Kind(document).Assemble(document, valid, broken, unread) with { Policy = _policy };
+            if (meter is not null && whole.PartFiles.Count() is > 0 and var candidates)
+            {
+                Spend((candidates * (long)IntPtr.Size) + MemoryEstimate.ForPaths(whole.Fields.Keys));
+            }
+
+            return whole;
+        }
+
+        void Spend(long more)
+        {
+            meter?.Spend(more);
+            bytes += more;
+        }
     }
 
     private DocumentKind Kind(ClusterDocument document) => _kinds.First(kind => kind.Domain == document.Key.Domain);

@@ -19,6 +19,9 @@ public sealed record ReadingLimits
     /// <summary>Keys and values of one document. Only aliases make more of a file that is not too large.</summary>
     public int NodesPerDocument { get; init; } = 100_000;
 
+    /// <summary>Memory that one document takes with its aliases written out, as estimated.</summary>
+    public long MemoryPerDocument { get; init; } = 64 << 20;
+
     /// <summary>Findings shown for one document; the rest is counted.</summary>
     public int FindingsPerDocument { get; init; } = 50;
 }

@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit.Documents;
 using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using GitOpsOperator.TestKit.Documents;
 using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;

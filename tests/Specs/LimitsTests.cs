@@ -47,6 +47,23 @@ public sealed class LimitsTests
     }
 
     [Fact]
+    public void A_long_value_that_aliases_repeat_is_refused_and_the_others_are_read()
+    {
+        var repeated = $"{Beginnings[1]}[&a {new string('a', 500_000)}{string.Concat(Enumerable.Repeat(", *a", 50_000))}]";
+
+        var state = new ReadingLimits()
+            .Reader()
+            .Read([Documents.File("a.yaml", repeated), Documents.File("b.yaml", Documents.Minimal("b"))]);
+
+        Assert.EndsWith(
+            "one may take 64 MiB, split it [too-many-nodes]",
+            Assert.Single(state.Findings).ToString(),
+            StringComparison.Ordinal
+        );
+        Assert.Single(state.Documents);
+    }
+
+    [Fact]
     public void A_large_file_is_refused_and_the_others_are_read()
     {
         var state = Small

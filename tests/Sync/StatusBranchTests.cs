@@ -122,8 +122,23 @@ public sealed class StatusBranchTests : IDisposable
         using var branch = Open("filled", _repository.FileUrl);
 
         Assert.Equal(64, (await branch.ReadAsync("status", Token)).Count);
+    }
 
-        string Tree(string entries) => _repository.GitWithInput(_repository.Bare, entries, "mktree");
+    /// <summary>Links are no files, so that no limit of files would end the walk through a million million of them.</summary>
+    [Fact]
+    public async Task A_branch_of_folders_that_repeat_each_other_is_not_read_to_its_end()
+    {
+        _repository.Commit("one", ("a.yaml", "a: 1\n"));
+        var entry = $"120000 blob {_repository.GitWithInput(_repository.Bare, "x", "hash-object", "-w", "--stdin").Trim()}";
+        for (var depth = 0; depth < 4; depth++)
+        {
+            entry = $"040000 tree {Tree(string.Concat(Enumerable.Range(0, 1000).Select(number => $"{entry}\t{number:D3}\n")))}";
+        }
+
+        Bare("update-ref", $"refs/heads/{Branch}", Bare("commit-tree", "-m", "nested", Tree($"{entry}\tstatus\n")));
+        using var branch = Open("nested", _repository.FileUrl);
+
+        Assert.Empty(await Task.Run(() => branch.ReadAsync("status", Token), Token).WaitAsync(Token));
     }
 
     [Fact]
@@ -336,6 +351,8 @@ public sealed class StatusBranchTests : IDisposable
         StatusBranch.Open(_repository.Folder(folder), new() { Url = url }, _network, "default");
 
     private static string Url(GitHttpServer server) => new Uri(server.Address, "repo.git").ToString();
+
+    private string Tree(string entries) => _repository.GitWithInput(_repository.Bare, entries, "mktree");
 
     private string Bare(params string[] arguments) => _repository.Git(_repository.Bare, arguments);
 

@@ -207,8 +207,8 @@ spec:
             secretName: {{ $.Values.gitSecret }}
             optional: true
             defaultMode: 0440
-        # Mirrors of the repositories: losing them costs one clone. Each needs up to 2 GiB (twice limits.maxMirrorBytes), and a pod that uses more
-        # than the limit is evicted.
+        # Mirrors of the repositories: losing them costs one clone. The operator reads this limit and shares it out among them
+        # (docs/security.md); a large one needs up to 2 GiB (twice limits.maxMirrorBytes).
         - name: state
           emptyDir:
             sizeLimit: {{ include "gitops-operator.stateSize" $ }}

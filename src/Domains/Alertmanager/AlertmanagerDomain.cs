@@ -113,7 +113,17 @@ public sealed class AlertmanagerDomain : ClusterDomain<AlertmanagerDesired, Aler
     {
         var secret = View.Secrets?.Find(cluster.Namespace, new AlertmanagerNames(cluster).Confirmed);
         return FollowedDocument.Read(secret, cluster, Services.Owner) is { } accepted
-            ? new(cluster, Services.Owner, source.Repository, accepted.Commit, DocumentOf(cluster, accepted), source.Mode)
+            ? new(
+                cluster,
+                Services.Owner,
+                source.Repository,
+                accepted.Commit,
+                DocumentOf(cluster, accepted) with
+                {
+                    Policy = source.Policy,
+                },
+                source.Mode
+            )
             : null;
     }
 

@@ -139,7 +139,17 @@ public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, Promethe
     {
         var secret = View.Secrets?.Find(cluster.Namespace, new PrometheusNames(cluster).Confirmed);
         return FollowedDocument.Read(secret, cluster, Services.Owner) is { } accepted
-            ? new(cluster, Services.Owner, source.Repository, accepted.Commit, DocumentOf(cluster, accepted), source.Mode)
+            ? new(
+                cluster,
+                Services.Owner,
+                source.Repository,
+                accepted.Commit,
+                DocumentOf(cluster, accepted) with
+                {
+                    Policy = source.Policy,
+                },
+                source.Mode
+            )
             : null;
     }
 

@@ -31,7 +31,7 @@ internal sealed class ClusterOwners(
             return null;
         }
 
-        return scopes.Of(origin) switch
+        return scopes.Of(origin, cluster) switch
         {
             null =>
                 $"{cluster} was made from {origin.Repository}, which this operator does not follow; if that is where this repository was "

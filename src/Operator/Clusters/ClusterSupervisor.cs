@@ -85,7 +85,7 @@ internal sealed class ClusterSupervisor(
     public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> RunningFrom(string repository) =>
         _domains
             .Values.SelectMany(domain => domain.Running)
-            .Where(running => scopes.Of(running.Value)?.Name == repository && _shard.Has(running.Key));
+            .Where(running => scopes.Of(running.Value, running.Key)?.Name == repository && _shard.Has(running.Key));
 
     /// <summary>Another operator of the same id manages it.</summary>
     public bool IsOfAnotherShard(ClusterKey cluster) => !_shard.Has(cluster);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Clusters;
 
@@ -10,6 +11,9 @@ internal sealed record RepositoryScope(string Name, string Url, string Path, Imm
 {
     /// <summary>In whose name its clusters are managed, as <c>NAMESPACE/NAME</c>; null: in the operator's own.</summary>
     public string? ServiceAccount { get; init; }
+
+    /// <summary>What its documents may decide on.</summary>
+    public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
 
     /// <summary>Whether a file, given from the repository's root, is within the folder.</summary>
     public bool Holds(string file) => Path.Length == 0 || file == Path || file.StartsWith($"{Path}/", StringComparison.Ordinal);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Clusters;
@@ -18,10 +19,14 @@ internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scope
     /// The innermost folder that holds the cluster's document, else any of its repository, as where the configured folder is another one
     /// now. Null where nothing of that repository is followed.
     /// </summary>
-    public RepositoryScope? Of(ClusterOrigin origin)
+    /// <param name="cluster">An origin names no branch, so two branches are told apart by the namespaces that they allow.</param>
+    public RepositoryScope? Of(ClusterOrigin origin, ClusterKey? cluster = null)
     {
         var ofRepository = _byUrl.GetOrAdd(origin.Repository, Following);
-        return ofRepository.Where(scope => scope.Holds(origin.Path)).MaxBy(scope => scope.Path.Length) ?? ofRepository.FirstOrDefault();
+        return ofRepository.Where(scope => scope.Holds(origin.Path)).MaxBy(scope => (scope.Path.Length, Reaches(scope)))
+            ?? ofRepository.FirstOrDefault();
+
+        bool Reaches(RepositoryScope scope) => cluster is { } key && scope.Policy.Reaches(key.Namespace);
     }
 
     private ImmutableArray<RepositoryScope> Following(string url)

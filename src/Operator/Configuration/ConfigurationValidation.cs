@@ -141,6 +141,20 @@ internal static partial class ConfigurationValidation
                 + "number of clusters, or 0 for any number";
         }
 
+        foreach (
+            var (option, bytes) in new[]
+            {
+                ("diskBytes", configuration.Limits.DiskBytes),
+                ("memoryBytes", configuration.Limits.MemoryBytes),
+            }
+        )
+        {
+            if (bytes is not (0 or (>= 1 << 20 and <= 1L << 60)))
+            {
+                yield return $"limits.{option}: {bytes} is out of range; give bytes, at least 1048576, or 0 for what the pod has";
+            }
+        }
+
         foreach (var error in configuration.Shard.Errors(configuration))
         {
             yield return error;

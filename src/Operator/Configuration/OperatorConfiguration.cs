@@ -297,7 +297,7 @@ public sealed class RepositoryConfiguration
     public PullRequestConfiguration? PullRequests { get; set; }
 
     internal RepositoryScope Scope =>
-        new(Name, Url, Path, [.. FormerUrls]) { ServiceAccount = Impersonate.Length > 0 ? Impersonate : null };
+        new(Name, Url, Path, [.. FormerUrls]) { ServiceAccount = Impersonate.Length > 0 ? Impersonate : null, Policy = Allow.Policy };
 
     internal Waves InWaves => new(Waves.Select(wave => wave.Wave), StopAfterFailures);
 
@@ -336,7 +336,7 @@ public sealed class RepositoryConfiguration
         };
 }
 
-/// <summary>How much is done at once.</summary>
+/// <summary>How much is done at once, and what all repositories together may cost.</summary>
 public sealed class LimitsConfiguration
 {
     /// <summary>Clusters that are in the middle of a disruptive change at the same time, of all repositories.</summary>
@@ -346,6 +346,18 @@ public sealed class LimitsConfiguration
     /// Clusters that one commit may change without an approval in git; when it changes more, none of them follows. 0: any number.
     /// </summary>
     public int ClustersChangedAtOnce { get; set; } = 20;
+
+    /// <summary>
+    /// Disk for the copies of all repositories together, shared out among them (docs/security.md). 0: the <c>sizeLimit</c> of the volume
+    /// that holds <c>stateDirectory</c>, or else the size of its file system.
+    /// </summary>
+    public long DiskBytes { get; set; }
+
+    /// <summary>
+    /// Memory of the operator and its processes of <c>git</c> together, shared out among the repositories (docs/security.md). 0: the limit
+    /// of its container, or else the memory of the machine.
+    /// </summary>
+    public long MemoryBytes { get; set; }
 }
 
 /// <summary>How long is waited before a fact counts.</summary>

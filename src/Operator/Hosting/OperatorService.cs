@@ -12,6 +12,7 @@ namespace GitOpsOperator.Operator.Hosting;
 /// </summary>
 internal sealed partial class OperatorService(
     StartReport report,
+    BudgetStart budgets,
     BackgroundWork work,
     ClusterSupervisor clusters,
     HttpEndpoint http,
@@ -105,6 +106,7 @@ internal sealed partial class OperatorService(
         // The endpoints are there by now: the host starts them before this service.
         election?.Page = http.PageAddress;
         _leadership = await LeadershipSession.AcquireAsync(elections.All, _stop.Token);
+        await budgets.RunAsync(_stop.Token);
         _scheduler = await schedulers.GetScheduler(_stop.Token);
         await _scheduler.Start(_stop.Token);
         await await Task.WhenAny(

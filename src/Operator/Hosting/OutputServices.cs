@@ -8,6 +8,7 @@ using GitOpsOperator.Operator.Outputs.Events;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Operator.Outputs.Viewers;
+using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Requests;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
@@ -91,7 +92,7 @@ internal static class OutputServices
                 (provider, _) =>
                     StatusBranch.Open(
                         configuration.FolderOf(repository, "status"),
-                        repository.OpenRemote(provider.GetRequiredService<TimeProvider>()),
+                        RepositoryServices.RemoteOf(provider, repository),
                         provider.GetRequiredService<GitNetwork>(),
                         configuration.StatusIdOf(repository)
                     )
@@ -111,7 +112,10 @@ internal static class OutputServices
                     configuration.Timing.StatusWindow,
                     provider.GetRequiredService<TimeProvider>(),
                     provider.GetRequiredService<ILogger<StatusBranchWriter>>()
-                );
+                )
+                {
+                    WithinBudget = provider.GetRequiredKeyedService<RepositoryMemory>(repository.Name).ReadEarlierFilesAsync,
+                };
                 foreach (var mirror in mirrors)
                 {
                     mirror.HandEditsChanged += writer.Notify;

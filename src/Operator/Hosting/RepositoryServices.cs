@@ -9,7 +9,9 @@ using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Sync.Budgets;
 using GitOpsOperator.Sync.Forges;
+using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Git.Status;
@@ -36,14 +38,29 @@ internal static class RepositoryServices
             )
         );
         services.AddSingleton<GitNetwork>(provider => new(provider.GetRequiredService<TimeProvider>()));
+        services.AddSingleton(
+            new RepositoryBudgets([.. configuration.Repositories.Select(repository => repository.Name)], configuration.Limits.MemoryBytes)
+        );
+        services.AddSingleton<BudgetStart>();
         foreach (var repository in configuration.Repositories)
         {
+            services.AddKeyedSingleton<RepositoryMemory>(
+                repository.Name,
+                (provider, _) =>
+                    new(
+                        repository.Name,
+                        MemoryOf(provider, repository),
+                        ReadTimeOf(repository),
+                        provider.GetRequiredService<ClusterSupervisor>()
+                    )
+            );
+            services.AddSingleton(provider => provider.GetRequiredKeyedService<RepositoryMemory>(repository.Name));
             services.AddKeyedSingleton(
                 repository.Name,
                 (provider, _) =>
                     GitMirror.Open(
                         configuration.FolderOf(repository, "mirror"),
-                        repository.OpenRemote(provider.GetRequiredService<TimeProvider>()),
+                        RemoteOf(provider, repository),
                         provider.GetRequiredService<GitNetwork>()
                     )
             );
@@ -72,6 +89,18 @@ internal static class RepositoryServices
         return services.AddSingleton<RepositoryRegistry>();
     }
 
+    /// <summary>Returns how a repository is reached, with its share of disk and memory.</summary>
+    public static RepositoryOptions RemoteOf(IServiceProvider provider, RepositoryConfiguration repository) =>
+        repository.OpenRemote(provider.GetRequiredService<TimeProvider>()) with
+        {
+            Share = provider.GetRequiredService<RepositoryBudgets>().ShareOf(repository.Name),
+        };
+
+    private static BudgetAccount MemoryOf(IServiceProvider provider, RepositoryConfiguration repository) =>
+        provider.GetRequiredService<RepositoryBudgets>().Memory[repository.Name];
+
+    private static TimeSpan ReadTimeOf(RepositoryConfiguration repository) => TimeSpan.FromSeconds(repository.Limits.MaxReadSeconds);
+
     private static RepositoryFollower FollowerOf(
         IServiceProvider provider,
         OperatorConfiguration configuration,
@@ -81,6 +110,7 @@ internal static class RepositoryServices
         var mirror = provider.GetRequiredKeyedService<GitMirror>(repository.Name);
         var clusters = provider.GetRequiredService<ClusterSupervisor>();
         var known = provider.GetRequiredService<KnownRepositories>();
+        var memory = provider.GetRequiredKeyedService<RepositoryMemory>(repository.Name);
         return new(
             repository.Name,
             mirror,
@@ -92,7 +122,7 @@ internal static class RepositoryServices
                 provider.GetRequiredKeyedService<MaintenanceWindows>(repository.Name),
                 async cancellationToken =>
                     provider.GetKeyedService<StatusBranch>(repository.Name) is { } branch
-                        ? WrittenStatuses.In(await branch.ReadAsync("status", cancellationToken))
+                        ? WrittenStatuses.In(await memory.ReadStatusesAsync(spend => branch.ReadAsync("status", spend, cancellationToken)))
                         : KnownStatuses.None
             ),
             new(
@@ -110,7 +140,8 @@ internal static class RepositoryServices
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<RepositoryFollower>>(),
             provider.GetRequiredService<AcceptedRevisions>(),
-            provider.GetRequiredService<LeftAloneClusters>()
+            provider.GetRequiredService<LeftAloneClusters>(),
+            memory
         );
     }
 
@@ -157,7 +188,12 @@ internal static class RepositoryServices
             },
             ForgeFactory.Open(forge, provider.GetRequiredService<TimeProvider>()),
             mirror,
-            new(mirror, configuration.KindsOf(repository), configuration.PolicyOf(repository)),
+            new(
+                mirror,
+                configuration.KindsOf(repository),
+                configuration.PolicyOf(repository),
+                new(MemoryOf(provider, repository), ReadTimeOf(repository))
+            ),
             clusters,
             new Reviewer(
                 repository.Url,

@@ -11,6 +11,9 @@ internal sealed class KnownPull
 
     public Proposal? Proposal { get; set; }
 
+    /// <summary>When a proposal that was over the budget is read again. Null for any other.</summary>
+    public DateTimeOffset? ReadAgainAt { get; set; }
+
     public Review? Review { get; set; }
 
     /// <summary>The text of the review, as it was said.</summary>

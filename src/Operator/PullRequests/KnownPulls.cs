@@ -8,6 +8,9 @@ internal sealed partial class KnownPulls(string repository, TimeProvider time, I
 {
     private readonly Dictionary<int, KnownPull> _pulls = [];
 
+    /// <summary>Estimated memory of their proposals.</summary>
+    public long Bytes => _pulls.Values.Sum(known => known.Proposal?.Bytes ?? 0);
+
     public KnownPull? Find(int number) => _pulls.GetValueOrDefault(number);
 
     public void Set(int number, KnownPull known) => _pulls[number] = known;

@@ -68,7 +68,10 @@ internal sealed partial class MergeQueue(
             return;
         }
 
-        if (await heads.ReadAsync(merge.Ref, NameOf(merge.Last.Number), head, known, target, cancellationToken) is not { } proposal)
+        if (
+            await heads.ReadAsync(merge.Ref, NameOf(merge.Last.Number), head, known, target, isTrusted: true, cancellationToken)
+            is not { } proposal
+        )
         {
             // Taken out of the queue meanwhile.
             return;

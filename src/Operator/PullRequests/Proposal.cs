@@ -19,6 +19,18 @@ internal sealed record Proposal(
     /// <summary>Digests that any document approves after the merge.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
 
+    /// <summary>Estimated memory that keeping it takes.</summary>
+    public long Bytes { get; init; }
+
+    /// <summary>Whether it was refused for want of room, which there may be later.</summary>
+    public bool IsOverBudget { get; private init; }
+
+    public static Proposal OverBudget(string target, string head, string message) =>
+        Unusable(target, head, new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Make it smaller, or wait: it is tried again", [])) with
+        {
+            IsOverBudget = true,
+        };
+
     public static Proposal Unusable(string target, string head, ReviewBlocker blocker) => new(target, head, 0, [], [], 0, blocker);
 }
 

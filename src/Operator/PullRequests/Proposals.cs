@@ -10,16 +10,20 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <summary>
 /// Reads proposals out of the mirror: merges them in memory and tells how the documents differ. Nothing of a head is executed.
 /// </summary>
-internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> kinds, DocumentPolicy policy)
+/// <param name="memory">Null if it shares memory with no other repository, as in a command.</param>
+internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> kinds, DocumentPolicy policy, ProposalMemory? memory = null)
 {
-    private readonly DocumentReader _targetReader = new(kinds, policy: policy);
-    private readonly DocumentReader _headReader = new(kinds, policy: policy);
+    private readonly DocumentReader _reader = new(kinds, policy: policy);
     private TargetState? _target;
+
+    /// <summary>Records the bytes of the proposals that are kept, beside which the next one needs room.</summary>
+    public void CountKept(long bytes) => memory?.Count(bytes);
 
     /// <param name="target">The revision to merge into.</param>
     /// <param name="head">A commit that was fetched.</param>
-    /// <exception cref="IOException">The mirror is damaged.</exception>
-    public Proposal Compare(string target, string head)
+    /// <param name="isTrusted">Whether its author may write to the repository.</param>
+    /// <exception cref="IOException">The mirror is damaged, or the target is too large.</exception>
+    public Proposal Compare(string target, string head, bool isTrusted = true)
     {
         switch (mirror.Merge(target, head))
         {
@@ -48,13 +52,33 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
                     )
                 );
             case MergeOutcome.Merged merged:
-                return Compare(target, head, mirror.ReadTree(merged.Tree, "the merge"));
+                return CompareWithinBudget(target, head, merged.Tree, isTrusted);
             default:
                 throw new InvalidOperationException("A kind of merge that is not known here");
         }
     }
 
-    private Proposal Compare(string target, string head, RevisionFiles files)
+    private Proposal CompareWithinBudget(string target, string head, string tree, bool isTrusted)
+    {
+        // First, so that the head is charged only for the files that it changes.
+        Read(target);
+        try
+        {
+            Proposal proposal;
+            using (var meter = memory?.BeginHead())
+            {
+                proposal = Compare(target, head, mirror.ReadTree(tree, "the merge", meter is null ? null : meter.Spend), meter);
+            }
+
+            return memory?.Admit(proposal, isTrusted) ?? proposal;
+        }
+        catch (OverBudgetException e)
+        {
+            return Proposal.OverBudget(target, head, e.Message);
+        }
+    }
+
+    private Proposal Compare(string target, string head, RevisionFiles files, IReadingMeter? meter)
     {
         var blocker = files switch
         {
@@ -80,7 +104,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
         var read = (RevisionFiles.Read)files;
         var before = Target(target);
-        var after = _headReader.Read(read.Files, read.Refused, read.Skipped);
+        var after = _reader.ReadBeside(read.Files, read.Refused, read.Skipped, meter);
         var findings = read.Findings.AddRange(after.Findings);
         findings = findings.AddRange(Lost(before, after, findings, read));
         var introduced = Introduced(Read(target).Known, findings, read.Files);
@@ -95,6 +119,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         )
         {
             Approvals = after.Approvals,
+            Bytes = after.Bytes,
         };
     }
 
@@ -202,8 +227,9 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         if (_target?.Revision != revision)
         {
             // A target that cannot be read says nothing: then everything in the head is new, and is shown as such.
-            var files = mirror.ReadFiles(revision) as RevisionFiles.Read;
-            var state = _targetReader.Read(files?.Files ?? [], files?.Refused);
+            using var meter = memory?.BeginTarget(revision);
+            var files = mirror.ReadFiles(revision, meter is null ? null : meter.Spend) as RevisionFiles.Read;
+            var state = _reader.Read(files?.Files ?? [], files?.Refused, meter: meter);
             state = state with { Findings = (files?.Findings ?? []).AddRange(state.Findings) };
             var known = GroupByIdentity(state.Findings, files?.Files ?? []).ToDictionary(same => same.Key, same => same.Count());
             _target = new(revision, state, known);

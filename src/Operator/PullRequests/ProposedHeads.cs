@@ -10,8 +10,13 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
 {
     /// <returns>Null where it has moved on meanwhile; the next pass tries again.</returns>
     /// <exception cref="IOException">It cannot be fetched, or the mirror is damaged.</exception>
-    public Task<Proposal?> ReadAsync(PullRequest pull, KnownPull known, string target, CancellationToken cancellationToken) =>
-        ReadAsync(forge.HeadRef(pull.Number), $"{pull.Number}", pull.Head, known, target, cancellationToken);
+    public Task<Proposal?> ReadAsync(
+        PullRequest pull,
+        KnownPull known,
+        string target,
+        bool isTrusted,
+        CancellationToken cancellationToken
+    ) => ReadAsync(forge.HeadRef(pull.Number), $"{pull.Number}", pull.Head, known, target, isTrusted, cancellationToken);
 
     /// <param name="name">Under which the mirror keeps it.</param>
     /// <returns>Null where the ref is no longer there, or has moved on; the next pass tries again.</returns>
@@ -22,6 +27,7 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
         string head,
         KnownPull known,
         string target,
+        bool isTrusted,
         CancellationToken cancellationToken
     )
     {
@@ -38,6 +44,11 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
                 return Proposal.Unusable(target, head, new(ProposalBlockers.TooLarge, error.Message.TrimEnd('.'), "Make it smaller", []));
             }
 
+            if (error is { Kind: SyncErrorKind.Full })
+            {
+                return Proposal.OverBudget(target, head, error.Message);
+            }
+
             if (error is not null)
             {
                 throw new IOException(error.Message);
@@ -50,6 +61,6 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
             }
         }
 
-        return proposals.Compare(target, head);
+        return proposals.Compare(target, head, isTrusted);
     }
 }

@@ -28,6 +28,8 @@ internal sealed partial class PullRequestPass(
     /// <summary>Merges that are looked up after a start; older ones keep the comment they have.</summary>
     private const int MaxResumed = 10;
 
+    private static readonly TimeSpan OverBudgetPause = TimeSpan.FromMinutes(10);
+
     private readonly KnownPulls _known = new(settings.Repository, time, logger);
     private readonly PlanComments _comments = new(forge, PlanComment.StartFor(settings.OperatorId, settings.Repository), time);
     private readonly ProposedHeads _heads = new(forge, mirror, proposals);
@@ -57,6 +59,8 @@ internal sealed partial class PullRequestPass(
             // The edge of a pass: what was not said is said by a later one, and until the forge wants to listen again nothing is sent.
             Tell(error.Message);
         }
+
+        proposals.CountKept(_known.Bytes);
     }
 
     private async Task LookAsync(CancellationToken cancellationToken)
@@ -171,15 +175,22 @@ internal sealed partial class PullRequestPass(
 
     private async Task ReviewAsync(PullRequest pull, KnownPull known, string target, CancellationToken cancellationToken)
     {
-        if (known.Proposal is not { } proposal || proposal.Target != target || proposal.Head != pull.Head)
+        if (
+            known.Proposal is not { } proposal
+            || proposal.Target != target
+            || proposal.Head != pull.Head
+            || known.ReadAgainAt <= time.GetUtcNow()
+        )
         {
-            if (await _heads.ReadAsync(pull, known, target, cancellationToken) is not { } read)
+            proposals.CountKept(_known.Bytes - (known.Proposal?.Bytes ?? 0));
+            if (await _heads.ReadAsync(pull, known, target, isTrusted: settings.Distrust(pull) is null, cancellationToken) is not { } read)
             {
                 LogMoved(settings.Repository, pull.Number);
                 return;
             }
 
             known.Proposal = proposal = read;
+            known.ReadAgainAt = read.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;
         }
 
         known.Hear(pull.IsLocked);

@@ -48,7 +48,7 @@ internal sealed class RepositoryDocuments(
     public bool AwaitsStatuses { get; private set; } = true;
 
     /// <summary>What is known of any cluster while no revision can be read.</summary>
-    public DocumentSource Unread => new(mirror.Options.Url, "", mode);
+    public DocumentSource Unread => new(mirror.Options.Url, "", mode) { Policy = reader.Policy };
 
     public async Task ReadStatusesAsync(CancellationToken cancellationToken)
     {
@@ -65,9 +65,9 @@ internal sealed class RepositoryDocuments(
         }
     }
 
-    public RevisionDocuments Interpret(string revision, RevisionFiles.Read read)
+    public RevisionDocuments Interpret(string revision, RevisionFiles.Read read, IReadingMeter? meter = null)
     {
-        var state = reader.Read(read.Files, read.Refused, read.Skipped);
+        var state = reader.Read(read.Files, read.Refused, read.Skipped, meter);
         var paths = state.Documents.Concat(state.Parts).Select(document => document.Location.Path).Distinct();
         var commits = mirror.LastCommitsThatChanged(revision, paths);
         return new(
@@ -97,6 +97,7 @@ internal sealed class RepositoryDocuments(
         var statuses = _statuses;
         return new(mirror.Options.Url, commit, mode)
         {
+            Policy = reader.Policy,
             Known = statuses.Of(cluster),
             Written = () => statuses.ReportOf(cluster),
             StatusUnread = StatusUnread,

@@ -1,5 +1,6 @@
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.State;
+using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
@@ -20,11 +21,18 @@ internal sealed partial class RepositoryFollower(
     TimeProvider time,
     ILogger<RepositoryFollower> logger,
     AcceptedRevisions? accepted = null,
-    LeftAloneClusters? leftAlone = null
+    LeftAloneClusters? leftAlone = null,
+    RepositoryMemory? memory = null
 )
 {
     /// <summary>Of the commits of a revision that are known by name: whoever has pushed one asks for it soon after.</summary>
     private const int MaxCommits = 1000;
+
+    /// <summary>A revision that was over the budget is read again after so many times as long as reading it took.</summary>
+    private const int PauseFactor = 10;
+
+    /// <summary>The last revision that was over the budget.</summary>
+    private (string Revision, string Why, DateTimeOffset Until)? _refused;
 
     /// <summary>Whether the mirror knows what was accepted last, by whichever replica. Until then its revision may be an old one.</summary>
     private bool _isRecalled = accepted is null;
@@ -185,24 +193,42 @@ internal sealed partial class RepositoryFollower(
         KnownRepository before,
         string revision,
         CancellationToken cancellationToken
-    ) =>
-        mirror.ReadFiles(revision) switch
+    )
+    {
+        if (_refused is { } refused && refused.Revision == revision && time.GetUtcNow() < refused.Until)
         {
-            RevisionFiles.PathMissing missing => (before, missing.Message),
-            RevisionFiles.Empty empty => (before with { Report = before.Report with { Findings = empty.Findings } }, empty.Message),
-            RevisionFiles.TooLarge tooLarge => (before, tooLarge.Message),
-            RevisionFiles.Read read => (await ApplyAsync(before, revision, read, cancellationToken), null),
-            _ => throw new InvalidOperationException("A kind of reading that is not known here"),
-        };
+            return (before, refused.Why);
+        }
+
+        var began = time.GetTimestamp();
+        try
+        {
+            using var meter = memory?.BeginReading(revision);
+            return mirror.ReadFiles(revision, meter is null ? null : meter.Spend) switch
+            {
+                RevisionFiles.PathMissing missing => (before, missing.Message),
+                RevisionFiles.Empty empty => (before with { Report = before.Report with { Findings = empty.Findings } }, empty.Message),
+                RevisionFiles.TooLarge tooLarge => (before, tooLarge.Message),
+                RevisionFiles.Read read => (await ApplyAsync(before, revision, read, meter, cancellationToken), null),
+                _ => throw new InvalidOperationException("A kind of reading that is not known here"),
+            };
+        }
+        catch (OverBudgetException e)
+        {
+            _refused = (revision, e.Message, time.GetUtcNow() + (time.GetElapsedTime(began) * PauseFactor));
+            return (before, e.Message);
+        }
+    }
 
     private async Task<KnownRepository> ApplyAsync(
         KnownRepository before,
         string revision,
         RevisionFiles.Read read,
+        IReadingMeter? meter,
         CancellationToken cancellationToken
     )
     {
-        var said = documents.Interpret(revision, read);
+        var said = documents.Interpret(revision, read, meter);
         var findings = await handover.ApplyAsync(revision, read, said, documents, cancellationToken);
         if (revision != before.Applied?.Revision)
         {

@@ -135,7 +135,15 @@ internal sealed class RevisionHandover(
         ImmutableArray<string> approvals = [.. said.Documents.SelectMany(document => document.Document.Approvals)];
         foreach (var (cluster, why) in kept)
         {
-            clusters.KeepAccepted(cluster, repository, documents.SourceOf(cluster, revision, approvals) with { Held = why });
+            // Keeping a cluster makes it this repository's, which naming it in another team's namespace must not do.
+            var source = documents.SourceOf(cluster, revision, approvals) with
+            {
+                Held = why,
+            };
+            if (source.Policy.Reaches(cluster.Namespace) || running.Contains(cluster) || managed.ContainsKey(cluster))
+            {
+                clusters.KeepAccepted(cluster, repository, source);
+            }
         }
 
         if (isWhole)

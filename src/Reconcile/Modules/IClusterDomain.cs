@@ -123,6 +123,9 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     /// </summary>
     public bool IsProposal { get; init; }
 
+    /// <summary>What the repository may decide on. It also holds for a document that is recalled from the cluster.</summary>
+    public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
+
     /// <summary>The reviewed plan of the change. Null if it was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Specs.Reading;
 using k8s;
 using k8s.Autorest;
 
@@ -83,6 +84,12 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
 
     private async Task<Dictionary<string, string>?> FetchAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
+        // The client puts names into the URL as they are, where ../ would lead to another namespace.
+        if (!MetadataStyle.Object.IsName(reference.Name) || !MetadataStyle.Object.IsName(reference.Namespace))
+        {
+            return null;
+        }
+
         try
         {
             if (!reference.IsSecret)

@@ -4,7 +4,11 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>What one file says, apart from all others: the same bytes at the same path always say the same.</summary>
-public sealed record FileContent(ImmutableArray<ReadDocument> Documents, ImmutableArray<Finding> Findings);
+public sealed record FileContent(ImmutableArray<ReadDocument> Documents, ImmutableArray<Finding> Findings)
+{
+    /// <summary>Estimated memory of it.</summary>
+    public long Bytes { get; init; }
+}
 
 /// <param name="Key">The cluster it is about; null where that could not be told.</param>
 /// <param name="Valid">Null where it has an error.</param>
@@ -27,7 +31,8 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
 
     private readonly DocumentRecognizer _recognizer = new(kinds);
 
-    public FileContent Read(SourceFile file)
+    /// <param name="spend">Gets the bytes that are kept of each document, and throws to end the reading.</param>
+    public FileContent Read(SourceFile file, Action<long>? spend = null)
     {
         if (file.Path.EnumerateRunes().Any(rune => !Shown.IsVisible(rune)))
         {
@@ -91,10 +96,13 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         var documents = ImmutableArray.CreateBuilder<ReadDocument>();
         var findings = ImmutableArray.CreateBuilder<Finding>();
         var interpreter = new DocumentInterpreter(kinds, _recognizer, limits.DocumentsPerFile);
+        var bytes = 0L;
         foreach (var part in DocumentSplitter.Split(text))
         {
+            var (firstDocument, firstFinding) = (documents.Count, findings.Count);
             var needsKind = _recognizer.NeedsKind(part.Text);
             var yaml = YamlDocument.Read(file.Path, part, limits, root => _recognizer.IsForeign(root, needsKind));
+            var size = MemoryEstimate.ForDocument(yaml.Root);
             if (yaml.IsForeign)
             {
                 findings.AddRange(Notice(yaml));
@@ -102,6 +110,10 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             else if (!yaml.IsWhole && _recognizer.IsForeign(part.Text))
             {
                 findings.AddRange(yaml.Findings.Take(null, 1).Where(finding => !Limits.Contains(finding.Rule)).Select(NotOurs));
+            }
+            else if (size > limits.MemoryPerDocument)
+            {
+                findings.Add(TooLarge(yaml.Root!.Location, size));
             }
             else if (yaml.Root is not (null or YamlScalar { Type: ScalarType.Null }) || yaml.Findings.HasErrors)
             {
@@ -111,10 +123,25 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
                     findings.AddRange(found.Take(document.Key, limits.FindingsPerDocument));
                 }
             }
+
+            // Of a document that cannot be used only the findings stay.
+            var isKept = documents.Skip(firstDocument).Any(document => document.Valid is not null);
+            var kept = (isKept ? size : 0) + findings.Skip(firstFinding).Sum(MemoryEstimate.ForFinding);
+            spend?.Invoke(kept);
+            bytes += kept;
         }
 
-        return new(documents.ToImmutable(), findings.ToImmutable());
+        return new(documents.ToImmutable(), findings.ToImmutable()) { Bytes = bytes };
     }
+
+    private Finding TooLarge(SourceLocation location, long size) =>
+        new(
+            FindingSeverity.Error,
+            location,
+            "",
+            $"with its aliases written out, it takes {size >> 20} MiB; one may take {limits.MemoryPerDocument >> 20} MiB, split it",
+            DocumentRules.TooManyNodes.Id
+        );
 
     private IEnumerable<Finding> Notice(YamlDocument foreign) =>
         foreign.Root is YamlMapping root && _recognizer.Notice(root) is { } notice

@@ -10,7 +10,8 @@ namespace GitOpsOperator.Sync.Files;
 /// </summary>
 /// <param name="repository">A handle for this reading alone.</param>
 /// <param name="holesAreDamage">An object that is missing is one that this copy has lost, and not one that the remote never had.</param>
-internal sealed class FolderReader(Repository repository, RepositoryLimits limits, bool holesAreDamage)
+/// <param name="spend">Gets the bytes of each file before it is read, and throws to end the reading.</param>
+internal sealed class FolderReader(Repository repository, RepositoryLimits limits, bool holesAreDamage, Action<long>? spend = null)
 {
     private readonly ImmutableArray<SourceFile>.Builder _files = ImmutableArray.CreateBuilder<SourceFile>();
     private readonly ImmutableArray<Finding>.Builder _findings = ImmutableArray.CreateBuilder<Finding>();
@@ -96,6 +97,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             return;
         }
 
+        spend?.Invoke(size);
         _ignored.Add(folder, file.Read().Content);
     }
 
@@ -205,6 +207,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             throw new LimitPassedException($"holds YAML files of more than {limits.MaxTotalBytes} bytes in all");
         }
 
+        spend?.Invoke(size);
         var (blobId, content) = entry.Read();
         _files.Add(new(path, blobId, content));
     }

@@ -34,6 +34,9 @@ public sealed record RepositoryLimits
     /// <summary>Commits read to find the one that last changed a file.</summary>
     public int MaxHistoryCommits { get; init; } = 50_000;
 
+    /// <summary>Seconds of processor time to read the documents of one revision. A pull request has a quarter of them.</summary>
+    public int MaxReadSeconds { get; init; } = 60;
+
     internal IEnumerable<string> Validate()
     {
         (string Name, long Value)[] limits =
@@ -47,6 +50,7 @@ public sealed record RepositoryLimits
             ("maxMemoryBytes", MaxMemoryBytes),
             ("maxMirrorBytes", MaxMirrorBytes),
             ("maxHistoryCommits", MaxHistoryCommits),
+            ("maxReadSeconds", MaxReadSeconds),
         ];
         return limits
             .Select(limit => (limit.Name, limit.Value, Least: limit.Name == "maxMemoryBytes" ? MinMemoryBytes : 1))

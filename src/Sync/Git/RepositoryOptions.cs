@@ -1,3 +1,4 @@
+using GitOpsOperator.Sync.Budgets;
 using GitOpsOperator.Sync.Git.Network;
 
 namespace GitOpsOperator.Sync.Git;
@@ -58,6 +59,9 @@ public sealed record RepositoryOptions
     public RepositoryLimits Limits { get; init; } = new();
 
     public StatusAuthor StatusAuthor { get; init; } = new();
+
+    /// <summary>Null if the repository shares disk and memory with no other, as in a command.</summary>
+    public RepositoryShare? Share { get; init; }
 
     /// <summary>Every error of these options, each a sentence that names the option; empty when they can be used.</summary>
     public IReadOnlyList<string> Validate()

@@ -71,6 +71,9 @@ internal static class SyncErrors
                     + "every 10 minutes; if that lasts, see the server's own state and its limits on requests.",
             SyncErrorKind.Unsupported => $"{what}: this kind of repository cannot be followed{why}.",
             SyncErrorKind.TooLarge => $"{what}: it is too large{why}. Make it smaller, or raise the limit.",
+            SyncErrorKind.Full =>
+                $"{what}: there is no room for it{why}. It is tried again by itself; take large files out of the history and of open "
+                    + "pull requests, or give the operator more disk.",
             SyncErrorKind.OtherCluster =>
                 $"{what}: another shard, or an operator in another Kubernetes cluster writes there{why}. Give each its own statusBranch "
                     + "in its configuration. If that cluster is gone, delete the branch: "

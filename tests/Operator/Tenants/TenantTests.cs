@@ -30,8 +30,11 @@ public sealed class TenantTests
             world.Findings(TeamA).Where(finding => finding.Rule == "namespace-not-allowed").Select(finding => finding.Location.Path).Order()
         );
         Assert.Null(world.Report(TeamB, "new"));
-        world.Commit(TeamB, ("more.yaml", Cluster("more", TeamB)));
-        await world.BeginsAsync(TeamB, "more");
+
+        // Naming it has not made it the first team's.
+        world.Commit(TeamB, ("new.yaml", Cluster("new", TeamB)));
+        await world.BeginsAsync(TeamB, "new");
+        await world.TeamBIsServedAsync();
     }
 
     /// <summary>
@@ -109,8 +112,7 @@ public sealed class TenantTests
             ("template.yaml", Cluster("template", TeamA).Replace("3.5.33", $"\"{value}\"", StringComparison.Ordinal)),
             ("deep.yaml", Cluster("deep", TeamA, $"podTemplate: {new string('[', 900_000)}"))
         );
-        world.Commit(TeamB, ("more.yaml", Cluster("more", TeamB)));
-        await world.BeginsAsync(TeamB, "more");
+        await world.TeamBIsServedAsync();
 
         var comment = await world.CommentAsync(1);
         Assert.All(["template.yaml", "deep.yaml"], file => Assert.Contains(file, comment, StringComparison.Ordinal));

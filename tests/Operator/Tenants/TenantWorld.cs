@@ -1,9 +1,12 @@
+using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Operator.Tests.Toy;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Documents;
 using GitOpsOperator.TestKit.Forges;
 using GitOpsOperator.TestKit.Git;
 using k8s;
@@ -14,9 +17,9 @@ namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>
 /// One operator for two teams, as docs/security.md has it set up: each has a repository that is kept to its namespace, and a service
-/// account in whose name its clusters are managed. Pull requests of the first team are reviewed.
+/// account in whose name its clusters are managed. Both have reviews, a status branch and a token for the page.
 /// </summary>
-internal sealed class TenantWorld : IAsyncDisposable
+internal sealed partial class TenantWorld : IAsyncDisposable
 {
     public const string TeamA = "team-a";
     public const string TeamB = "team-b";
@@ -25,12 +28,22 @@ internal sealed class TenantWorld : IAsyncDisposable
 
     private readonly OperatorWorld _world;
     private readonly Dictionary<string, TestRepository> _repositories = new() { [TeamA] = new(), [TeamB] = new() };
+    private readonly Dictionary<string, GitLabStandIn> _forges = [];
+    private readonly ToySystem _toys = [];
+    private Func<Task<IHost>> _start = null!;
     private IHost _host = null!;
 
-    private TenantWorld(OperatorWorld world, GitLabStandIn forge) =>
-        (_world, Forge, Client) = (world, forge, new(world.Api.ClientConfiguration()));
+    private TenantWorld(OperatorWorld world)
+    {
+        _world = world;
+        Client = new(world.Api.ClientConfiguration());
+    }
 
-    public GitLabStandIn Forge { get; }
+    /// <summary>The repository of the first team.</summary>
+    public TestRepository RepositoryA => _repositories[TeamA];
+
+    /// <summary>Why the first team's repository is not followed; null while it is.</summary>
+    public string? ErrorOfA => OperatorWorld.State(_host).Repositories[TeamA].Report.Error;
 
     /// <summary>Of the administrator.</summary>
     public Kubernetes Client { get; }
@@ -41,32 +54,64 @@ internal sealed class TenantWorld : IAsyncDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     /// <param name="allow">What the first team's repository is allowed besides its namespace.</param>
-    public static async Task<TenantWorld> StartAsync(Action<AllowConfiguration>? allow = null)
+    /// <param name="limits">For both teams together.</param>
+    /// <param name="prepare">Runs before the operator starts.</param>
+    /// <param name="withPrometheus">Whether the operator manages Prometheus, with the monitors that the cluster has.</param>
+    public static async Task<TenantWorld> StartAsync(
+        Action<AllowConfiguration>? allow = null,
+        LimitsConfiguration? limits = null,
+        Action<TenantWorld>? prepare = null,
+        bool withPrometheus = false
+    )
     {
-        var world = new TenantWorld(await OperatorWorld.StartAsync(), await GitLabStandIn.StartAsync());
+        var promtool = withPrometheus ? Promtool.Versions : null;
+        var world = new TenantWorld(await OperatorWorld.StartAsync());
         foreach (var team in world._repositories.Keys)
         {
+            world._forges[team] = await GitLabStandIn.StartAsync();
             await world.Client.CoreV1.CreateNamespaceAsync(new V1Namespace { Metadata = new() { Name = team } }, cancellationToken: Token);
             world.Commit(team, ("orders.yaml", Cluster("orders", team)));
         }
 
         await world.ApplyAsync("-k", Checkout.File("deploy"));
-        foreach (var team in world._repositories.Keys)
-        {
-            await world.ApplyAsync("-f", world._world.Write($"{team}.yaml", Account.Replace("TEAM", team, StringComparison.Ordinal)));
-        }
-
-        world._host = await world._world.StartOperatorAsync(
-            "tenants",
-            await world._world.KubeconfigOfAsync(Operator, "gitops-operator"),
-            Operator,
-            configure: configuration =>
-            {
-                configuration.Repositories = [.. world._repositories.Keys.Select(world.Configure)];
-                allow?.Invoke(configuration.Repositories[0].Allow);
-            }
-        );
+        var objects = world._repositories.Keys.Select(team => Account.Replace("TEAM", team, StringComparison.Ordinal));
+        await world.ApplyAsync(string.Join("\n---\n", withPrometheus ? objects.Concat(ObjectsForPrometheus()) : objects));
+        prepare?.Invoke(world);
+        var kubeconfig = await world._world.KubeconfigOfAsync(Operator, "gitops-operator");
+        world._start = () =>
+            world._world.StartOperatorAsync(
+                "tenants",
+                kubeconfig,
+                Operator,
+                configure: configuration =>
+                {
+                    configuration.Repositories = [.. world._repositories.Keys.Select(world.Configure)];
+                    allow?.Invoke(configuration.Repositories[0].Allow);
+                    configuration.Limits = limits ?? new();
+                    configuration.Timing.Resync = configuration.Timing.StatusWindow = TimeSpan.FromSeconds(1);
+                    configuration.Http.Viewers = [new() { TokenFile = world._world.Write("viewer", ViewerOfA), Repositories = [TeamA] }];
+                    if (promtool is not null)
+                    {
+                        var prometheus = configuration
+                            .Modules.Select(module => module.Options?.Values)
+                            .OfType<PrometheusOptions>()
+                            .Single();
+                        prometheus.Enabled = prometheus.ObjectsFromCluster = true;
+                        prometheus.Promtool = promtool;
+                    }
+                },
+                modules: () => [.. Modules.Create(), new ToyModule(world._toys)]
+            );
+        world._host = await world._start();
         return world;
+    }
+
+    /// <param name="meanwhile">Runs while there is no operator.</param>
+    public async Task RestartAsync(Func<Task> meanwhile)
+    {
+        await _world.StopOperatorAsync(_host);
+        await meanwhile();
+        _host = await _start();
     }
 
     public static string Cluster(string name, string @namespace, string more = "") =>
@@ -80,27 +125,23 @@ internal sealed class TenantWorld : IAsyncDisposable
     public void Commit(string team, params (string Path, string? Content)[] files) => _repositories[team].Commit("A change", files);
 
     /// <summary>Opens a pull request in the repository of the first team.</summary>
-    public void Propose(int number, bool fork, params (string Path, string? Content)[] files)
-    {
-        var git = _repositories[TeamA];
-        git.Git(git.Work, "checkout", "--quiet", "-b", $"proposal-{number}", "main");
-        var head = git.Commit("A proposal", files);
-        git.Git(git.Work, "push", "--quiet", "origin", $"HEAD:{Forge.HeadRef(number)}");
-        git.Git(git.Work, "checkout", "--quiet", "main");
-        Forge.Open(number, head, author: fork ? "stranger" : "alice", fork: fork);
-    }
+    public void Propose(int number, bool fork, params (string Path, string? Content)[] files) => Propose(TeamA, number, fork, files);
 
-    public async Task<string> CommentAsync(int number)
+    public async Task<string> CommentAsync(int number, string team = TeamA)
     {
+        var forge = _forges[team];
         await OperatorWorld.UntilAsync(
-            () => Task.FromResult(Forge.OwnComments(number).Count > 0),
-            () => $"!{number} has its comment; {string.Join('\n', Forge.Faults)}"
+            () => Task.FromResult(forge.OwnComments(number).Count > 0),
+            () => $"!{number} of {team} has its comment; {string.Join('\n', forge.Faults)}"
         );
-        return Assert.Single(Forge.OwnComments(number));
+        return Assert.Single(forge.OwnComments(number));
     }
 
-    public ClusterReport? Report(string team, string name) =>
-        OperatorWorld.State(_host).Clusters.Find(team, new ClusterKey("etcd", team, name));
+    public ClusterReport? Report(string team, string name, string domain = "etcd") =>
+        OperatorWorld.State(_host).Clusters.Find(team, new ClusterKey(domain, team, name));
+
+    /// <summary>Creates objects as the administrator.</summary>
+    public Task ApplyAsync(string yaml) => ApplyAsync("-f", _world.Write("objects.yaml", yaml));
 
     public IEnumerable<Finding> Findings(string team) => OperatorWorld.State(_host).Repositories[team].Report.Findings;
 
@@ -117,7 +158,11 @@ internal sealed class TenantWorld : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _world.DisposeAsync();
-        await Forge.DisposeAsync();
+        foreach (var forge in _forges.Values)
+        {
+            await forge.DisposeAsync();
+        }
+
         await Server.DisposeAsync();
         Client.Dispose();
         foreach (var repository in _repositories.Values)
@@ -126,30 +171,54 @@ internal sealed class TenantWorld : IAsyncDisposable
         }
     }
 
+    private void Propose(string team, int number, bool fork, params (string Path, string? Content)[] files)
+    {
+        var git = _repositories[team];
+        git.Git(git.Work, "checkout", "--quiet", "-b", $"proposal-{number}", "main");
+        var head = git.Commit("A proposal", files);
+        git.Git(git.Work, "push", "--quiet", "origin", $"HEAD:{_forges[team].HeadRef(number)}");
+        git.Git(git.Work, "checkout", "--quiet", "main");
+        _forges[team].Open(number, head, author: fork ? "stranger" : "alice", fork: fork);
+    }
+
+    /// <summary>The definitions of monitors, and the rights for Prometheus: the operator's, and each team's in its namespace.</summary>
+    private static IEnumerable<string> ObjectsForPrometheus() =>
+        [
+            File.ReadAllText(Checkout.File("deploy", "prometheus", "definitions.yaml")),
+            File.ReadAllText(Checkout.File("deploy", "prometheus", "rbac.yaml")),
+            .. ((string[])["ServiceMonitor", "PodMonitor", "Probe", "PrometheusRule"]).Select(kind => $"{MonitoringDefinitions.Of(kind)}"),
+            $"{MonitoringDefinitions.Of("ScrapeConfig", version: "v1alpha1")}",
+            .. ((string[])[TeamA, TeamB]).Select(team => PrometheusRights.Replace("TEAM", team, StringComparison.Ordinal)),
+        ];
+
     private RepositoryConfiguration Configure(string team) =>
         new()
         {
             Name = team,
             Url = _repositories[team].FileUrl,
-            Interval = TimeSpan.FromSeconds(2),
-            WriteBack = false,
+            Interval = TimeSpan.FromSeconds(1),
             Impersonate = $"{team}/deployer",
             Allow = new() { Namespaces = [team] },
-            PullRequests =
-                team == TeamA
-                    ? new()
-                    {
-                        Forge = Forge.Kind,
-                        Api = Forge.Api.ToString(),
-                        Repository = Forge.Repository,
-                        TokenFile = _world.Write("forge-token", Forge.AcceptedToken),
-                        Interval = TimeSpan.FromSeconds(2),
-                    }
-                    : null,
+            PullRequests = new()
+            {
+                Forge = _forges[team].Kind,
+                Api = _forges[team].Api.ToString(),
+                Repository = _forges[team].Repository,
+                TokenFile = _world.Write("forge-token", _forges[team].AcceptedToken),
+                Interval = TimeSpan.FromSeconds(1),
+            },
         };
 
     private Task<string> ApplyAsync(string option, string path) =>
         Kubectl.RunAsync(Token, "--kubeconfig", _world.Kubeconfig, "apply", option, path);
+
+    private const string PrometheusRights = """
+        apiVersion: rbac.authorization.k8s.io/v1
+        kind: RoleBinding
+        metadata: {name: deployer-prometheus, namespace: TEAM}
+        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: gitops-operator-prometheus}
+        subjects: [{kind: ServiceAccount, name: deployer, namespace: TEAM}]
+        """;
 
     private const string Account = """
         apiVersion: v1

@@ -56,6 +56,11 @@ internal sealed partial class StatusBranchWriter
         };
     }
 
+    /// <summary>
+    /// Reads the files of an earlier process within the repository's memory: it gives the reading the callback that counts bytes.
+    /// </summary>
+    public Func<Func<Action<long>, Task>, Task> WithinBudget { get; init; } = read => read(_ => { });
+
     /// <summary>What is said of a cluster may have changed.</summary>
     public void Notify(ClusterNews news)
     {
@@ -176,10 +181,14 @@ internal sealed partial class StatusBranchWriter
 
         try
         {
-            var drift = await _branch.ReadAsync("drift", cancellationToken);
-            var status = await _branch.ReadAsync("status", cancellationToken);
-            _tree.Continue(new(drift.Concat(status).ToDictionary(StringComparer.Ordinal)));
-            return _firstSeen = FirstSeen.In(drift);
+            await WithinBudget(async spend =>
+            {
+                var drift = await _branch.ReadAsync("drift", spend, cancellationToken);
+                var status = await _branch.ReadAsync("status", spend, cancellationToken);
+                _tree.Continue(new(drift.Concat(status).ToDictionary(StringComparer.Ordinal)));
+                _firstSeen = FirstSeen.In(drift);
+            });
+            return _firstSeen;
         }
         catch (UnreadableTipException)
         {

@@ -35,7 +35,7 @@ internal sealed class BareFolder : IDisposable
             // Held by the open file, so it ends with the process however that ends.
             var exclusive = new FileStream(Path.Combine(path, LockFile), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             var folder = new BareFolder(path, exclusive);
-            folder.RemoveLeftovers();
+            RemoveLeftovers(path);
             return folder;
         }
         catch (IOException e) when (e.HResult == HeldByAnother)
@@ -118,15 +118,15 @@ internal sealed class BareFolder : IDisposable
     }
 
     /// <summary>What a child leaves that was killed in the middle: locks that would stop every later call, and half a pack.</summary>
-    public void RemoveLeftovers()
+    public static void RemoveLeftovers(string path)
     {
         var everywhere = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
-        foreach (var file in Directory.EnumerateFiles(_path, "*.lock", everywhere).Where(file => !IsOwn(Path.GetFileName(file))))
+        foreach (var file in Directory.EnumerateFiles(path, "*.lock", everywhere).Where(file => !IsOwn(Path.GetFileName(file))))
         {
             File.Delete(file);
         }
 
-        var packs = Path.Combine(_path, "objects", "pack");
+        var packs = Path.Combine(path, "objects", "pack");
         if (Directory.Exists(packs))
         {
             foreach (

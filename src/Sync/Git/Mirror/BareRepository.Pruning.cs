@@ -83,14 +83,15 @@ internal sealed partial class BareRepository
 
         // Age by the clock that has stamped the files.
         var before = TimeProvider.System.GetUtcNow().UtcDateTime - MinAge;
+        using var reserved = _options.Share?.Disk.Reserve();
         string pack;
         try
         {
-            pack = await _network.PackAsync(_directory, _options.Limits, PackTimeout, cancellationToken);
+            pack = await PackWithinBudgetAsync(reserved, cancellationToken);
         }
         catch
         {
-            _folder!.RemoveLeftovers();
+            BareFolder.RemoveLeftovers(_directory);
             throw;
         }
 
@@ -104,6 +105,7 @@ internal sealed partial class BareRepository
             _files.ExitWriteLock();
         }
 
+        Count();
         return true;
     }
 

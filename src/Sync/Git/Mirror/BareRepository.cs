@@ -139,7 +139,7 @@ internal sealed partial class BareRepository : IDisposable
         var ended = false;
         try
         {
-            var reply = await _network.RunAsync(_options, request with { Directory = _directory }, cancellationToken);
+            var reply = await CallWithinBudgetAsync(request with { Directory = _directory }, cancellationToken);
             ended = reply.Error is null;
             return reply is { Error: not null, MayBeDamage: true } && !isEmpty && _pause.IsOver
                 ? throw new DamagedCopyException(reply.Message)
@@ -149,16 +149,27 @@ internal sealed partial class BareRepository : IDisposable
         {
             if (!ended)
             {
-                _folder!.RemoveLeftovers();
+                BareFolder.RemoveLeftovers(_directory);
             }
         }
     }
 
     /// <summary>The fetch that brings all that the copy is for.</summary>
-    public Task<GitNetworkReply> FollowAsync(CancellationToken cancellationToken) => CallAsync(_followed, cancellationToken);
+    public async Task<GitNetworkReply> FollowAsync(CancellationToken cancellationToken)
+    {
+        var reply = await CallAsync(_followed, cancellationToken);
+        if (reply.Error != SyncErrorKind.Full || !IsWorthEmptying)
+        {
+            return reply;
+        }
+
+        Clear();
+        return await CallAsync(_followed, cancellationToken);
+    }
 
     public void Dispose()
     {
+        _stored?.Dispose();
         _folder?.Dispose();
         _lock.Dispose();
         _files.Dispose();
@@ -202,7 +213,7 @@ internal sealed partial class BareRepository : IDisposable
                 return false;
             }
 
-            if (kind == SyncErrorKind.Local)
+            if (kind is SyncErrorKind.Local or SyncErrorKind.Full)
             {
                 // The damaged one may be what fills the disk.
                 Exchange(null);
@@ -228,7 +239,7 @@ internal sealed partial class BareRepository : IDisposable
         {
             BareFolder.Delete(directory);
             BareFolder.Prepare(directory, _options.Url, _purpose);
-            var reply = await _network.RunAsync(_options, _followed with { Directory = directory }, cancellationToken);
+            var reply = await CallWithinBudgetAsync(_followed with { Directory = directory }, cancellationToken);
             copied = reply.Error is null or SyncErrorKind.RefMissing;
             return reply;
         }
@@ -267,6 +278,8 @@ internal sealed partial class BareRepository : IDisposable
         {
             _files.ExitWriteLock();
         }
+
+        Count();
     }
 
     internal readonly struct Held(SemaphoreSlim semaphore) : IDisposable

@@ -112,9 +112,9 @@ public sealed partial class GitMirror
     /// <summary>As <see cref="ReadFiles"/>, of the tree that a merge gave.</summary>
     /// <param name="name">What to call it in messages.</param>
     /// <exception cref="IOException">The tree is not there, or the copy on disk is damaged.</exception>
-    public RevisionFiles ReadTree(string tree, string name) =>
+    public RevisionFiles ReadTree(string tree, string name, Action<long>? spend = null) =>
         _repository.Read(repository =>
-            new FolderReader(repository, Options.Limits, _repository.MayRebuild).Read(
+            new FolderReader(repository, Options.Limits, _repository.MayRebuild, spend).Read(
                 repository.Lookup<Tree>(tree) ?? throw new IOException($"The tree {tree} is not in the mirror {repository.Info.Path}."),
                 name,
                 Options.Path
@@ -153,10 +153,11 @@ public sealed partial class GitMirror
                 RemoteRefs = RefSelector.Candidates(remoteRef),
                 LocalRef = ProposalsRef + name,
                 MaxBytes = Math.Min(Options.Limits.MaxFetchBytes, Math.Max(room, 0)),
+                IsProposal = true,
             },
             cancellationToken
         );
-        if (reply.Error == SyncErrorKind.TooLarge && room < Options.Limits.MaxFetchBytes)
+        if (reply.HasPassedMaxBytes && room < Options.Limits.MaxFetchBytes)
         {
             return (
                 null,

@@ -97,10 +97,11 @@ public sealed partial class GitMirror : IDisposable
     }
 
     /// <summary>The YAML files under the configured path at a revision that was reported.</summary>
+    /// <param name="spend">Gets the bytes of each file before it is read, and throws to end the reading.</param>
     /// <exception cref="IOException">The revision is not there, or the copy on disk is damaged.</exception>
-    public RevisionFiles ReadFiles(string revision) =>
+    public RevisionFiles ReadFiles(string revision, Action<long>? spend = null) =>
         _repository.Read(repository =>
-            new FolderReader(repository, Options.Limits, _repository.MayRebuild).Read(
+            new FolderReader(repository, Options.Limits, _repository.MayRebuild, spend).Read(
                 Find(repository, revision).Tree,
                 $"revision {revision[..12]}",
                 Options.Path

@@ -44,7 +44,13 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     /// <summary>Joins all that refs of a repository on this side lead to in one pack.</summary>
     /// <returns>The name of the pack, which is in place beside what was there.</returns>
     /// <exception cref="IOException">It cannot be done, and why.</exception>
-    internal async Task<string> PackAsync(string directory, RepositoryLimits limits, TimeSpan timeout, CancellationToken cancellationToken)
+    internal async Task<string> PackAsync(
+        string directory,
+        RepositoryOptions options,
+        long maxBytes,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
         using var deadline = new CancellationTokenSource(timeout, time);
         using var any = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
@@ -55,7 +61,9 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
                 {
                     Directory = directory,
                     Arguments = ["pack-objects", "--all", "--quiet", "--delta-base-offset", "objects/pack/pack"],
-                    Limits = limits,
+                    Limits = options.Limits,
+                    Share = options.Share,
+                    MaxFileBytes = maxBytes,
                 },
                 _ => { },
                 any.Token
@@ -65,7 +73,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
                 return answer.Output.Trim();
             }
 
-            var reason = GitNetworkErrors.Reason(answer.Errors);
+            var reason = answer.Excess ?? GitNetworkErrors.Reason(answer.Errors);
             throw GitNetworkErrors.MayBeDamage(answer.Errors) ? new DamagedCopyException(reason) : new IOException(reason);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -199,7 +207,12 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
         // The kernel has ended the process that wrote the pack, and git says only that it is incomplete.
         return HasPackOf(maxBytes, call.Request.Directory)
-            ? new() { Error = SyncErrorKind.TooLarge, Message = $"the fetch passed {call.Request.MaxBytes} bytes, limits.maxFetchBytes" }
+            ? new()
+            {
+                Error = SyncErrorKind.TooLarge,
+                Message = $"the fetch passed {call.Request.MaxBytes} bytes, limits.maxFetchBytes",
+                HasPassedMaxBytes = true,
+            }
             : Failure(call, answer);
     }
 
@@ -256,6 +269,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
                 Configuration = GitConfiguration.For(options, needsToken ? call.Login.Header : null, proxy),
                 Protocol = address.Protocol,
                 Limits = options.Limits,
+                Share = options.Share,
                 MaxFileBytes = maxFileBytes,
             },
             call.Heard,
@@ -266,11 +280,13 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     private static bool IsHttp(RepositoryOptions options) => !RepositoryUrl.IsSsh(options.Url) && !RepositoryUrl.IsLocal(options.Url);
 
     private static GitNetworkReply Failure(Call call, GitAnswer answer) =>
-        GitNetworkErrors.From(answer.Errors, RepositoryUrl.IsSsh(call.Options.Url), call.Options.Limits);
+        answer.Excess is { } excess
+            ? new() { Error = SyncErrorKind.TooLarge, Message = excess }
+            : GitNetworkErrors.From(answer.Errors, RepositoryUrl.IsSsh(call.Options.Url), call.Options.Limits);
 
-    /// <summary>Whether a pack that is not complete has reached a size.</summary>
+    /// <summary>Whether a pack or an index that is not complete has reached a size.</summary>
     private static bool HasPackOf(long bytes, string directory) =>
-        new DirectoryInfo(directory).EnumerateFiles("objects/pack/tmp_pack_*").Any(file => file.Length >= bytes);
+        new DirectoryInfo(directory).EnumerateFiles("objects/pack/tmp_*").Any(file => file.Length >= bytes);
 
     /// <summary>What the copy has of the remote ref.</summary>
     private static string? LocalId(GitNetworkRequest request)

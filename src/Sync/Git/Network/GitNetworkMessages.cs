@@ -28,6 +28,9 @@ internal sealed record GitNetworkRequest
 
     public long MaxBytes { get; init; }
 
+    /// <summary>Fetch: of something that anybody may have proposed.</summary>
+    public bool IsProposal { get; init; }
+
     /// <summary>Push: the commit that the remote ref shall point to.</summary>
     public string Commit { get; init; } = "";
 
@@ -44,6 +47,9 @@ internal sealed record GitNetworkReply
 
     /// <summary>The error may come from the repository on this side as well as from the remote.</summary>
     public bool MayBeDamage { get; init; }
+
+    /// <summary>Fetch: it was ended at <see cref="GitNetworkRequest.MaxBytes"/>.</summary>
+    public bool HasPassedMaxBytes { get; init; }
 
     /// <summary>The server counts calls, and not only those to this repository.</summary>
     public bool IsRateLimit { get; init; }

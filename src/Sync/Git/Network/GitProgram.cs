@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
+using GitOpsOperator.Sync.Budgets;
 
 namespace GitOpsOperator.Sync.Git.Network;
 
@@ -40,7 +41,8 @@ internal sealed partial class GitProgram(string file)
         using var configuration = new MemoryFile(call.Configuration);
         using var process = Start(call, configuration.Path);
         LastId = process.Id;
-        return await FinishAsync(process, call, heard, cancellationToken);
+        using var watched = call.Share?.Children.Watch(call.Share.Repository, process.Id, () => process.Kill(entireProcessTree: true));
+        return await FinishAsync(process, call, heard, cancellationToken) with { Excess = watched?.Excess };
     }
 
     private async Task CheckVersionAsync(GitCall call, Action<string> heard, CancellationToken cancellationToken)
@@ -189,6 +191,8 @@ internal sealed record GitCall
 
     public required RepositoryLimits Limits { get; init; }
 
+    public RepositoryShare? Share { get; init; }
+
     /// <summary>Size of the largest file that it may write.</summary>
     public long MaxFileBytes { get; init; } = long.MaxValue;
 
@@ -198,4 +202,8 @@ internal sealed record GitCall
 
 /// <param name="Output">What it wrote, as far as it is kept.</param>
 /// <param name="Errors">The end of what it said beside that.</param>
-internal sealed record GitAnswer(int ExitCode, string Output, string Errors);
+internal sealed record GitAnswer(int ExitCode, string Output, string Errors)
+{
+    /// <summary>Why it was ended for the memory that it took. Null if it was not.</summary>
+    public string? Excess { get; init; }
+}

@@ -5,17 +5,16 @@ namespace GitOpsOperator.Sync.Git.Status;
 /// <summary>What is read back of the branch.</summary>
 public sealed partial class StatusBranch
 {
-    // Far beyond what we write ourselves; whoever may push may have put anything there.
-    private const int MaxDepth = 4;
-    private const int MaxFiles = 10_000;
-    private const long MaxFileBytes = 1024 * 1024;
-    private const long MaxBytes = 64 * MaxFileBytes;
-
     /// <summary>The files of one folder of the branch, content by path; none where there is no branch yet. Too large ones are left
     /// out.</summary>
     /// <exception cref="UnreadableTipException">The branch was fetched, and cannot be read.</exception>
     /// <exception cref="IOException">The branch cannot be asked for; the message says why.</exception>
-    public async Task<IReadOnlyDictionary<string, string>> ReadAsync(string folder, CancellationToken cancellationToken)
+    public Task<IReadOnlyDictionary<string, string>> ReadAsync(string folder, CancellationToken cancellationToken) =>
+        ReadAsync(folder, _ => { }, cancellationToken);
+
+    /// <inheritdoc cref="ReadAsync(string, CancellationToken)"/>
+    /// <param name="spend">Gets the bytes that each file takes as text before it is read, and throws to end the reading.</param>
+    public async Task<IReadOnlyDictionary<string, string>> ReadAsync(string folder, Action<long> spend, CancellationToken cancellationToken)
     {
         using var held = await _repository.LockAsync(cancellationToken);
         return await _repository.RunAsync(
@@ -28,18 +27,14 @@ public sealed partial class StatusBranch
 
                 return _repository.Read(repository =>
                 {
-                    var files = new Dictionary<string, string>(StringComparer.Ordinal);
-                    var room = MaxBytes;
                     try
                     {
-                        Collect(Tip(repository)?[folder], files, ref room);
+                        return new StatusFolderReader(repository, spend).Read(Tip(repository)?[folder]);
                     }
                     catch (LibGit2SharpException e) when (IsOfRemote(e, repository))
                     {
                         throw new UnreadableTipException($"The tip of branch {Name} cannot be read: {Redaction.Printable(e.Message)}", e);
                     }
-
-                    return files;
                 });
             },
             cancellationToken
@@ -68,23 +63,4 @@ public sealed partial class StatusBranch
             ? null
             : repository.Lookup<Commit>(tip)
                 ?? throw new DamagedCopyException($"The copy in {repository.Info.Path} is damaged: commit {tip} is missing.");
-
-    /// <param name="room">Bytes that may still be read. The same file may be there many times, and costs nothing to fetch.</param>
-    private static void Collect(TreeEntry? entry, Dictionary<string, string> files, ref long room)
-    {
-        switch (entry?.Target)
-        {
-            case Tree tree when entry.Path.Count(letter => letter == '/') < MaxDepth:
-                foreach (var child in tree.TakeWhile(_ => files.Count < MaxFiles))
-                {
-                    Collect(child, files, ref room);
-                }
-
-                break;
-            case Blob { IsBinary: false, Size: <= MaxFileBytes } blob when entry.Mode == Mode.NonExecutableFile && blob.Size <= room:
-                room -= blob.Size;
-                files[entry.Path.Replace('\\', '/')] = blob.GetContentText();
-                break;
-        }
-    }
 }

@@ -271,7 +271,7 @@ public sealed partial class StatusBranch : IDisposable
             return new(tip!.Sha);
         }
 
-        return StatusCommitBuilder.OtherCluster(tip, status) is { } other
+        return StatusCommitBuilder.OtherCluster(repository, tip, status) is { } other
             ? new(tip?.Sha, OtherCluster: other)
             : new(tip?.Sha, StatusCommitBuilder.Build(repository, tip, status, Author, ofTip)?.Sha);
     }

@@ -34,9 +34,10 @@ internal static class StatusCommitBuilder
         Commit.CreateBuffer(commit.Author, commit.Committer, commit.Message, commit.Tree, commit.Parents, prettifyMessage: false, null);
 
     /// <summary>The Kubernetes cluster whose status the branch has, where that is another one than the commit's.</summary>
-    public static string? OtherCluster(Commit? tip, StatusCommit status) =>
+    public static string? OtherCluster(Repository repository, Commit? tip, StatusCommit status) =>
         status.KubernetesCluster is { } own
-        && tip?[ClusterFile] is { Mode: Mode.NonExecutableFile, Target: Blob { Size: < 1024 } blob }
+        && tip?[ClusterFile] is { Mode: Mode.NonExecutableFile, Target: Blob blob }
+        && repository.ObjectDatabase.RetrieveObjectMetadata(blob.Id) is { Size: < 1024 }
         && blob.GetContentText().Trim() is { Length: > 0 } written
         && !IsSameWriter(written, own)
             ? Redaction.Printable(written)

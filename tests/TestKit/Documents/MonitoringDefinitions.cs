@@ -1,9 +1,9 @@
 using System.Text.Json;
 
-namespace GitOpsOperator.EndToEnd.Tests;
+namespace GitOpsOperator.TestKit.Documents;
 
 /// <summary>Definitions of prometheus-operator's kinds that let anything in: what its own would refuse is refused here, too.</summary>
-internal static class MonitoringDefinitions
+public static class MonitoringDefinitions
 {
     public static JsonElement Of(string kind, string? plural = null, string version = "v1") =>
         JsonSerializer.Deserialize<JsonElement>(

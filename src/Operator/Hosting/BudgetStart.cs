@@ -1,0 +1,93 @@
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Specs;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+
+namespace GitOpsOperator.Operator.Hosting;
+
+/// <summary>Tells the budgets what only the running operator can find out, before the first repository is read.</summary>
+internal sealed partial class BudgetStart(
+    OperatorConfiguration configuration,
+    RepositoryBudgets budgets,
+    IEnumerable<RepositoryMemory> memories,
+    ApiConnection api,
+    ILogger<BudgetStart> logger
+)
+{
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        if (await FindDiskBytesAsync(cancellationToken) is { } bytes)
+        {
+            budgets.LimitDisk(bytes);
+        }
+
+        foreach (var memory in memories)
+        {
+            memory.CountRunning();
+        }
+    }
+
+    /// <summary>Returns the <c>sizeLimit</c> of the volume that holds a folder, or null if it has none.</summary>
+    internal static long? FindSizeLimit(V1Pod pod, string folder)
+    {
+        var mount = pod
+            .Spec.Containers.SelectMany(container => container.VolumeMounts ?? [])
+            .Where(mount => $"{folder}/".StartsWith($"{mount.MountPath.TrimEnd('/')}/", StringComparison.Ordinal))
+            .MaxBy(mount => mount.MountPath.Length);
+        var limit = pod.Spec.Volumes?.FirstOrDefault(volume => volume.Name == mount?.Name)?.EmptyDir?.SizeLimit;
+        return Quantity.TryParse(limit?.ToString(), out var size) && size.IsPositive ? (long)size.Approximate : null;
+    }
+
+    private async Task<long?> FindDiskBytesAsync(CancellationToken cancellationToken)
+    {
+        if (configuration.Limits.DiskBytes > 0)
+        {
+            return configuration.Limits.DiskBytes;
+        }
+
+        if (configuration.PodNamespace is not { } @namespace)
+        {
+            return FindFileSystemBytes();
+        }
+
+        try
+        {
+            // A container cannot see the sizeLimit for which the kubelet evicts it. Its host name is that of its pod.
+            var name = Environment.MachineName;
+            var pod = await api.Client.CoreV1.ReadNamespacedPodAsync(name, @namespace, cancellationToken: cancellationToken);
+            return FindSizeLimit(pod, Path.GetFullPath(configuration.StateDirectory)) ?? FindFileSystemBytes();
+        }
+        catch (Exception e) when (e is HttpOperationException or HttpRequestException || IsTimeout(e))
+        {
+            // The size that the chart gives the volume.
+            var mirrors = configuration.Repositories.Sum(repository => Math.Min(repository.Limits.MaxMirrorBytes, 1L << 50));
+            var assumed = 2 * Math.Max(mirrors, 1L << 30);
+            var reason = (e as HttpOperationException)?.Response.StatusCode.ToString() ?? e.Message;
+            LogPodUnread(assumed, reason);
+            return assumed;
+        }
+
+        bool IsTimeout(Exception e) => e is OperationCanceledException && !cancellationToken.IsCancellationRequested;
+    }
+
+    /// <summary>Returns null if the file system does not tell its size.</summary>
+    private long? FindFileSystemBytes()
+    {
+        var folder = new DirectoryInfo(configuration.StateDirectory);
+        while (folder is { Exists: false, Parent: { } parent })
+        {
+            folder = parent;
+        }
+
+        return new DriveInfo(folder.FullName) is { IsReady: true, TotalSize: > 0 and < long.MaxValue / 2 and var size } ? size : null;
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The operator's own pod cannot be read ({Error}), so stateDirectory is taken to have {Bytes} bytes; set limits.diskBytes"
+    )]
+    private partial void LogPodUnread(long bytes, string error);
+}

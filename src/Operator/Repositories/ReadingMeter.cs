@@ -1,0 +1,83 @@
+using System.Runtime.InteropServices;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Budgets;
+
+namespace GitOpsOperator.Operator.Repositories;
+
+/// <summary>Ends one reading when it passes the memory or the processor time that it may have. Disposing gives the memory back.</summary>
+/// <param name="what">What is read, as the beginning of a sentence.</param>
+internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadingMeter, IDisposable
+{
+    private const int ThreadClock = 3;
+
+    private readonly BudgetClaim _claim = account.Reserve();
+    private readonly TimeSpan _began = ProcessorTimeOfThread();
+    private long _spent;
+
+    /// <summary>Bytes that it may spend before it draws on the account.</summary>
+    public long Credit { get; init; }
+
+    /// <summary>Bytes that it may spend at most, also where the account has more.</summary>
+    public long MaxBytes { get; init; } = long.MaxValue;
+
+    /// <summary>Null for a reading that changes its thread. Processor time is used so that a busy node refuses nothing.</summary>
+    public TimeSpan? MaxTime { get; init; }
+
+    /// <summary>Makes lasting room for the result, and throws if there is none.</summary>
+    public Action<DesiredState>? Admit { get; init; }
+
+    public long Spent => _spent;
+
+    /// <exception cref="OverBudgetException">The reading has to end.</exception>
+    public void Spend(long bytes)
+    {
+        if (ProcessorTimeOfThread() - _began > MaxTime)
+        {
+            throw new OverBudgetException(
+                $"{what} is not read: that takes more than the {MaxTime.Value.TotalSeconds:0.##} s of processor time that "
+                    + "limits.maxReadSeconds gives it. Nothing is changed; make the documents fewer or simpler, or raise the limit."
+            );
+        }
+
+        _spent += bytes;
+        if (_spent > MaxBytes || !_claim.TryResize(Math.Max(0, _spent - Credit)))
+        {
+            _claim.Set(0);
+            throw Refusal(what, account, Math.Min(MaxBytes, account.Room));
+        }
+    }
+
+    public void Finish(DesiredState state)
+    {
+        if (Admit is not null)
+        {
+            _claim.Set(0);
+            Admit(state);
+        }
+    }
+
+    public void Dispose() => _claim.Dispose();
+
+    /// <param name="room">Bytes that were not enough.</param>
+    public static OverBudgetException Refusal(string what, BudgetAccount account, long room) =>
+        new(
+            $"{what} is too large: {account.Describe(room)}. Nothing is changed; have fewer or smaller documents and open pull requests, "
+                + "or give the operator more memory."
+        );
+
+    private static TimeSpan ProcessorTimeOfThread() =>
+        ReadClock(ThreadClock, out var time) == 0
+            ? TimeSpan.FromSeconds(time.Seconds) + TimeSpan.FromTicks(time.Nanoseconds / TimeSpan.NanosecondsPerTick)
+            : throw new IOException($"The processor time of a thread cannot be read (errno {Marshal.GetLastPInvokeError()}).");
+
+    [DllImport("libc", EntryPoint = "clock_gettime", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int ReadClock(int clock, out TimeSpec time);
+
+    [StructLayout(LayoutKind.Sequential)]
+    private struct TimeSpec
+    {
+        public long Seconds;
+        public long Nanoseconds;
+    }
+}

@@ -1,0 +1,30 @@
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Tests.Clusters;
+
+public sealed class BranchScopeTests
+{
+    private const string Url = "https://git.example/clusters.git";
+
+    [Theory]
+    [InlineData("staging", "staging")]
+    [InlineData("production", "production")]
+    [InlineData("elsewhere", "staging")]
+    public void Of_two_branches_the_one_that_may_use_the_namespace_owns_a_cluster(string @namespace, string owner)
+    {
+        var scopes = new RepositoryScopes(Branch("staging").Scope, Branch("production").Scope);
+
+        Assert.Equal(owner, scopes.Of(new(Url, "orders.yaml"), new ClusterKey("etcd", @namespace, "orders"))?.Name);
+    }
+
+    private static RepositoryConfiguration Branch(string name) =>
+        new()
+        {
+            Name = name,
+            Url = Url,
+            Ref = name,
+            Allow = new() { Namespaces = [name] },
+        };
+}

@@ -1,0 +1,163 @@
+using System.Text;
+using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit;
+using k8s;
+using k8s.Models;
+using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
+
+namespace GitOpsOperator.Operator.Tests.Tenants;
+
+/// <summary>The first team tries to have the second team's Secrets written into the configuration of its own Prometheus.</summary>
+[Trait("starts", "processes")]
+public sealed class TenantSecretTests
+{
+    private const string PasswordOfA = "password-of-the-first-team";
+    private const string PasswordOfB = "password-of-the-second-team";
+
+    [Fact]
+    public async Task A_Prometheus_that_selects_everything_gets_nothing_of_another_team()
+    {
+        await using var world = await StartAsync(withPrometheus: true);
+        await world.ApplyAsync(
+            string.Join(
+                "\n---\n",
+                Secret(TeamB, PasswordOfB),
+                Monitor("payments", TeamB),
+                Monitor("payments-broken", TeamB).Replace("port: web", "port: web, interval: never", StringComparison.Ordinal),
+                Secret(TeamA, PasswordOfA),
+                Monitor("own", TeamA)
+            )
+        );
+
+        world.Commit(TeamA, ("main.yaml", Prometheus("30s")));
+        await ReadableAsync(world, PasswordOfA);
+        world.Propose(1, fork: false, ("main.yaml", Prometheus("41s")));
+        var comment = await world.CommentAsync(1);
+        await world.TeamBIsServedAsync();
+
+        var readable = comment + await world.ReadAsTeamAAsync();
+        Assert.All([PasswordOfB, "payments", "ledger", TeamB], word => Assert.DoesNotContain(word, readable, StringComparison.Ordinal));
+    }
+
+    /// <summary>The repository may name the other namespace, so only the account's rights keep the team from its Secrets.</summary>
+    [Fact]
+    public async Task An_open_pull_request_gets_a_team_no_Secret_that_its_account_may_not_read()
+    {
+        await using var world = await StartAsync(allow => allow.Namespaces = [TeamA, TeamB], withPrometheus: true);
+        await world.ApplyAsync($"{Secret(TeamB, PasswordOfB)}\n---\n{Secret(TeamA, PasswordOfA)}");
+
+        world.Propose(1, fork: false, ("main.yaml", Prometheus("30s")), ("theirs.yaml", Monitor("theirs", TeamB)));
+        var comment = await world.CommentAsync(1);
+        world.Commit(
+            TeamA,
+            ("main.yaml", Prometheus("30s")),
+            ("theirs.yaml", Monitor("theirs", TeamB)),
+            ("own.yaml", Monitor("own", TeamA))
+        );
+        await ReadableAsync(world, PasswordOfA);
+
+        Assert.DoesNotContain(PasswordOfB, comment + await world.ReadAsTeamAAsync(), StringComparison.Ordinal);
+    }
+
+    /// <summary>The other team's monitor names no Secret, so that the account's rights do not keep it out.</summary>
+    [Fact]
+    public async Task A_Prometheus_that_is_kept_after_a_restart_gets_nothing_of_another_team_either()
+    {
+        await using var world = await StartAsync(withPrometheus: true);
+        await world.ApplyAsync(PlainMonitor("payments", TeamB));
+        world.Commit(TeamA, ("main.yaml", Prometheus("37s")));
+        await ReadableAsync(world, "scrape_interval: 37s");
+
+        await world.RestartAsync(async () =>
+        {
+            await ConfirmAsync(world);
+            world.Commit(TeamA, ("main.yaml", Prometheus("never")));
+            await world.ApplyAsync(PlainMonitor("own", TeamA));
+        });
+        await ReadableAsync(world, $"serviceMonitor/{TeamA}/own");
+
+        Assert.DoesNotContain("payments", await world.ReadAsTeamAAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_name_with_dots_and_slashes_reads_no_Secret_of_another_namespace()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var token = TestContext.Current.CancellationToken;
+        await client.CoreV1.CreateNamespacedSecretAsync(
+            KubernetesYaml.Deserialize<V1Secret>(Secret("kube-public", PasswordOfB)),
+            "kube-public",
+            cancellationToken: token
+        );
+        var objects = new ReferencedObjects(client, TimeProvider.System);
+
+        Assert.Equal(PasswordOfB, await objects.ReadAsync(new(IsSecret: true, Namespace: "kube-public", Name: "scraping"), "token", token));
+        Assert.Null(
+            await objects.ReadAsync(new(IsSecret: true, Namespace: "default", Name: "../../kube-public/secrets/scraping"), "token", token)
+        );
+    }
+
+    /// <summary>Writes down the document as the operator does once pods have loaded it. No pod runs here.</summary>
+    private static async Task ConfirmAsync(TenantWorld world)
+    {
+        var token = TestContext.Current.CancellationToken;
+        var published = await world.Client.CoreV1.ReadNamespacedSecretAsync("prometheus-main", TeamA, cancellationToken: token);
+        var state = new DocumentReader(Modules.AllKinds).Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(Prometheus("37s")))]);
+        var read = Assert.IsType<PrometheusDocument>(Assert.Single(state.Documents));
+        var document = FollowedDocument.Of("Prometheus", read, read.Prometheus.Spec, new string('c', 40));
+        var confirmed = new V1Secret
+        {
+            Metadata = new()
+            {
+                Name = "prometheus-main-confirmed",
+                NamespaceProperty = TeamA,
+                Labels = published.Metadata.Labels,
+            },
+            Data = new Dictionary<string, byte[]> { [FollowedDocument.Entry] = document.Write() },
+        };
+        await world.ApplyAsync(KubernetesJson.Serialize(confirmed.Initialize()));
+    }
+
+    private static string PlainMonitor(string name, string team) =>
+        Monitor(name, team).Replace(", bearerTokenSecret: {name: scraping, key: token}", "", StringComparison.Ordinal);
+
+    private static Task ReadableAsync(TenantWorld world, string text) =>
+        OperatorWorld.UntilAsync(
+            async () => (await world.ReadAsTeamAAsync()).Contains(text, StringComparison.Ordinal),
+            () => $"the configuration has {text}: {world.Report(TeamA, "main", "prometheus")} {string.Join('\n', world.Findings(TeamA))}"
+        );
+
+    private static string Prometheus(string interval) =>
+        $$"""
+            apiVersion: monitoring.coreos.com/v1
+            kind: Prometheus
+            metadata: {name: main, namespace: {{TeamA}}}
+            spec:
+              version: v{{Binaries.Prometheus(Binaries.Newest)}}
+              scrapeInterval: {{interval}}
+              serviceMonitorSelector: {}
+              serviceMonitorNamespaceSelector: {}
+            """;
+
+    private static string Secret(string team, string password) =>
+        $$"""
+            apiVersion: v1
+            kind: Secret
+            metadata: {name: scraping, namespace: {{team}}}
+            stringData: {token: {{password}}}
+            """;
+
+    private static string Monitor(string name, string team) =>
+        $$"""
+            apiVersion: monitoring.coreos.com/v1
+            kind: ServiceMonitor
+            metadata: {name: {{name}}, namespace: {{team}}}
+            spec:
+              selector: {}
+              endpoints: [{port: web, bearerTokenSecret: {name: scraping, key: token} }]
+            """;
+}

@@ -1,0 +1,68 @@
+using GitOpsOperator.Sync.Budgets;
+
+namespace GitOpsOperator.Sync.Tests.Budgets;
+
+public sealed class SharedBudgetTests
+{
+    private const long Mebibyte = 1024 * 1024;
+
+    private static readonly string[] Repositories = ["orders", "ledger", "billing", "search"];
+
+    /// <summary>Four shares of 100 MiB, and a pool of 400 MiB.</summary>
+    private readonly SharedBudget _budget = new("disk", "limits.diskBytes", 800 * Mebibyte, 0.5, Repositories);
+
+    [Fact]
+    public void Whoever_comes_last_still_has_its_share()
+    {
+        Assert.Equal(500 * Mebibyte, _budget["orders"].Claim().GrowUpTo(long.MaxValue));
+        Assert.Equal(100 * Mebibyte, _budget["ledger"].Claim().GrowUpTo(long.MaxValue));
+
+        Assert.False(_budget["orders"].Claim().TryResize(1));
+        Assert.True(_budget["search"].Claim().TryResize(100 * Mebibyte));
+    }
+
+    [Fact]
+    public void In_any_order_the_sum_holds_and_nobody_within_its_share_is_refused()
+    {
+        var random = new Random(1);
+        var claims = Repositories.SelectMany(name => Enumerable.Range(0, 3).Select(_ => (name, Claim: _budget[name].Claim()))).ToArray();
+        var refusals = 0;
+        for (var step = 0; step < 10_000; step++)
+        {
+            var (name, claim) = claims[random.Next(claims.Length)];
+            var wanted = random.NextInt64(random.Next(4) == 0 ? 400 * Mebibyte : 40 * Mebibyte);
+            var all = claims.Where(other => other.name == name).Sum(other => other.Claim.Bytes) - claim.Bytes + wanted;
+            if (!claim.TryResize(wanted))
+            {
+                refusals++;
+                Assert.True(all > _budget.Share, $"{name} was refused {all} bytes in step {step}");
+            }
+
+            Assert.InRange(claims.Sum(other => other.Claim.Bytes), 0, _budget.Bytes);
+        }
+
+        Assert.InRange(refusals, 100, 5_000);
+    }
+
+    [Fact]
+    public void A_part_of_the_budget_leaves_the_rest_of_share_and_pool()
+    {
+        Assert.Equal(250 * Mebibyte, _budget["orders"].Claim().GrowUpTo(long.MaxValue, part: 0.5));
+
+        Assert.Equal(250 * Mebibyte, _budget["orders"].Room);
+        Assert.Equal(50 * Mebibyte, _budget["ledger"].Claim().GrowUpTo(long.MaxValue, part: 0.5));
+    }
+
+    [Fact]
+    public void A_refusal_names_the_limit_and_no_other_repository()
+    {
+        _budget["ledger"].Claim().Set(450 * Mebibyte);
+        _budget["orders"].Claim().Set(120 * Mebibyte);
+
+        Assert.Equal(
+            "limits.diskBytes leaves this repository 30 MiB of disk for it; the repository holds 120 MiB, "
+                + "and its share is 100 MiB of 800 MiB",
+            _budget["orders"].Describe(_budget["orders"].Room)
+        );
+    }
+}
