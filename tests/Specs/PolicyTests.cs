@@ -26,6 +26,8 @@ public sealed class PolicyTests
     [InlineData("registry.example:5000/etcd", "registry.example:500", false)]
     [InlineData("registry.example:5000/etcd", "registry.example:5000/et", false)]
     [InlineData("registry.example/team/etcd", "registry.example/team", true)]
+    [InlineData("registry.example/team/etcd", "registry.example/", true)]
+    [InlineData("registry.example.evil.org/etcd", "registry.example/", false)]
     [InlineData("registry.example.evil.org/etcd", "registry.example", false)]
     [InlineData("etcd", "docker.io/library", true)]
     [InlineData("team/etcd", "docker.io/team", true)]
@@ -129,6 +131,25 @@ public sealed class PolicyTests
         Evaluate(new() { Images = ["quay.io/prometheus"] }, false, "image-not-allowed", path, "evil.example/miner", text);
         Evaluate(new() { Images = ["quay.io/prometheus", "evil.example/miner"] }, true, "image-not-allowed", path, "", text);
     }
+
+    /// <summary>Container runtimes take a first part with a capital for a host.</summary>
+    [Theory]
+    [InlineData("docker.io", false)]
+    [InlineData("MyRegistry", true)]
+    public void A_name_with_capitals_is_no_image_of_the_default_registry(string allowed, bool passes) =>
+        Evaluate(
+            new() { Images = [allowed] },
+            passes,
+            "image-not-allowed",
+            "spec.image",
+            "MyRegistry/prometheus",
+            """
+            apiVersion: monitoring.coreos.com/v1
+            kind: Prometheus
+            metadata: {name: main, namespace: shop}
+            spec: {image: "MyRegistry/prometheus:v3.5.0"}
+            """
+        );
 
     private static void Evaluate(DocumentPolicy policy, bool passes, string rule, string field, string names, string text = Documents.Valid)
     {

@@ -1,6 +1,7 @@
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
+using ApostropheParser = GitOpsOperator.Specs.Yaml.ApostropheParser;
 using YamlEvents = GitOpsOperator.Specs.Yaml.YamlEvents;
 
 namespace GitOpsOperator.Specs.Configuration;
@@ -25,7 +26,7 @@ public static class ConfigParser
         {
             EnsureShallow(text);
             var stream = new YamlStream();
-            stream.Load(new StringReader(text));
+            stream.Load(new ApostropheParser(text));
             var nodes = 0;
             return stream.Documents.Count == 0 ? null : Convert(stream.Documents[0].RootNode, ref nodes, 0);
         }

@@ -7,12 +7,6 @@ namespace GitOpsOperator.Specs.Yaml;
 /// about.</summary>
 public sealed class YamlDocument
 {
-    /// <summary>Each quoted text with <c>\'</c> costs one more reading. So many are allowed whatever the size of the document.</summary>
-    private const int LeastReadings = 100;
-
-    /// <summary>Characters that all readings of a small document may take together.</summary>
-    private const int MostCharacters = 20_000_000;
-
     private readonly string _path;
     private readonly string _text;
     private readonly int _lineOffset;
@@ -25,6 +19,7 @@ public sealed class YamlDocument
     private int _deepest;
     private int _templateLine;
     private bool _hasAliases;
+    private bool _hasNoBreakSpace;
     private bool _stopped;
 
     private YamlDocument(string path, DocumentSplitter.Part part, ReadingLimits limits, Func<YamlMapping, bool> isForeign)
@@ -47,34 +42,6 @@ public sealed class YamlDocument
     /// <param name="isForeign">Asked after each entry of the top mapping; true ends the reading, and with it any complaint.</param>
     public static YamlDocument Read(string path, DocumentSplitter.Part part, ReadingLimits limits, Func<YamlMapping, bool> isForeign)
     {
-        var readings = Math.Max(LeastReadings, MostCharacters / Math.Max(1, part.Text.Length));
-        for (var unescaped = 0; unescaped < readings; unescaped++)
-        {
-            if (Read(path, part, limits, isForeign, out var complaint) is var read && complaint is null)
-            {
-                return read;
-            }
-
-            if (EscapedApostrophe.Unescape(part.Text, complaint) is not { } text)
-            {
-                return read;
-            }
-
-            part = part with { Text = text };
-        }
-
-        return Read(path, part, limits, isForeign, out _);
-    }
-
-    private static YamlDocument Read(
-        string path,
-        DocumentSplitter.Part part,
-        ReadingLimits limits,
-        Func<YamlMapping, bool> isForeign,
-        out YamlException? complaint
-    )
-    {
-        complaint = null;
         var document = new YamlDocument(path, part, limits, isForeign);
         try
         {
@@ -82,41 +49,74 @@ public sealed class YamlDocument
         }
         catch (YamlException broken)
         {
-            complaint = broken;
-            // YamlDotNet tells of a tab at the start of the mapping around it.
-            var tab = broken.Message.Contains("tab", StringComparison.Ordinal) ? YamlText.IndentingTab(part.Text) : null;
-            var place = tab ?? broken.Start;
-            if (MergeConflict.In(part.Text) is var (marked, conflict))
-            {
-                document.Error(new(path, marked + part.FirstLine - 1, 1), conflict, DocumentRules.MergeConflict);
-            }
-            else if (Template.Before(part.Text, checked((int)place.Line)) is var (line, column, explanation))
-            {
-                document.ErrorOfTemplate(new(path, line + part.FirstLine - 1, column), explanation);
-            }
-            else
-            {
-                document.Error(
-                    document.At(place),
-                    $"not well-formed YAML: {Shown.Of(broken.Message.TrimEnd('.'), longest: 200)}; the rest of this document is not read",
-                    DocumentRules.BrokenYaml
-                );
-            }
+            document.ExplainBreak(broken);
         }
 
-        if (!document.IsForeign && YamlText.FirstHidden(part.Text) is >= 0 and var hidden)
+        if (!document.IsForeign)
         {
-            var before = part.Text.AsSpan(0, hidden);
-            var code = ((int)part.Text[hidden]).ToString("X4");
-            document.Findings.Error(
-                new(path, before.Count('\n') + part.FirstLine, hidden - before.LastIndexOf('\n')),
-                "",
-                $"the character U+{code} does not show but changes how this is read; remove it, or write it as \"\\u{code}\"",
-                DocumentRules.ControlCharacter
-            );
+            document.RefuseHiddenCharacter();
         }
 
         return document;
+    }
+
+    /// <summary>Reports why the text is no YAML: by a cause that people recognize, else in the parser's words.</summary>
+    private void ExplainBreak(YamlException broken)
+    {
+        // YamlDotNet tells of a tab at the start of the mapping around it.
+        var tab = broken.Message.Contains("tab", StringComparison.Ordinal) ? YamlText.IndentingTab(_text) : null;
+        var place = tab ?? broken.Start;
+        if (MergeConflict.In(_text) is var (marked, conflict))
+        {
+            Error(At(marked, 1), conflict, DocumentRules.MergeConflict);
+            return;
+        }
+
+        if (Template.Before(_text, checked((int)place.Line)) is var (line, column, explanation))
+        {
+            ErrorOfTemplate(At(line, column), explanation);
+            return;
+        }
+
+        if (NoBreakSpace.FindBefore(_text, checked((int)place.Line)) is { } space)
+        {
+            Error(At(space.Line, space.Column), $"not well-formed YAML: {NoBreakSpace.Explanation}", DocumentRules.BrokenYaml);
+            return;
+        }
+
+        Error(
+            At(place),
+            $"not well-formed YAML: {Shown.Of(broken.Message.TrimEnd('.'), longest: 200)}; the rest of this document is not read",
+            DocumentRules.BrokenYaml
+        );
+    }
+
+    private void RefuseHiddenCharacter()
+    {
+        var hidden = YamlText.FirstHidden(_text);
+        if (hidden < 0)
+        {
+            return;
+        }
+
+        var before = _text.AsSpan(0, hidden);
+        var code = ((int)_text[hidden]).ToString("X4");
+        Findings.Error(
+            At(before.Count('\n') + 1, hidden - before.LastIndexOf('\n')),
+            "",
+            $"the character U+{code} does not show but changes how this is read; remove it, or write it as \"\\u{code}\"",
+            DocumentRules.ControlCharacter
+        );
+    }
+
+    /// <summary>Names the first one alone: text from a web page has one in each line.</summary>
+    private void WarnOfNoBreakSpace(Scalar scalar, SourceLocation location)
+    {
+        if (!_hasNoBreakSpace && scalar.Style == ScalarStyle.Plain && NoBreakSpace.IsMisread(scalar.Value))
+        {
+            _hasNoBreakSpace = true;
+            Findings.Warn(location, "", NoBreakSpace.Explanation, DocumentRules.ControlCharacter);
+        }
     }
 
     private void ReadRoot()
@@ -173,6 +173,7 @@ public sealed class YamlDocument
         {
             case Scalar scalar:
                 _events.Advance();
+                WarnOfNoBreakSpace(scalar, location);
                 return isTagged ? new YamlRefused(location) : new YamlScalar(location, scalar.Value, scalar.Style == ScalarStyle.Plain);
             case SequenceStart:
                 return ReadSequence(depth, location, attach);
@@ -390,7 +391,9 @@ public sealed class YamlDocument
         }
     }
 
-    private SourceLocation At(Mark mark) => new(_path, checked((int)mark.Line) + _lineOffset, checked((int)mark.Column));
+    private SourceLocation At(Mark mark) => At(checked((int)mark.Line), checked((int)mark.Column));
+
+    private SourceLocation At(int line, int column) => new(_path, line + _lineOffset, column);
 
     /// <param name="Nodes">Keys and values in it, itself among them.</param>
     /// <param name="Height">Levels below it.</param>

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Specs.Yaml;
 /// <summary>YamlDotNet's parser, whose every complaint comes out as a <see cref="YamlException"/> with a place.</summary>
 public sealed class YamlEvents(string text)
 {
-    private readonly Parser _parser = new(new Scanner(new StringReader(text), skipComments: true));
+    private readonly ApostropheParser _parser = new(text);
     private Mark _last = Mark.Empty;
 
     public ParsingEvent Current => _parser.Current ?? throw new UnreachableException("YamlDotNet has no event where one must stand");

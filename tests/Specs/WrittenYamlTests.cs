@@ -1,0 +1,110 @@
+namespace GitOpsOperator.Specs.Tests;
+
+/// <summary>YAML as people and tools write it is read as kubectl reads it, or refused with its cause.</summary>
+public sealed class WrittenYamlTests
+{
+    private const string Prometheus = """
+        apiVersion: monitoring.coreos.com/v1
+        kind: Prometheus
+        metadata:
+          name: main
+        spec:
+          replicas: 2
+          externalLabels:
+            site: VALUE
+          version: v3.5.0
+
+        """;
+
+    [Theory]
+    [InlineData(""" "it\'s" """, "it's")]
+    [InlineData(""" "a\\'b" """, @"a\'b")]
+    [InlineData(""" "a\\\'b" """, @"a\'b")]
+    [InlineData(""" "\uFDD0\'" """, "\uFDD0'")]
+    [InlineData(@"'a\'", @"a\")]
+    [InlineData(@"'a\''b'", @"a\'b")]
+    [InlineData(@"a\'b", @"a\'b")]
+    [InlineData("|-\n      \"a\\'b\"", "\"a\\'b\"")]
+    public void A_backslash_before_an_apostrophe_is_an_escape_in_double_quotes_alone(string written, string read)
+    {
+        var document = Assert.Single(Documents.Read(Prometheus.Replace("VALUE", written, StringComparison.Ordinal)).Documents);
+
+        Assert.Equal(read, document.Fields["spec.externalLabels.site"]);
+    }
+
+    [Fact]
+    public void A_file_with_thousands_of_rules_is_taken_though_each_has_such_an_escape()
+    {
+        var rules = Enumerable
+            .Range(0, 5_000)
+            .Select(number => $$$"""    - {alert: A{{{number}}}, expr: up == 0, for: 5m, annotations: {summary: "it\'s down"}}""");
+
+        var state = Documents.Read(
+            $$"""
+            apiVersion: monitoring.coreos.com/v1
+            kind: PrometheusRule
+            metadata: {name: many}
+            spec:
+              groups:
+              - name: all
+                rules:
+            {{string.Join('\n', rules)}}
+            """
+        );
+
+        Assert.Empty(state.Findings);
+        Assert.Equal("it's down", Assert.Single(state.Parts).Fields["spec.groups[0].rules[4999].annotations.summary"]);
+    }
+
+    [Fact]
+    public void A_time_needs_no_quotes()
+    {
+        var state = Documents.Read(
+            """
+            apiVersion: monitoring.coreos.com/v1alpha1
+            kind: AlertmanagerConfig
+            metadata: {name: orders}
+            spec:
+              muteTimeIntervals:
+                - name: day
+                  timeIntervals:
+                    - times:
+                        - startTime: 08:00
+                          endTime: 17:30
+            """
+        );
+
+        Assert.Empty(state.Findings);
+        Assert.Equal("17:30", Assert.Single(state.Parts).Fields["spec.muteTimeIntervals[0].timeIntervals[0].times[0].endTime"]);
+    }
+
+    /// <param name="becomes">With <c>_</c> for the no-break space.</param>
+    [Theory]
+    [InlineData("kind: ", "kind:_", 2)]
+    [InlineData("kind: Prometheus", "kind: Prometheus_", 2)]
+    [InlineData("  name", "__name", 4)]
+    [InlineData("replicas: ", "replicas:_", 6)]
+    [InlineData("replicas: 2", "replicas: 2_", 6)]
+    [InlineData("site: ", "site:_", 8)]
+    [InlineData("    site", "  _ site", 8)]
+    [InlineData(" ", "_", 1)]
+    public void A_no_break_space_in_the_place_of_a_space_is_named_with_its_line(string was, string becomes, int line)
+    {
+        var state = Documents.Read(Prometheus.Replace(was, becomes.Replace('_', '\u00A0'), StringComparison.Ordinal));
+
+        var named = Assert.Single(state.Findings, finding => finding.Message.Contains("no-break space", StringComparison.Ordinal));
+        Assert.Equal(line, named.Location.Line);
+    }
+
+    [Theory]
+    [InlineData("10\u00A0km")]
+    [InlineData("\"\u00A0quoted:\u00A0\"")]
+    [InlineData("|-\n      \u00A0indented")]
+    public void A_no_break_space_inside_a_text_is_nobodys_business(string written)
+    {
+        var state = Documents.Read(Prometheus.Replace("VALUE", written, StringComparison.Ordinal));
+
+        Assert.Empty(state.Findings);
+        Assert.Contains('\u00A0', Assert.Single(state.Documents).Fields["spec.externalLabels.site"]);
+    }
+}
