@@ -8,11 +8,11 @@
 #   kubectl-gitops-linux-ARCHITECTURE.tar.gz the program with its runtime, as a plugin of kubectl
 #   gitops.yaml                              the manifest by which krew installs these
 set -euo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 folder=${1:?FOLDER is missing}
 mkdir -p "$folder"
 folder=$(cd "$folder" && pwd)
+cd "$(dirname "${BASH_SOURCE[0]}")/.."
 version=$(sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

@@ -34,7 +34,7 @@ esac
 
 tools=${GITOPS_SANDBOX_BINARIES:-${PROJECT_CACHE:-.cache}/binaries}/tools
 program() {
-  if [ -x "$tools/$1" ]; then echo "$tools/$1"; else command -v "$1" || fail "there is no $1: make binaries fetches it"; fi
+  if [ -x "$tools/$1" ]; then echo "$tools/$1"; else command -v "$1" || fail "there is no $1: install it, or have make binaries fetch it"; fi
 }
 kubectl=$(program kubectl)
 helm=$(program helm)

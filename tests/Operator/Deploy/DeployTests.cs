@@ -346,6 +346,18 @@ public sealed partial class DeployTests : IDisposable
         }
     }
 
+    /// <summary>Policies look at the port of the pods behind a Service, which is 5353 on OpenShift.</summary>
+    [Fact, Trait("starts", "processes")]
+    public async Task Its_network_policy_lets_it_resolve_names()
+    {
+        var ports = (await RenderedAsync<V1NetworkPolicy>()).Spec.Egress.SelectMany(rule => rule.Ports ?? []);
+
+        Assert.Superset(
+            new HashSet<string> { "UDP 53", "TCP 53", "UDP 5353", "TCP 5353" },
+            ports.Select(port => $"{port.Protocol} {port.Port.Value}").ToHashSet()
+        );
+    }
+
     public void Dispose() => _folder.Delete(recursive: true);
 
     /// <summary>As kustomize renders it with components that are comments as delivered.</summary>

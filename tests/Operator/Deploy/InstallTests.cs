@@ -15,29 +15,18 @@ public sealed class InstallTests : IDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    private string Kubeconfig => Path.Combine(_folder.FullName, "kubeconfig");
+
     [Fact]
     public async Task Manifests_and_chart_are_taken_as_they_are()
     {
-        var assets = Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS");
-        Assert.SkipUnless(assets is { Length: > 0 }, "KUBEBUILDER_ASSETS names no folder with kube-apiserver");
-        await using var server = await KubeServer.StartAsync(
-            new()
-            {
-                Assets = assets!,
-                Folder = Path.Combine(_folder.FullName, "server"),
-                Controllers = ["namespace"],
-            },
-            TimeProvider.System,
-            Token
-        );
-        var kubeconfig = Path.Combine(_folder.FullName, "kubeconfig");
-        await File.WriteAllTextAsync(kubeconfig, server.KubeconfigFor(server.Url), Token);
+        await using var server = await StartAsync();
         var deploy = await DeployCopy.WithAsync(_folder.FullName, ["prometheus", "alertmanager"], Token);
 
-        var applied = await Kubectl.RunAsync(Token, "--kubeconfig", kubeconfig, "apply", "--validate=strict", "-k", deploy);
+        var applied = await Kubectl.RunAsync(Token, "--kubeconfig", Kubeconfig, "apply", "--validate=strict", "-k", deploy);
         Assert.Contains("poddisruptionbudget.policy/gitops-operator created", applied, StringComparison.Ordinal);
 
-        var version = (await Kubectl.RunAsync(Token, "--kubeconfig", kubeconfig, "get", "--raw", "/version"))
+        var version = (await Kubectl.RunAsync(Token, "--kubeconfig", Kubeconfig, "get", "--raw", "/version"))
             .Split("\"gitVersion\": \"")[1]
             .Split('"')[0];
         var chart = Path.Combine(_folder.FullName, "chart.yaml");
@@ -54,8 +43,61 @@ public sealed class InstallTests : IDisposable
             ),
             Token
         );
-        await Kubectl.RunAsync(Token, "--kubeconfig", kubeconfig, "apply", "--validate=strict", "-f", chart);
+        await Kubectl.RunAsync(Token, "--kubeconfig", Kubeconfig, "apply", "--validate=strict", "-f", chart);
+    }
+
+    /// <summary>By the commands of docs/install.md, for a private repository.</summary>
+    [Theory]
+    [InlineData(Helm.Oldest)]
+    [InlineData(Helm.Newest)]
+    public async Task Helm_installs_upgrades_uninstalls_and_installs_again_and_the_credentials_stay(string helm)
+    {
+        const string Url = "https://git.example.com/private.git";
+        await Helm.RunAsync(helm, Token, "version");
+        await using var server = await StartAsync();
+        string[] place = ["--kubeconfig", Kubeconfig, "--namespace", "gitops-operator-system"];
+        string[] release = ["gitops-operator", Checkout.File("deploy", "chart"), .. place];
+        string[] install =
+        [
+            "install",
+            .. release,
+            "--create-namespace",
+            $"--set=config.repositories[0].name=a,config.repositories[0].url={Url}",
+        ];
+        await Kubectl.RunAsync(Token, [.. place, "apply", "-f", Checkout.File("deploy", "namespace.yaml")]);
+        await Kubectl.RunAsync(Token, [.. place, "create", "secret", "generic", "gitops-operator-git", "--from-literal=token=a"]);
+
+        await Helm.RunAsync(helm, Token, install);
+        await Helm.RunAsync(helm, Token, ["upgrade", .. release, "--reset-then-reuse-values", "--set=config.prometheus.enabled=true"]);
+        Assert.Contains(Url, await GetAsync("configmap/gitops-operator-config", "yaml"), StringComparison.Ordinal);
+        Assert.Contains("promtool", await GetAsync("deployment/gitops-operator", "yaml"), StringComparison.Ordinal);
+
+        await Helm.RunAsync(helm, Token, ["uninstall", "gitops-operator", .. place]);
+        Assert.Equal("secret/gitops-operator-git\n", await GetAsync("deployments,secrets", "name"));
+
+        await Helm.RunAsync(helm, Token, install);
+        Assert.Equal("deployment.apps/gitops-operator\n", await GetAsync("deployments", "name"));
+
+        Task<string> GetAsync(string what, string format) => Kubectl.RunAsync(Token, [.. place, "get", what, "--output", format]);
     }
 
     public void Dispose() => _folder.Delete(recursive: true);
+
+    private async Task<KubeServer> StartAsync()
+    {
+        var assets = Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS");
+        Assert.SkipUnless(assets is { Length: > 0 }, "KUBEBUILDER_ASSETS names no folder with kube-apiserver");
+        var server = await KubeServer.StartAsync(
+            new()
+            {
+                Assets = assets!,
+                Folder = Path.Combine(_folder.FullName, "server"),
+                Controllers = ["namespace"],
+            },
+            TimeProvider.System,
+            Token
+        );
+        await File.WriteAllTextAsync(Kubeconfig, server.KubeconfigFor(server.Url), Token);
+        return server;
+    }
 }

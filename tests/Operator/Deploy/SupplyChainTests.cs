@@ -68,6 +68,15 @@ public sealed partial class SupplyChainTests
         Assert.DoesNotMatch(Uses(), text);
     }
 
+    [Fact]
+    public void The_image_gets_its_version_only_after_it_is_signed()
+    {
+        var workflow = File.ReadAllText(Checkout.File(".github", "workflows", "release.yaml"));
+
+        var signed = workflow.IndexOf("cosign sign --yes", StringComparison.Ordinal);
+        Assert.InRange(signed, 0, workflow.IndexOf("$IMAGE:$VERSION", StringComparison.Ordinal));
+    }
+
     [GeneratedRegex(@"^ +image: (\S.*)$", RegexOptions.Multiline)]
     private static partial Regex Image();
 

@@ -91,6 +91,7 @@ public sealed partial class ChartTests : IDisposable
     [InlineData("config.timing.grace=soon", "grace")]
     [InlineData("imagee.tag=1", "imagee")]
     [InlineData("image.tag=latest", "tag")]
+    [InlineData("gitSecret=", "gitSecret")]
     public async Task A_value_that_nothing_reads_is_refused_and_named(string setting, string name)
     {
         var (code, text) = await Helm.TryAsync(Token, "template", "gitops-operator", Chart, "--set", setting);
@@ -115,8 +116,11 @@ public sealed partial class ChartTests : IDisposable
         Assert.All(links, link => Assert.Equal($"{Page}#{AlertReference.AnchorOf(link.Key)}", link.Value));
     }
 
-    [Fact]
-    public async Task Helm_finds_nothing_wrong_with_it() => await Helm.RunAsync(Token, "lint", "--strict", Chart);
+    [Theory]
+    [InlineData(Helm.Oldest)]
+    [InlineData(Helm.Newest)]
+    public async Task Helm_finds_nothing_wrong_with_it(string helm) =>
+        await Helm.RunAsync(helm, Token, "lint", "--strict", "--kube-version=1.21.0", Chart);
 
     [Fact]
     public async Task Rights_on_the_Service_of_kubelets_are_given_where_it_is()

@@ -154,6 +154,41 @@ public sealed class ChartValuesTests : IDisposable
         }
     }
 
+    /// <summary>Other tests of the chart ask the newest Helm alone.</summary>
+    [Theory]
+    [InlineData("{}")]
+    [InlineData("config: {prometheus: , alertmanager: , shard: , namespaces: }")]
+    [InlineData("config: {leaderElection: {enabled: false}}")]
+    [InlineData("config: {timing: {grace: soon}}")]
+    [InlineData(
+        """
+            admissionPolicy: {enabled: true}
+            monitoring: {enabled: true, runbookUrl: "https://git.example.com/a.md"}
+            toolRegistry: registry.example.com
+            config:
+              prometheus: {enabled: true, kubeletService: kube-system/kubelet}
+              alertmanager: {enabled: true}
+              namespaces: [team-a]
+              shard: {index: 1, of: 3}
+              http: {listen: "*:9090"}
+              repositories:
+                - {name: a, url: "https://git.example.com/a.git", allow: {privileges: [hostPath]}, limits: {maxMirrorBytes: 3221225472}}
+            """
+    )]
+    public async Task The_oldest_Helm_renders_and_refuses_what_the_newest_does(string values)
+    {
+        string[] arguments = [.. await ArgumentsAsync(values), "--kube-version=1.30.0"];
+
+        var oldest = await Helm.TryAsync(Helm.Oldest, Token, arguments);
+        var newest = await Helm.TryAsync(Helm.Newest, Token, arguments);
+
+        Assert.True(oldest.Code == newest.Code, $"{oldest}\n{newest}");
+        Assert.Equal(ObjectsOf(newest), ObjectsOf(oldest));
+
+        static string[] ObjectsOf((int Code, string Text) rendered) =>
+            rendered.Code == 0 ? [.. Manifests.Read(rendered.Text).Values.Select(Manifests.Text)] : [];
+    }
+
     public void Dispose() => _folder.Delete(recursive: true);
 
     private static IEnumerable<string> Leaves(JsonObject values, string path) =>

@@ -2,22 +2,31 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
-/// <summary>The helm that <c>scripts/binaries.sh</c> has fetched. A test is skipped where there is none.</summary>
+/// <summary>The releases of Helm that <c>scripts/binaries.sh</c> has fetched. A test is skipped where it lacks one.</summary>
 internal static class Helm
 {
-    private static string Program => Path.Combine(Binaries.Folder, "tools", "helm");
+    public const string Oldest = "helm3";
+    public const string Newest = "helm";
 
-    public static Task<(int Code, string Text)> TryAsync(CancellationToken cancellationToken, params string[] arguments)
+    public static Task<(int Code, string Text)> TryAsync(CancellationToken cancellationToken, params string[] arguments) =>
+        TryAsync(Newest, cancellationToken, arguments);
+
+    public static Task<(int Code, string Text)> TryAsync(string release, CancellationToken cancellationToken, params string[] arguments)
     {
-        Assert.SkipUnless(File.Exists(Program), $"{Program} is missing; `scripts/binaries.sh helm` fetches it, or says why it cannot");
-        return Programs.RunAsync(Program, arguments, "", cancellationToken);
+        var program = Path.Combine(Binaries.Folder, "tools", release);
+        Assert.SkipUnless(File.Exists(program), $"{program} is missing; `scripts/binaries.sh helm` fetches it, or says why it cannot");
+        return Programs.RunAsync(program, arguments, "", cancellationToken);
     }
 
-    /// <summary>What it prints; fails the test where it fails.</summary>
-    public static async Task<string> RunAsync(CancellationToken cancellationToken, params string[] arguments)
+    /// <summary>Returns what it prints, and fails the test where it fails.</summary>
+    public static Task<string> RunAsync(CancellationToken cancellationToken, params string[] arguments) =>
+        RunAsync(Newest, cancellationToken, arguments);
+
+    /// <inheritdoc cref="RunAsync(CancellationToken, string[])"/>
+    public static async Task<string> RunAsync(string release, CancellationToken cancellationToken, params string[] arguments)
     {
-        var (code, text) = await TryAsync(cancellationToken, arguments);
-        Assert.True(code == 0, $"helm {string.Join(' ', arguments)}: {text}");
+        var (code, text) = await TryAsync(release, cancellationToken, arguments);
+        Assert.True(code == 0, $"{release} {string.Join(' ', arguments)}: {text}");
         return text;
     }
 }

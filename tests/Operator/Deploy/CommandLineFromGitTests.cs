@@ -1,0 +1,41 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Runs;
+
+namespace GitOpsOperator.Operator.Tests.Deploy;
+
+/// <summary>The command line is built from a git URL by the commands of docs/install.md. What is not committed is no part of it.</summary>
+[Trait("starts", "processes")]
+public sealed partial class CommandLineFromGitTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("from-git-");
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task It_is_installed_and_works_when_the_clone_is_gone()
+    {
+        LongTests.Only();
+        Assert.SkipUnless(Path.Exists(Checkout.File(".git")), $"{Checkout.Root} is no git repository");
+        var commands = Commands()
+            .Match(await File.ReadAllTextAsync(Checkout.File("docs", "install.md"), Token))
+            .Value.Replace("=amd64", $"={InstalledCommandLine.OwnArchitecture}", StringComparison.Ordinal);
+
+        var (code, text) = await Programs.RunAsync(
+            "env",
+            ["--chdir", _folder.FullName, $"URL=file://{Checkout.Root}", "sh", "-ec", commands],
+            "",
+            Token
+        );
+
+        Assert.True(code == 0, text);
+        var packages = Assert.Single(_folder.EnumerateFileSystemInfos());
+        using var commandLine = new InstalledCommandLine(packages.FullName);
+        await commandLine.AssertWorksAsync();
+    }
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [GeneratedRegex("^git clone .*?(?=^```)", RegexOptions.Multiline | RegexOptions.Singleline)]
+    private static partial Regex Commands();
+}

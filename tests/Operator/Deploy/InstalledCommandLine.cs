@@ -1,0 +1,99 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using GitOpsOperator.Domains.Etcd;
+using GitOpsOperator.Operator.Outputs.Http;
+using GitOpsOperator.Operator.Tests.Deploy.Chart;
+using GitOpsOperator.Operator.Tests.Running;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace GitOpsOperator.Operator.Tests.Deploy;
+
+/// <summary>Installs and uses the command line as somebody does who has no checkout.</summary>
+/// <param name="packages">The folder that <c>scripts/command-line.sh</c> has filled.</param>
+internal sealed class InstalledCommandLine(string packages) : IDisposable
+{
+    /// <summary>By the field e_machine of the ELF header.</summary>
+    private static readonly Dictionary<int, string> Architectures = new() { [62] = "amd64", [183] = "arm64" };
+
+    private readonly DirectoryInfo _elsewhere = Directory.CreateTempSubdirectory("elsewhere-");
+
+    public static string OwnArchitecture => $"{RuntimeInformation.OSArchitecture}" == "Arm64" ? "arm64" : "amd64";
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    /// <summary>Installs the .NET tool and the plugin of kubectl, and has each of them validate, plan and show the status.</summary>
+    public async Task AssertWorksAsync()
+    {
+        await SucceedsAsync("dotnet", "tool", "install", "gitops-operator", "--tool-path", _elsewhere.FullName, "--source", packages);
+        var tool = Path.Combine(_elsewhere.FullName, "gitops-operator");
+        var plugin = File.CreateSymbolicLink(Path.Combine(_elsewhere.FullName, "kubectl-gitops"), await UnpackAsync(OwnArchitecture));
+
+        await using var world = await OperatorWorld.StartAsync();
+        var host = await world.StartOperatorAsync(
+            "operator",
+            configure: configuration =>
+                configuration.Modules.Select(module => module.Options?.Values).OfType<EtcdManagement>().Single().Tls = true
+        );
+        await OperatorWorld.UntilReadyAsync(host);
+        string[] reach = ["--server", $"{host.Services.GetRequiredService<HttpEndpoint>().Address}", "--kubeconfig", world.Kubeconfig];
+        var document = world.Write("stock.yaml", await SucceedsAsync(tool, "init", "etcd/stock"));
+        foreach (var program in (string[])[tool, plugin.FullName])
+        {
+            Assert.Contains("1 cluster in 1 file: 0 errors", await SucceedsAsync(program, "validate", document), StringComparison.Ordinal);
+            Assert.Contains("etcd/orders", await SucceedsAsync(program, ["status", .. reach]), StringComparison.Ordinal);
+            var (code, plan) = await Programs.RunAsync(program, ["plan", document, .. reach], "", Token);
+            Assert.True(code == 1 && plan.Contains("start stock-0 as the seed", StringComparison.Ordinal), $"{program}: {code} {plan}");
+        }
+    }
+
+    /// <summary>Asserts that an archive has the program, its runtime and libgit2, and no machine code of another architecture.</summary>
+    public async Task AssertBuiltForAsync(string architecture)
+    {
+        var native = Directory
+            .EnumerateFiles(Path.GetDirectoryName(await UnpackAsync(architecture))!, "*", SearchOption.AllDirectories)
+            .Select(path => (Name: Path.GetFileName(path), Architecture: ReadArchitecture(path)))
+            .Where(file => file.Architecture is not null)
+            .ToList();
+
+        TestContext.Current.TestOutputHelper?.WriteLine(string.Join(", ", native));
+        Assert.All(native, file => Assert.Equal((file.Name, architecture), file));
+        foreach (var name in (string[])["kubectl-gitops", "libcoreclr", "libgit2"])
+        {
+            Assert.Contains(native, file => file.Name.StartsWith(name, StringComparison.Ordinal));
+        }
+    }
+
+    public void Dispose() => _elsewhere.Delete(recursive: true);
+
+    /// <summary>Does what krew does by the manifest.</summary>
+    /// <returns>The path of the program.</returns>
+    private async Task<string> UnpackAsync(string architecture)
+    {
+        var manifest = Manifests.Parse(await File.ReadAllTextAsync(Path.Combine(packages, "gitops.yaml"), Token))!["spec"]!;
+        var platform = manifest["platforms"]!.AsArray().Single(one => $"{one!["selector"]!["matchLabels"]!["arch"]}" == architecture)!;
+        var archive = new Uri($"{platform["uri"]}").LocalPath;
+        Assert.Equal($"{platform["sha256"]}", Convert.ToHexStringLower(SHA256.HashData(await File.ReadAllBytesAsync(archive, Token))));
+        var folder = _elsewhere.CreateSubdirectory(architecture).FullName;
+        await SucceedsAsync("tar", "xzf", archive, "-C", folder);
+        return Path.Combine(folder, $"{platform["bin"]}");
+    }
+
+    /// <returns>Null for a file that is no program or library of Linux.</returns>
+    private static string? ReadArchitecture(string path)
+    {
+        using var file = File.OpenRead(path);
+        Span<byte> header = stackalloc byte[20];
+        file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false);
+        return header.StartsWith("\u007FELF"u8)
+            ? Architectures.GetValueOrDefault(BinaryPrimitives.ReadUInt16LittleEndian(header[18..]), "another one")
+            : null;
+    }
+
+    private static async Task<string> SucceedsAsync(string program, params string[] arguments)
+    {
+        var (code, text) = await Programs.RunAsync(program, arguments, "", Token);
+        Assert.True(code == 0, $"{program} {string.Join(' ', arguments)}: {code}: {text}");
+        return text;
+    }
+}
