@@ -111,6 +111,95 @@ public sealed partial class AfterTheMergeTests
         Assert.Contains("changed again by a later commit", repository.Comment(7), StringComparison.Ordinal);
     }
 
+    [GitHubFact]
+    public async Task A_merge_that_is_not_fetched_yet_when_the_operator_starts_is_told_to_its_end()
+    {
+        await using var repository = await ReviewedAsync();
+        var commit = repository.MergeUnnoticed(7);
+        repository.Forget();
+        await repository.PassAsync();
+
+        await repository.FollowAsync();
+        Report(repository, Follow(repository, commit), ClusterPhase.Converged, "5/5 healthy");
+        await repository.PassAsync();
+
+        Assert.StartsWith("**Done: 1 cluster as merged**", repository.Comment(7), StringComparison.Ordinal);
+    }
+
+    [GitHubFact]
+    public async Task A_later_commit_to_another_cluster_of_the_file_does_not_end_the_story()
+    {
+        await using var repository = await ReviewedAsync();
+        await repository.MergeAsync(7);
+        var both = $"{ReviewedRepository.Document(5)}\n---\n{ReviewedRepository.Document(3, "stock")}";
+        var later = repository.Git.Commit("Another cluster", (File, both));
+        await repository.FollowAsync();
+        Report(repository, Follow(repository, later), ClusterPhase.Progressing, "4/5 healthy");
+
+        await repository.PassAsync();
+
+        Assert.StartsWith("**In progress: 0 of 1 cluster done**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains("under way", repository.Comment(7), StringComparison.Ordinal);
+    }
+
+    /// <summary>Its report names the commit before the merge, since that is what it follows.</summary>
+    [GitHubFact]
+    public async Task A_cluster_that_waits_for_its_wave_is_said_to()
+    {
+        await using var repository = await ReviewedAsync();
+        Follow(repository, await repository.MergeAsync(7));
+        var wave = new Blocker(new("wave-not-begun"), "it waits for the canary", "It resumes automatically then");
+        Report(repository, "the commit before", ClusterPhase.Blocked, "3/3 healthy", refusal: wave);
+
+        await repository.PassAsync();
+
+        Assert.Contains("waits [wave-not-begun]: it waits for the canary", repository.Comment(7), StringComparison.Ordinal);
+        Assert.DoesNotContain("not yet observed", repository.Comment(7), StringComparison.Ordinal);
+    }
+
+    /// <summary>Its Prometheus is converged either way.</summary>
+    [GitHubFact]
+    public async Task A_rule_is_done_only_when_it_is_at_work()
+    {
+        const string Prometheus = """
+            apiVersion: monitoring.coreos.com/v1
+            kind: Prometheus
+            metadata: {name: main}
+            spec: {ruleSelector: {}}
+            """;
+        const string Rule = """
+            apiVersion: monitoring.coreos.com/v1
+            kind: PrometheusRule
+            metadata: {name: added}
+            spec: {groups: [{name: a, rules: [{alert: Down, expr: up == 0}]}]}
+            """;
+        await using var repository = await ReviewedRepository.StartAsync();
+        var own = repository.Git.Commit("A Prometheus", ("main.yaml", Prometheus));
+        await repository.FollowAsync();
+        repository.Propose(7, fork: true, files: ("rule.yaml", Rule));
+        await repository.PassAsync();
+        repository.Clusters.Followed = await repository.MergeAsync(7);
+        var converged = new ClusterReport
+        {
+            Cluster = new("prometheus", "default", "main"),
+            Revision = own,
+            Desired = "",
+            Phase = ClusterPhase.Converged,
+            Summary = "1/1 ready",
+        };
+
+        repository.Clusters.Reports[converged.Cluster] = converged with
+        {
+            LeftOut = ["rule.yaml:1: PrometheusRule default/added is left out: refused"],
+        };
+        await repository.PassAsync();
+        Assert.StartsWith("**Waits: 1 of 1 cluster cannot go on", repository.Comment(7), StringComparison.Ordinal);
+
+        repository.Clusters.Reports[converged.Cluster] = converged;
+        await repository.PassAsync();
+        Assert.StartsWith("**Done: 1 cluster as merged**", repository.Comment(7), StringComparison.Ordinal);
+    }
+
     /// <summary>Nothing of it is followed, whatever the good documents beside it do.</summary>
     [GitHubFact]
     public async Task A_broken_document_is_told_until_a_later_commit_corrects_it()

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Operator;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
@@ -178,11 +178,18 @@ internal sealed class ReviewedRepository : IAsyncDisposable
     /// <summary>Merges what was proposed last, as a forge would.</summary>
     public async Task<string> MergeAsync(int number)
     {
+        var commit = MergeUnnoticed(number);
+        await FollowAsync();
+        return commit;
+    }
+
+    /// <summary>Merges it, and the operator has not fetched the commit yet.</summary>
+    public string MergeUnnoticed(int number)
+    {
         Git.Git(Git.Work, "merge", "--quiet", "--no-ff", "-m", $"Merge pull request #{number}", $"pull-{number}-{_proposals}");
         Git.Git(Git.Work, "push", "--quiet", "origin", "main");
         var commit = Git.Git(Git.Work, "rev-parse", "HEAD");
         StandIn.Merge(number, commit);
-        await FollowAsync();
         return commit;
     }
 
@@ -226,7 +233,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
             new("default", "clusters", "main", [.. Trusted]) { Links = ForgeLinks.Of("https://github.com/acme/clusters.git", kind: null) },
             NewForge(),
             _mirror,
-            new(_mirror, new EtcdModule().Kinds, DocumentPolicy.Everything),
+            new(_mirror, Modules.AllKinds, DocumentPolicy.Everything),
             Clusters,
             new Reviewer(Url, Mode, new([], Time), new(Limit), Waves, Clusters, _reviewerLog),
             new(),

@@ -69,6 +69,26 @@ public sealed partial class RevisionPlanTests
         Assert.Equal(("orders", "unmanaged"), ((string?)plan["cluster"]!["name"], (string?)plan["verdict"]));
     }
 
+    /// <summary>The configuration of a CI job does not say that Prometheus is managed.</summary>
+    [GitHubFact]
+    public async Task How_documents_of_any_kind_differ_is_shown_as_text_and_as_JSON()
+    {
+        const string Prometheus = "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {replicas: 1}\n";
+        await using var repository = await ReviewedRepository.StartAsync();
+        repository.Git.Commit("A Prometheus", ("main.yaml", Prometheus));
+        repository.Propose(7, files: ("main.yaml", Prometheus.Replace("replicas: 1", "replicas: 2", StringComparison.Ordinal)));
+
+        var (code, text) = await PlanAsync(repository, "pull-7-1", "text");
+        var (_, json) = await PlanAsync(repository, "pull-7-1", "json");
+
+        Assert.Equal(1, code);
+        Assert.StartsWith("prometheus/main\n  spec.replicas 1 -> 2\n", text, StringComparison.Ordinal);
+        Assert.Equal(
+            """[{"path":"spec.replicas","was":"1","becomes":"2"}]""",
+            JsonNode.Parse(json)!["clusters"]![0]!["fields"]!.ToJsonString()
+        );
+    }
+
     /// <summary>Text that is read away from the forge has none.</summary>
     [GeneratedRegex(@"\[([^\]]*)\]\(http[^)]*\)", RegexOptions.CultureInvariant)]
     private static partial Regex Links();

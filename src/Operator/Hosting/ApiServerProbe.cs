@@ -13,11 +13,15 @@ internal static class ApiServerProbe
     /// <summary>Names the API server that a command acts on, apart from its results.</summary>
     public static Task SayAsync(IKubernetes client) => Console.Error.WriteLineAsync($"Kubernetes API: {client.BaseUri}");
 
+    /// <inheritdoc cref="AskAsync(Kubernetes, TimeSpan, TimeProvider, CancellationToken)"/>
+    public static Task<string> AskAsync(Kubernetes client, TimeProvider time, CancellationToken cancellationToken) =>
+        AskAsync(client, Deadline, time, cancellationToken);
+
     /// <returns>What it runs; empty where it does not say, as whoever answers is there.</returns>
     /// <exception cref="IOException">It does not answer; the message says why and what to do.</exception>
-    public static async Task<string> AskAsync(Kubernetes client, TimeProvider time, CancellationToken cancellationToken)
+    public static async Task<string> AskAsync(Kubernetes client, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
-        using var limit = new CancellationTokenSource(Deadline, time);
+        using var limit = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
@@ -32,7 +36,7 @@ internal static class ApiServerProbe
                 || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested)
             )
         {
-            var why = e is OperationCanceledException ? $"no answer within {Deadline.TotalSeconds:0} s" : (e.InnerException ?? e).Message;
+            var why = e is OperationCanceledException ? $"no answer within {timeout.TotalSeconds:0} s" : (e.InnerException ?? e).Message;
             throw new IOException(
                 $"The Kubernetes API at {client.BaseUri} does not answer: {why.TrimEnd('.')}. Check the kubeconfig and the network",
                 e

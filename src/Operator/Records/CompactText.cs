@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Text;
 
@@ -38,13 +39,19 @@ internal static class CompactText
 
         try
         {
-            using var gzip = new GZipStream(new MemoryStream(Convert.FromBase64String(written[Mark.Length..])), CompressionMode.Decompress);
-            using var reader = new StreamReader(gzip, Encoding.UTF8);
-            return reader.ReadToEnd();
+            var compressed = Convert.FromBase64String(written[Mark.Length..]);
+            using var gzip = new GZipStream(new MemoryStream(compressed), CompressionMode.Decompress);
+            using var plain = new MemoryStream();
+            gzip.CopyTo(plain);
+            return IsWhole(compressed, plain.Length) ? Encoding.UTF8.GetString(plain.ToArray()) : null;
         }
         catch (Exception error) when (error is FormatException or InvalidDataException)
         {
             return null;
         }
     }
+
+    /// <summary>A stream that was cut short ends without an error. A whole one has the length of its content in its last bytes.</summary>
+    private static bool IsWhole(ReadOnlySpan<byte> compressed, long length) =>
+        compressed.Length > sizeof(uint) && BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..]) == length;
 }

@@ -48,6 +48,15 @@ public sealed class MaintenanceWindowTests
         Assert.Equal(free, State("2026-11-25T12:00:00Z", window) is null);
     }
 
+    [Theory]
+    [InlineData("etcd/default/*", "default", true)]
+    [InlineData("etcd/default/orders", "default", true)]
+    [InlineData("etcd/orders", "default", true)]
+    [InlineData("etcd/default/*", "shop", false)]
+    [InlineData("etcd/orders", "shop", false)]
+    public void The_namespace_default_may_be_written_or_left_out(string pattern, string @namespace, bool matches) =>
+        Assert.Equal(matches, ClusterPatterns.Match(pattern, new("etcd", @namespace, "orders")));
+
     [Fact]
     public void Where_there_is_none_every_time_is_good() => Assert.Null(State("2026-11-25T12:00:00Z"));
 

@@ -53,6 +53,29 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_folder_that_is_not_there_and_a_window_that_is_about_no_cluster_are_named()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var configuration = world.Write(
+            "slips.yaml",
+            $$"""
+            repositories:
+              - {name: misplaced, url: {{world.RepositoryUrl}}, path: clustres, writeBack: false}
+              - name: platform
+                url: {{world.RepositoryUrl}}
+                maintenanceWindows: [{clusters: ["etcd/default/*", "etcd/shop/*"], cron: "0 0 3 ? * SAT", duration: 2h}]
+            """
+        );
+
+        var (code, text) = await RunAsync("--kubeconfig", world.Kubeconfig, "--config", configuration);
+
+        Assert.Equal(4, code);
+        Assert.Matches("(?m)^error +repository misplaced: .+clustres", text);
+        Assert.Matches(@"(?m)^warning +repository platform: .+'etcd/shop/\*' is the name of no cluster", text);
+        Assert.DoesNotContain("'etcd/default/*'", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_right_that_is_missing_is_named_and_an_error()
     {
         await using var world = await OperatorWorld.StartAsync();

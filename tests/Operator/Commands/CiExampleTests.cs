@@ -25,6 +25,9 @@ public sealed class CiExampleTests : IDisposable
         ["alertmanager"] = Monitoring("Alertmanager", "{replicas: 1, alertmanagerConfigSelector: {}}"),
         ["rule"] = Monitoring("PrometheusRule", "{groups: [{name: a, rules: [{alert: Down, expr: up == 0}]}]}"),
         ["monitor"] = Monitoring("ServiceMonitor", "{selector: {}, endpoints: [{port: web}]}"),
+        ["pods"] = Monitoring("PodMonitor", "{selector: {}, podMetricsEndpoints: [{port: web}]}"),
+        ["probe"] = Monitoring("Probe", "{prober: {url: 'blackbox:9115'}, targets: {staticConfig: {static: [example.com]}}}"),
+        ["scrape"] = Monitoring("ScrapeConfig", "{staticConfigs: [{targets: ['node:9100']}]}", "v1alpha1"),
         ["receiver"] = Monitoring("AlertmanagerConfig", "{route: {receiver: nobody}, receivers: [{name: nobody}]}", "v1alpha1"),
     };
 

@@ -31,6 +31,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("broken document", "reconcile OPERATOR", 4, "broken.yaml:4:14"),
         ("broken document", "wait etcd/broken --timeout 1s OPERATOR", 4, "etcd/broken"),
         ("broken document", "status etcd/broken OPERATOR", 0, "broken.yaml:4:14"),
+        ("broken document", "status etcd/broken --output json OPERATOR", 0, "\"phase\": \"Refused\""),
         ("broken document", "explain etcd/broken OPERATOR", 0, "broken.yaml:4:14"),
         ("broken document", "events OPERATOR", 0, "operator was started"),
         ("broken document", "convert FOLDER/broken.yaml", 4, "broken.yaml:4:14"),
@@ -76,6 +77,9 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("two entries", "wait etcd/one --revision HEAD --timeout 1s OPERATOR", 3, "etcd/one"),
         ("two entries", "suspend OPERATOR", 0, "Nothing is changed any more"),
         ("two entries", "resume OPERATOR", 0, ""),
+        // One cluster whose document is broken in two repositories.
+        ("broken twice", "plan --config CONFIG OPERATOR", 4, "second/twice.yaml:4:14"),
+        ("broken twice", "status OPERATOR", 0, "second/twice.yaml:4:14"),
         // A document that was deleted in the working copy, and is not committed yet.
         ("deleted document", "plan FOLDER OPERATOR", 5, "etcd/orders\n  no longer in git: keeps running, and is no longer managed"),
         ("deleted document", "plan FOLDER/other.yaml OPERATOR", 1, "etcd/other"),
@@ -190,12 +194,12 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
                 case "two entries":
                     world.Commit("first/one.yaml", _ => Document("one", size: 1));
                     world.Commit("second/two.yaml", _ => Document("two", size: 1));
-                    entries = string.Join(
-                        "\n",
-                        ((string[])["first", "second"]).Select(name =>
-                            $"- {{name: {name}, url: {world.RepositoryUrl}, path: {name}, writeBack: false}}"
-                        )
-                    );
+                    entries = TwoEntries(world);
+                    break;
+                case "broken twice":
+                    world.Commit("first/twice.yaml", _ => Document("twice", size: 0));
+                    world.Commit("second/twice.yaml", _ => Document("twice", size: 0));
+                    entries = TwoEntries(world);
                     break;
                 case "deleted document":
                     world.Commit("other.yaml", _ => Document("other", size: 1));
@@ -234,6 +238,14 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
 
             return (world, $"{host.Services.GetRequiredService<HttpEndpoint>().Address}");
         }
+
+        private static string TwoEntries(OperatorWorld world) =>
+            string.Join(
+                "\n",
+                ((string[])["first", "second"]).Select(name =>
+                    $"- {{name: {name}, url: {world.RepositoryUrl}, path: {name}, writeBack: false}}"
+                )
+            );
 
         private static string Document(string name, int size) =>
             $$$"""

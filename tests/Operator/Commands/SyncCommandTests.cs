@@ -27,6 +27,15 @@ public sealed class SyncCommandTests
         Assert.Equal(ExitCode.Progressing, await SyncAsync(world, seconds: 3));
     }
 
+    [Fact]
+    public async Task A_blocked_cluster_ends_it_with_the_code_that_wait_has()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        world.Commit("orders.yaml", text => text.Replace("name: orders", "name: orders\n  namespace: missing", StringComparison.Ordinal));
+
+        Assert.Equal(ExitCode.Blocked, await SyncAsync(world, seconds: 600));
+    }
+
     private static async Task<ExitCode> SyncAsync(OperatorWorld world, int seconds)
     {
         var configuration = world.Write(

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using GitOpsOperator.Operator.Commands;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
@@ -42,7 +43,16 @@ public sealed class ValidateExpressionsTests : IDisposable
         Assert.StartsWith("Expressions of 2 PrometheusRules were not read; --promtool FOLDER", said);
     }
 
-    private async Task<(int Code, string Said)> ValidateAsync(string promtool)
+    [Fact]
+    public async Task Programs_are_told_as_well_that_nobody_has_read_them()
+    {
+        var (_, said) = await ValidateAsync(_folder.FullName, "json");
+
+        var unread = Assert.Single(JsonNode.Parse(said)!["notChecked"]!.AsArray());
+        Assert.StartsWith("Expressions of 2 PrometheusRules were not read", $"{unread}", StringComparison.Ordinal);
+    }
+
+    private async Task<(int Code, string Said)> ValidateAsync(string promtool, string format = "text")
     {
         var file = Path.Combine(_folder.FullName, "rules.yaml");
         await File.WriteAllTextAsync(
@@ -51,7 +61,11 @@ public sealed class ValidateExpressionsTests : IDisposable
             TestContext.Current.CancellationToken
         );
         using var output = new StringWriter();
-        var code = await CommandLine.RunAsync(["validate", file, "--promtool", promtool], Modules.Create, new() { Output = output });
+        var code = await CommandLine.RunAsync(
+            ["validate", file, "--promtool", promtool, "--output", format],
+            Modules.Create,
+            new() { Output = output }
+        );
         return (code, output.ToString());
     }
 }

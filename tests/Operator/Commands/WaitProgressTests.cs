@@ -46,6 +46,47 @@ public sealed class WaitProgressTests
         Assert.Equal(new WaitProgress(isFinal, code, text), WaitProgress.Of(status, Orders, "abcdef0"));
     }
 
+    [Theory]
+    [InlineData("needs-approval", true)]
+    [InlineData("document-unusable", true)]
+    [InlineData("too-many-clusters-changed", true)]
+    [InlineData("quorum-lost", false)]
+    [InlineData("wave-not-begun", false)]
+    public void It_is_final_where_a_person_has_to_commit_something(string rule, bool isFinal)
+    {
+        var progress = Judge(
+            new()
+            {
+                Phase = "Blocked",
+                Blocked = new() { Rule = rule, Remediation = "Do this" },
+            }
+        );
+
+        Assert.Equal((isFinal, ExitCode.Blocked, "Do this"), (progress.IsFinal, progress.Code, progress.Remediation));
+    }
+
+    [Fact]
+    public void A_refused_document_is_final_also_while_the_cluster_is_busy_with_an_older_one()
+    {
+        var progress = Judge(
+            new()
+            {
+                Phase = "Progressing",
+                Conditions =
+                [
+                    new()
+                    {
+                        Type = "Accepted",
+                        Status = "false",
+                        Message = "Correct it",
+                    },
+                ],
+            }
+        );
+
+        Assert.Equal((true, ExitCode.Blocked, "Correct it"), (progress.IsFinal, progress.Code, progress.Remediation));
+    }
+
     /// <summary>Each entry of the configuration polls by itself, though several may follow folders of one repository.</summary>
     [Theory]
     [InlineData("a", ExitCode.Success), InlineData("b", ExitCode.Progressing), InlineData(null, ExitCode.Progressing)]
@@ -204,4 +245,10 @@ public sealed class WaitProgressTests
     [Fact]
     public void An_operator_without_repositories_is_one_that_is_not_active() =>
         Assert.False(WaitProgress.IsCertain(new() { Repositories = [], Clusters = [] }, Orders));
+
+    private static WaitProgress Judge(WrittenReport report)
+    {
+        report.Cluster = $"{Orders}";
+        return WaitProgress.Of(new() { Clusters = [report] }, Orders, revision: null);
+    }
 }

@@ -131,6 +131,17 @@ public sealed class ConfigurationTests : IDisposable
     }
 
     [Fact]
+    public void An_empty_variable_leaves_what_the_file_says()
+    {
+        var configuration = Read(
+            "operatorId: from-file\nstateDirectory: /from-file\nrepositories: [{name: a, url: /tmp/a}]",
+            environment: new() { ["GITOPS_OPERATOR_ID"] = "", ["GITOPS_OPERATOR_STATE_DIRECTORY"] = "" }
+        );
+
+        Assert.Equal(("from-file", "/from-file"), (configuration.OperatorId, configuration.StateDirectory));
+    }
+
+    [Fact]
     public void All_faults_are_told_at_once()
     {
         var faults = Assert

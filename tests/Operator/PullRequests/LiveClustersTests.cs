@@ -6,6 +6,7 @@ using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Tests.Repositories;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs;
 
@@ -49,6 +50,25 @@ public sealed class LiveClustersTests
 
         Assert.Equal(Account, asked);
         Assert.Null(Impersonation.Account);
+    }
+
+    /// <summary>A merge that changes only rules leaves the commit of the cluster's own document as it was.</summary>
+    [Fact]
+    public async Task A_report_of_before_the_last_change_does_not_count_for_a_merge()
+    {
+        var cluster = new ClusterKey("prometheus", "default", "main");
+        var state = new OperatorState(
+            LeadershipState.Unconditional(TimeProvider.System),
+            new([new("platform", "https://git.example/a.git")])
+        );
+        await using var supervisor = new ClusterSupervisor([], new(), state.Clusters);
+        var clusters = new LiveClusters([], supervisor, state, "platform");
+        state.Clusters.Report("platform", ClusterReport.Unseen(cluster, "c0ffee05"));
+        Assert.NotNull(clusters.Report(cluster));
+
+        state.Clusters.Desire(cluster);
+
+        Assert.Null(clusters.Report(cluster));
     }
 
     private const string Orders = """

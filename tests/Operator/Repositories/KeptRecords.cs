@@ -11,19 +11,23 @@ internal sealed class KeptRecords(ApiServer api) : IAsyncDisposable
 {
     private readonly Kubernetes _client = new(api.ClientConfiguration());
 
+    public const string Name = "operator-revisions";
+
+    public IKubernetes Client => _client;
+
     public static async Task<KeptRecords> StartAsync() =>
         new(await ApiServer.StartAsync(new ApiServerOptions(), TestContext.Current.CancellationToken));
 
     /// <summary>As another life of the operator finds them.</summary>
     /// <param name="isStopped">Whether the operator is stopped by hand. Null if it never is.</param>
-    public RepositoryRecords Open(Func<bool>? isStopped = null) =>
+    public RepositoryRecords Open(Func<bool>? isStopped = null, TimeProvider? time = null) =>
         new(
             _client,
             LeadershipState.Unconditional(TimeProvider.System),
             "default",
-            "operator-revisions",
+            Name,
             isStopped ?? (() => false),
-            TimeProvider.System,
+            time ?? TimeProvider.System,
             NullLogger<RepositoryRecords>.Instance
         );
 

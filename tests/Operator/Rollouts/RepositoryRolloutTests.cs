@@ -100,6 +100,19 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
         Assert.Equal("v3.5.0", VersionOf(Production));
     }
 
+    [Fact]
+    public async Task A_cluster_whose_document_breaks_while_it_waits_for_its_wave_says_so()
+    {
+        _git.Commit("Another threshold", ("rules.yaml", Rule("common", "up == 1")));
+        await FollowAsync();
+        Assert.Equal("wave-not-begun", _domain.Held[Production].Rule);
+
+        _git.Commit("A slip", ("production.yaml", Prometheus("production", "banana")));
+        await FollowAsync();
+
+        Assert.Equal("document-unusable", _domain.Kept[Production].Held!.Rule);
+    }
+
     /// <summary>It is a new cluster then, and the others wait for that one.</summary>
     [Fact]
     public async Task A_slip_in_the_name_of_the_canary_keeps_the_others_waiting()

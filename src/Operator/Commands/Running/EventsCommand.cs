@@ -17,6 +17,7 @@ internal static class EventsCommand
         var cluster = new ClusterArgument("default: all of them");
         var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
+        var timeout = TimeoutOption.CreateForAnswer();
         var color = new ColorOption();
         var command = new OperatorCommand(
             "events",
@@ -29,6 +30,7 @@ internal static class EventsCommand
         )
         {
             output,
+            timeout,
             color,
         };
         cluster.AddTo(command);
@@ -36,7 +38,7 @@ internal static class EventsCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                using var running = options.FindAll(parsed);
+                using var running = options.FindAll(parsed, parsed.GetValue(timeout));
                 var status = await running.ReadTogetherAsync(cancellationToken);
                 var events = cluster
                     .Read(parsed)

@@ -11,18 +11,18 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <param name="named">The operator, as messages name it.</param>
 /// <param name="server">Where it is. Null to find it by its Lease.</param>
 /// <param name="connect">Opens the way to pods.</param>
+/// <param name="timeout">How long each answer is waited for.</param>
 internal sealed class OperatorConnection(
     string named,
     Uri? server,
     Func<OperatorLease> lease,
     Func<PodConnections> connect,
+    TimeSpan timeout,
     TimeProvider time
 ) : IDisposable
 {
     /// <summary>Has the token where the operator lets only some read what it knows.</summary>
     private const string TokenVariable = "GITOPS_OPERATOR_TOKEN";
-
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     private PodConnections? _connections;
     private HttpClient? _http;
@@ -39,12 +39,12 @@ internal sealed class OperatorConnection(
         CancellationToken cancellationToken
     )
     {
-        using var limit = new CancellationTokenSource(Deadline, time);
+        using var limit = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
             Address ??= server ?? await FindAsync(either.Token);
-            _http ??= new(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false });
+            _http ??= CreateClient(new());
             using var request = new HttpRequestMessage(method, new Uri(Address, path));
             request.Headers.Authorization = EnvironmentSetting.Read(TokenVariable) is { } token ? new("Bearer", token) : null;
             using var answer = await _http.SendAsync(request, either.Token);
@@ -55,7 +55,7 @@ internal sealed class OperatorConnection(
         catch (Exception e)
             when (!cancellationToken.IsCancellationRequested && e is HttpRequestException or IOException or OperationCanceledException)
         {
-            var why = e is OperationCanceledException ? $"no answer within {Deadline.TotalSeconds:0} s" : e.Message;
+            var why = e is OperationCanceledException ? $"no answer within {timeout.TotalSeconds:0} s" : e.Message;
             var at = Address is null ? "" : $" at {Address}";
             var renewal = server is null ? lease().LastRenewal : "";
             Forget();
@@ -91,16 +91,18 @@ internal sealed class OperatorConnection(
         {
             _connections = connect();
             _connections.Add(found.Host, new(held.Metadata.NamespaceProperty, PodOf(holder)));
-            _http = new(
-                new SocketsHttpHandler
-                {
-                    UseProxy = false,
-                    AllowAutoRedirect = false,
-                    ConnectCallback = _connections.ConnectAsync,
-                }
-            );
+            _http = CreateClient(new() { ConnectCallback = _connections.ConnectAsync });
         }
 
         return found;
+    }
+
+    private static HttpClient CreateClient(SocketsHttpHandler handler)
+    {
+        handler.UseProxy = false;
+        handler.AllowAutoRedirect = false;
+
+        // The client's own limit of 100 s would cut a longer one short.
+        return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
     }
 }

@@ -45,9 +45,7 @@ internal sealed class OperatorLease(
             }
 
             _found = name;
-            LastRenewal = lease.Spec?.RenewTime is { } renewed
-                ? $" Its Lease was renewed {AgeText.Of(time.GetUtcNow() - renewed)} ago by {lease.Spec.HolderIdentity}"
-                : "";
+            LastRenewal = DescribeRenewal(lease.Spec);
             return lease;
         }
 
@@ -67,6 +65,19 @@ internal sealed class OperatorLease(
         return lease.Spec?.HolderIdentity is { Length: > 0 } holder
             ? (lease, holder)
             : throw new UnansweredException($"The operator {named} does not run: nobody holds its Lease {@namespace}/{Name}.{LastRenewal}");
+    }
+
+    private string DescribeRenewal(V1LeaseSpec? lease)
+    {
+        if (lease?.RenewTime is not { } renewed)
+        {
+            return "";
+        }
+
+        var age = AgeText.Of(time.GetUtcNow() - renewed);
+        return string.IsNullOrEmpty(lease.HolderIdentity)
+            ? $" Its Lease was released {age} ago"
+            : $" Its Lease was renewed {age} ago by {lease.HolderIdentity}";
     }
 
     /// <returns>Null where there is none of this name.</returns>

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Hosting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
@@ -59,11 +60,13 @@ internal sealed class OperatorOptions
         || EnvironmentSetting.Read(ServerVariable) is not null;
 
     /// <summary>The operator that the flags name, with all of its shards.</summary>
-    public OperatorShards FindAll(ParseResult parsed) => new(Find(parsed));
+    /// <param name="timeout">How long each answer is waited for. Null for the usual time.</param>
+    public OperatorShards FindAll(ParseResult parsed, TimeSpan? timeout = null) => new(Find(parsed, timeout: timeout));
 
     /// <param name="id">The id in the usual namespace, for where nobody names an operator; null for <c>default</c>.</param>
     /// <param name="kubeconfig">Of a configuration, for where the flags name none.</param>
-    public RunningOperator Find(ParseResult parsed, string? id = null, string? kubeconfig = null) =>
+    /// <param name="timeout">How long each answer is waited for. Null for the usual time.</param>
+    public RunningOperator Find(ParseResult parsed, string? id = null, string? kubeconfig = null, TimeSpan? timeout = null) =>
         new(
             id is null ? parsed.GetRequiredValue(_operator) : $"{Namespace}/{id}",
             parsed.GetValue(_server) ?? (EnvironmentSetting.Read(ServerVariable) is { } server ? new Uri(server) : null),
@@ -74,5 +77,8 @@ internal sealed class OperatorOptions
                 ?? "",
             parsed.GetValue<string?>(_context.Name),
             TimeProvider.System
-        );
+        )
+        {
+            AnswerTimeout = timeout ?? KubernetesAccess.Timeout,
+        };
 }

@@ -36,6 +36,9 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     /// <summary>Namespace and id, as it was named.</summary>
     public string Name => named;
 
+    /// <summary>How long each answer is waited for, the API server's as well.</summary>
+    public TimeSpan AnswerTimeout { get; init; } = KubernetesAccess.Timeout;
+
     /// <summary>The id that its objects bear: shards of one operator have the same.</summary>
     /// <exception cref="CommandException">It was not named by namespace and id.</exception>
     public string Id => ShardEnding().Replace(Parts.Id, "");
@@ -78,7 +81,14 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     public Kubernetes Client => _client ??= new(KubernetesAccess.Configuration(kubeconfig, context));
 
     private OperatorConnection Connection =>
-        _connection ??= new(named, server, () => Lease, () => KubernetesAccess.PodsOf(Client, kubeconfig, context, time), time);
+        _connection ??= new(
+            named,
+            server,
+            () => Lease,
+            () => KubernetesAccess.PodsOf(Client, kubeconfig, context, time),
+            AnswerTimeout,
+            time
+        );
 
     /// <summary>By which it is told things. Where it answers, it says itself which one that is.</summary>
     public OperatorConfigMap ConfigMapOf(WrittenStatus? status) =>
@@ -187,14 +197,18 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
             return [(Shard.Whole, this)];
         }
 
-        await ApiServerProbe.AskAsync(Client, time, cancellationToken);
+        await ApiServerProbe.AskAsync(Client, AnswerTimeout, time, cancellationToken);
         var lease = await Lease.ReadAsync(cancellationToken);
         return [.. Shard.HoldingLease(lease.Spec?.HolderIdentity).Select(shard => (shard, shard.IsWhole ? this : FindShard(shard)))];
     }
 
     /// <summary>Returns one of the operators that hold this Lease together. Its own Lease is named after the common one.</summary>
     private RunningOperator FindShard(Shard shard) =>
-        new(shard.InstanceOf(named), null, kubeconfig, context, time) { _leaseAt = (Lease.Namespace, shard.InstanceOf(Lease.Name)) };
+        new(shard.InstanceOf(named), null, kubeconfig, context, time)
+        {
+            AnswerTimeout = AnswerTimeout,
+            _leaseAt = (Lease.Namespace, shard.InstanceOf(Lease.Name)),
+        };
 
     /// <summary>Has the operator poll its repositories now, so that it knows what was pushed a moment ago.</summary>
     /// <returns>False where it could not within a few seconds, or is older than that question.</returns>

@@ -23,6 +23,7 @@ internal static class StatusCommand
         var output = new Option<string>("--output", "-o") { Description = "text, json or yaml", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json", "yaml");
         var watch = new Option<bool>("--watch", "-w") { Description = "Go on, and print a line for each change" };
+        var timeout = TimeoutOption.CreateForAnswer();
         var color = new ColorOption();
         var command = new OperatorCommand(
             "status",
@@ -36,6 +37,7 @@ internal static class StatusCommand
         {
             output,
             watch,
+            timeout,
             color,
         };
         cluster.AddTo(command);
@@ -43,7 +45,7 @@ internal static class StatusCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                using var running = options.FindAll(parsed);
+                using var running = options.FindAll(parsed, parsed.GetValue(timeout));
                 var named = cluster.Read(parsed);
                 var status = await running.ReadTogetherAsync(cancellationToken);
                 var known = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
@@ -7,10 +8,13 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary><c>--timeout</c>, in seconds or as a duration.</summary>
 internal static class TimeoutOption
 {
-    public static Option<TimeSpan> Create(TimeSpan otherwise) =>
+    /// <summary>Creates the option of a command that only asks the operator.</summary>
+    public static Option<TimeSpan> CreateForAnswer() => Create(KubernetesAccess.Timeout, "How long to wait for an answer");
+
+    public static Option<TimeSpan> Create(TimeSpan otherwise, string meaning = "How long to wait") =>
         new("--timeout")
         {
-            Description = $"How long to wait, as 90 (seconds), 90s or 15m; default: {Duration.Write(otherwise)}",
+            Description = $"{meaning}, as 90 (seconds), 90s or 15m; default: {Duration.Write(otherwise)}",
             DefaultValueFactory = _ => otherwise,
             CustomParser = result =>
             {

@@ -33,12 +33,12 @@ internal static class WaitCommand
             "wait",
             """
             Wait until the running operator says that a cluster is as git says, and show what is being done. A cluster that is blocked is
-            waited for, since most of that passes. What only a commit can change is not: a document or a rule with an error, or a cluster
-            that is told to change nothing.
+            waited for, since most of that passes. What only a commit can change is not: a document or a rule with an error, a missing
+            approval, or a cluster that is told to change nothing.
             """,
             OperatorCommand.Exit(ExitCode.Success, "converged"),
             OperatorCommand.Exit(ExitCode.Progressing, "progressing when the time was over"),
-            OperatorCommand.Exit(ExitCode.Blocked, "blocked when the time was over or refused or a part of it is left out")
+            OperatorCommand.Exit(ExitCode.Blocked, "only a commit helps or still blocked when the time was over")
         )
         {
             revision,

@@ -1,3 +1,4 @@
+using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
@@ -13,6 +14,14 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <param name="Remediation">What somebody can do; null where nobody has to.</param>
 internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, string? Remediation = null)
 {
+    /// <summary>Blockers that stay until a person commits something.</summary>
+    private static readonly BlockerRule[] EndedByCommit =
+    [
+        ReconcileBlockers.DocumentUnusable,
+        ReconcileBlockers.NeedsApproval,
+        AdmissionBlockers.TooManyChanged,
+    ];
+
     /// <summary>Before the operator has said anything.</summary>
     public static WaitProgress Unanswered { get; } = new(false, ExitCode.Progressing, "the operator does not answer yet");
 
@@ -91,9 +100,14 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
                 : new(true, ExitCode.Blocked, $"{text}; {string.Join("; ", report.LeftOut)}", "Correct it in git");
         }
 
-        var isPassing =
-            report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked
-            && report.Blocker?.Rule != ReconcileBlockers.DocumentUnusable.Id;
+        var needsCommit = report.Blocker is { } blocker && EndedByCommit.Contains(blocker.Kind);
+        var isPassing = report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked && !needsCommit;
+        if (isPassing && report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false }) is { } refusal)
+        {
+            // The cluster is busy with an older document, and will not follow the newest one afterwards either.
+            return new(true, ExitCode.Blocked, text, refusal.Message);
+        }
+
         return new(!isPassing, ExitRule.Of(report), text, report.Blocker?.Remediation);
     }
 

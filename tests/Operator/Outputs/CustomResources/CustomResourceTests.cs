@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
@@ -61,6 +62,35 @@ public sealed class CustomResourceTests
         Assert.Equal(["orders", "3", "0", "Progressing", world.Head], table[1][..^1]);
 
         string Status(string type) => conditions[type]["status"]!.GetValue<string>();
+    }
+
+    [Fact]
+    public async Task A_refused_document_is_not_accepted_in_the_object_in_an_Event_in_git_and_on_the_page()
+    {
+        const string Place = "orders.yaml:7:12";
+        await using var world = await DefinedAsync();
+        var host = await world.StartOperatorAsync("refusing", writeBack: true);
+        await UntilShownAsync(world, shown => $"{Accepted(shown)?["status"]}" == "True");
+
+        world.Commit("orders.yaml", text => text.Replace("3.5.16", "banana", StringComparison.Ordinal));
+
+        await UntilShownAsync(world, shown => $"{Accepted(shown)?["status"]}" == "False");
+        Assert.Contains(Place, $"{Accepted(await ReadAsync(world))!["message"]}", StringComparison.Ordinal);
+        await Eventually.AnswersAsync(
+            () => KubectlAsync(world, "get", "events"),
+            events => Regex.IsMatch(events, $"Warning +DocumentUnusable .+{Place}"),
+            events => events,
+            Token
+        );
+        await Eventually.TrueAsync(
+            () => world.StatusFile("status/default/orders.yaml")?.Contains(Place, StringComparison.Ordinal) == true,
+            "the status in git has the finding",
+            Token
+        );
+        Assert.Contains(Place, (await OperatorWorld.AskAsync(host, "/clusters/etcd/default/orders")).Text, StringComparison.Ordinal);
+
+        static JsonNode? Accepted(JsonNode shown) =>
+            shown["status"]?["conditions"]?.AsArray().FirstOrDefault(condition => $"{condition!["type"]}" == "Accepted");
     }
 
     [Fact]

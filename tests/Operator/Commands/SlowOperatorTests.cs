@@ -1,0 +1,116 @@
+using System.Net;
+using GitOpsOperator.Operator.Outputs.Http;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Requests;
+using GitOpsOperator.Operator.Tests.Running;
+using k8s;
+using k8s.Models;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+
+namespace GitOpsOperator.Operator.Tests.Commands;
+
+/// <summary>Commands ask an operator that is busy, or whose active replica changes.</summary>
+[Trait("starts", "processes")]
+public sealed class SlowOperatorTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("status")]
+    [InlineData("events")]
+    public async Task An_answer_is_waited_for_as_long_as_the_flag_says(string command)
+    {
+        await using var server = await ServeAsync(context => Task.Delay(Timeout.InfiniteTimeSpan, context.RequestAborted));
+
+        var (code, text) = await RunAsync(command, "--server", $"{server.Address}", "--timeout", "1s");
+
+        Assert.Equal((2, $"The operator at {server.Address} does not answer: no answer within 1 s\n"), (code, text));
+    }
+
+    [Fact]
+    public async Task A_watch_goes_on_after_a_question_that_is_not_answered()
+    {
+        var answers = new Queue<RequestDelegate>([
+            context => SayAsync(context, Status("Progressing")),
+            context => Fail(context, HttpStatusCode.ServiceUnavailable),
+            context => SayAsync(context, Status("Converged")),
+            // Nothing else ends a watch.
+            context => Fail(context, HttpStatusCode.Unauthorized),
+        ]);
+        await using var server = await ServeAsync(context => answers.Dequeue()(context));
+
+        var (_, text) = await RunAsync("status", "--watch", "--server", $"{server.Address}");
+
+        Assert.Contains("does not answer", text, StringComparison.Ordinal);
+        Assert.Contains("etcd/orders  Converged", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_poll_that_goes_on_is_neither_an_error_nor_a_success()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        await client.CoreV1.CreateNamespacedConfigMapAsync(
+            new() { Metadata = new() { Name = "requests" } },
+            "default",
+            cancellationToken: Token
+        );
+        await using var server = await ServeAsync(async context =>
+        {
+            var map = await client.CoreV1.ReadNamespacedConfigMapAsync("requests", "default", cancellationToken: Token);
+            var request = new WrittenRequest
+            {
+                Value = map.GetAnnotation(ReconcileRequest.Annotation),
+                Error = "it goes on",
+                GoesOn = true,
+            };
+            await SayAsync(
+                context,
+                new()
+                {
+                    Operator = new() { ConfigMap = "default/requests", Request = request },
+                }
+            );
+        });
+
+        var (code, text) = await RunAsync("reconcile", "--server", $"{server.Address}", "--kubeconfig", world.Kubeconfig);
+
+        Assert.Equal((3, $"Kubernetes API: {client.BaseUri}\nit goes on\n"), (code, text));
+    }
+
+    [Fact]
+    public async Task Where_no_replica_is_active_it_is_said_since_when()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var released = new V1Lease
+        {
+            Metadata = new() { Name = "gitops-operator-default" },
+            Spec = new() { HolderIdentity = "", RenewTime = TimeProvider.System.GetUtcNow().UtcDateTime.AddHours(-3) },
+        };
+        await client.CoordinationV1.CreateNamespacedLeaseAsync(released, "default", cancellationToken: Token);
+
+        var (code, text) = await RunAsync("status", "--operator", "default/default", "--kubeconfig", world.Kubeconfig);
+
+        Assert.Equal(2, code);
+        Assert.Matches(@"nobody holds its Lease default/gitops-operator-default\. Its Lease was released \S+ ago\n$", text);
+    }
+
+    private static WrittenStatus Status(string phase) => new() { Clusters = [new() { Cluster = "etcd/orders", Phase = phase }] };
+
+    private static Task SayAsync(HttpContext context, WrittenStatus status) =>
+        context.Response.WriteAsJsonAsync(status, WrittenStatus.Json, Token);
+
+    private static Task Fail(HttpContext context, HttpStatusCode code)
+    {
+        context.Response.StatusCode = (int)code;
+        return Task.CompletedTask;
+    }
+
+    private static Task<HttpServer> ServeAsync(RequestDelegate answer) =>
+        HttpServer.StartAsync(new(IPAddress.Loopback, 0), null, _ => { }, routes => routes.MapGet(ReportRoutes.Status, answer), Token);
+
+    private static Task<(int Code, string Text)> RunAsync(params string[] arguments) =>
+        Programs.RunAsync(Path.Combine(AppContext.BaseDirectory, "gitops-operator"), arguments, "", Token);
+}

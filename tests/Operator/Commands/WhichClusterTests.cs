@@ -1,0 +1,76 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Sandbox.Api;
+using GitOpsOperator.TestKit;
+
+namespace GitOpsOperator.Operator.Tests.Commands;
+
+/// <summary>A command finds its API server as kubectl does, and names it.</summary>
+[Trait("starts", "processes")]
+public sealed class WhichClusterTests
+{
+    private static string Program => Path.Combine(AppContext.BaseDirectory, "gitops-operator");
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    /// <summary>A CI runner is a pod of one cluster, and is given the kubeconfig of another.</summary>
+    [Fact]
+    public async Task In_a_pod_the_variable_KUBECONFIG_comes_before_the_service_account()
+    {
+        await using var production = await OperatorWorld.StartAsync();
+        await using var runner = await ApiServer.StartAsync(new(), Token);
+        var own = new Uri(runner.ClientConfiguration().Host);
+        var account = Directory.CreateDirectory(Path.Combine(production.Folder, "account")).FullName;
+        production.Write("account/token", ValueOf(runner, "token"));
+        production.Write("account/namespace", "default");
+        await File.WriteAllBytesAsync($"{account}/ca.crt", Convert.FromBase64String(ValueOf(runner, "certificate-authority-data")), Token);
+        var bwrap = Path.Combine(Binaries.Folder, "tools", "bwrap") is var fetched && File.Exists(fetched) ? fetched : "bwrap";
+        string[] pod =
+        [
+            .. (string[])["--unshare-user", "--die-with-parent", "--dev-bind", "/", "/", "--tmpfs", "/run"],
+            .. (string[])["--ro-bind", account, "/run/secrets/kubernetes.io/serviceaccount", "env", $"HOME={production.Folder}"],
+            .. (string[])[$"KUBERNETES_SERVICE_HOST={own.Host}", $"KUBERNETES_SERVICE_PORT={own.Port}"],
+        ];
+        var (failed, why) = await Programs.RunAsync(bwrap, [.. pod, "true"], "", Token);
+        Assert.SkipWhen(failed != 0, $"this machine starts no program in a namespace of its own: {why}");
+
+        var (_, without) = await Programs.RunAsync(bwrap, [.. pod, "KUBECONFIG=", Program, "check"], "", Token);
+        var (_, with) = await Programs.RunAsync(bwrap, [.. pod, $"KUBECONFIG={production.Kubeconfig}", Program, "check"], "", Token);
+
+        Assert.Contains($"api-server: {own} is Kubernetes", without, StringComparison.Ordinal);
+        Assert.Contains($"api-server: {AddressOf(production)} is Kubernetes", with, StringComparison.Ordinal);
+    }
+
+    /// <summary>Pipelines set a variable to nothing where they have no value.</summary>
+    [Fact]
+    public async Task The_files_of_KUBECONFIG_are_read_together_and_empty_variables_say_nothing()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var access = world.Api.KubeconfigYaml;
+        var contexts = world.Write(
+            "contexts",
+            $"contexts: [{{name: chosen, context: {{cluster: {ValueOf(world.Api, "cluster")}, user: {ValueOf(world.Api, "user")}}}}}]\n"
+        );
+        string[] variables =
+        [
+            $"KUBECONFIG={contexts}:{world.Folder}/missing:{world.Write("access", access)}",
+            "GITOPS_OPERATOR_CONFIG=",
+            "GITOPS_OPERATOR_KUBECONFIG=",
+        ];
+
+        var (code, text) = await Programs.RunAsync(
+            "env",
+            [.. variables, Program, "plan", world.Repository, "--context", "chosen"],
+            "",
+            Token
+        );
+
+        Assert.True(code == 1, text);
+        Assert.Contains($"Kubernetes API: {AddressOf(world)}\n", text, StringComparison.Ordinal);
+    }
+
+    private static Uri AddressOf(OperatorWorld world) => new(world.Api.ClientConfiguration().Host);
+
+    private static string ValueOf(ApiServer server, string key) =>
+        Regex.Match(server.KubeconfigYaml, $@"\b{key}: ([\w+/=.-]+)").Groups[1].Value;
+}

@@ -1,0 +1,101 @@
+using GitOpsOperator.Domains.Prometheus;
+using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Git;
+using GitOpsOperator.TestKit.GitHub;
+
+namespace GitOpsOperator.Operator.Tests.PullRequests;
+
+/// <summary>A whole operator with a real promtool reviews rules that are valid YAML, and that Prometheus refuses.</summary>
+[Trait("starts", "processes")]
+public sealed class LeftOutRuleTests : IDisposable
+{
+    private const string Prometheus = """
+        apiVersion: monitoring.coreos.com/v1
+        kind: Prometheus
+        metadata: {name: main}
+        spec: {replicas: 1, ruleSelector: {}}
+        """;
+
+    private readonly TestRepository _git = new();
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _git.Dispose();
+
+    [GitHubFact]
+    public async Task A_pull_request_is_red_for_a_rule_that_it_adds_or_edits_and_that_is_left_out()
+    {
+        await using var forge = await GitHubStandIn.StartAsync();
+        await using var world = await OperatorWorld.StartAsync();
+        _git.Commit("Monitoring", ("main.yaml", Prometheus), Rule("sound", "up == 0"), Rule("faulty", "up = 0"));
+        var added = Propose(forge, 1, Rule("added", "rate(up)"));
+        var broken = Propose(forge, 2, Rule("sound", "up = 1"));
+        var stillFaulty = Propose(forge, 3, Rule("faulty", "up = 2"));
+        var harmless = Propose(forge, 4, Rule("sound", "up == 1"));
+
+        await StartOperatorAsync(world, forge);
+
+        foreach (var (number, head, rule) in new[] { (1, added, "added"), (2, broken, "sound"), (3, stillFaulty, "faulty") })
+        {
+            Assert.Equal(("failure", "Refused: 1 document would not be followed because of a fault"), await StatusAsync(forge, head));
+            Assert.Contains($"PrometheusRule default/{rule} is left out", forge.OwnComments(number).Single(), StringComparison.Ordinal);
+        }
+
+        // The rule that was faulty before is not its fault.
+        Assert.Equal("success", (await StatusAsync(forge, harmless)).State);
+    }
+
+    private static (string Path, string? Content) Rule(string name, string expression) =>
+        (
+            $"{name}.yaml",
+            $$$"""
+            apiVersion: monitoring.coreos.com/v1
+            kind: PrometheusRule
+            metadata: {name: {{{name}}}}
+            spec: {groups: [{name: a, rules: [{alert: Down, expr: "{{{expression}}}"}]}]}
+            """
+        );
+
+    /// <summary>Waits for the first status that is a verdict: one is pending while the operator does not see the cluster yet.</summary>
+    private static async Task<(string State, string? Description)> StatusAsync(GitHubStandIn forge, string head)
+    {
+        await Eventually.TrueAsync(
+            () => forge.Statuses.Any(status => status.Commit == head && status.State != "pending"),
+            "a verdict",
+            Token
+        );
+        var verdict = forge.Statuses.First(status => status.Commit == head && status.State != "pending");
+        return (verdict.State, verdict.Description);
+    }
+
+    private string Propose(GitHubStandIn forge, int number, (string Path, string? Content) file)
+    {
+        _git.Git(_git.Work, "checkout", "--quiet", "-b", $"proposal-{number}", "main");
+        var head = _git.Commit($"Proposal {number}", file);
+        _git.Git(_git.Work, "push", "--quiet", "origin", $"HEAD:{forge.HeadRef(number)}");
+        _git.Git(_git.Work, "checkout", "--quiet", "main");
+        forge.Open(number, head);
+        return head;
+    }
+
+    private async Task StartOperatorAsync(OperatorWorld world, GitHubStandIn forge) =>
+        await world.StartOperatorAsync(
+            "operator",
+            configure: configuration =>
+            {
+                var prometheus = configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single();
+                prometheus.Enabled = true;
+                prometheus.Promtool = Promtool.Versions;
+                var repository = configuration.Repositories.Single();
+                repository.Url = _git.FileUrl;
+                repository.PullRequests = new()
+                {
+                    Api = $"{forge.Api}",
+                    Repository = forge.Repository,
+                    TokenFile = world.Write("token", forge.AcceptedToken),
+                    Interval = TimeSpan.FromSeconds(1),
+                };
+            }
+        );
+}

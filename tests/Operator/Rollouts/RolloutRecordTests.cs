@@ -1,0 +1,125 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Operator.Records;
+using GitOpsOperator.Operator.Rollouts;
+using GitOpsOperator.Operator.Tests.Repositories;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Specs;
+using k8s;
+using k8s.Models;
+using Microsoft.Extensions.Time.Testing;
+
+namespace GitOpsOperator.Operator.Tests.Rollouts;
+
+/// <summary>How far rollouts are is kept in one ConfigMap, of which an API server takes 1 MiB.</summary>
+public sealed class RolloutRecordTests : IAsyncLifetime
+{
+    private const string Key = "platform.rollout";
+
+    private KeptRecords _records = null!;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync() => _records = await KeptRecords.StartAsync();
+
+    public ValueTask DisposeAsync() => _records.DisposeAsync();
+
+    [Fact]
+    public async Task Two_rollouts_of_ten_thousand_clusters_outlive_the_operator()
+    {
+        var rollouts = ((string[])["platform", "teams"]).ToDictionary(name => $"{name}.rollout", name => Begun(name, clusters: 10_000));
+        Assert.All(rollouts.Values, rollout => Assert.True(rollout.Write().Length > 1 << 20, "as text, one alone is too long"));
+        var before = _records.Open();
+        foreach (var (key, rollout) in rollouts)
+        {
+            Assert.True(await before.WriteAsync(key, rollout.Write(), Token));
+        }
+
+        foreach (var (key, rollout) in rollouts)
+        {
+            var read = Rollout.Read((await _records.Open().ReadAsync(key, Token))!);
+            Assert.Equal(rollout.Base, read.Base);
+            Assert.True(rollout.Begun.SequenceEqual(read.Begun), $"{key}: other clusters have begun");
+            Assert.True(rollout.Former.SequenceEqual(read.Former), $"{key}: the way back is another");
+        }
+    }
+
+    /// <summary>No cluster begins that a restarted operator would not know of.</summary>
+    [Fact]
+    public async Task One_that_does_not_fit_is_an_error_and_leaves_the_last_one_as_it_was()
+    {
+        var records = _records.Open();
+        var last = Begun("platform", clusters: 3).Write();
+        await records.WriteAsync(Key, last, Token);
+
+        await Assert.ThrowsAsync<IOException>(() => records.WriteAsync(Key, Begun("platform", clusters: 30_000).Write(), Token));
+
+        Assert.Equal(last, await _records.Open().ReadAsync(Key, Token));
+    }
+
+    /// <summary>People and earlier releases read it.</summary>
+    [Fact]
+    public async Task A_short_one_is_plain_text()
+    {
+        var text = Begun("platform", clusters: 100).Write();
+
+        await _records.Open().WriteAsync(Key, text, Token);
+
+        var map = await _records.Client.CoreV1.ReadNamespacedConfigMapAsync(KeptRecords.Name, "default", cancellationToken: Token);
+        Assert.Equal(text, map.Data[Key]);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(400)]
+    public async Task A_long_one_that_somebody_has_cut_short_counts_as_none(int charactersLeft)
+    {
+        var stored = CompactText.Write(Begun("platform", clusters: 1_000).Write());
+        var map = new V1ConfigMap
+        {
+            Metadata = new() { Name = KeptRecords.Name },
+            Data = new Dictionary<string, string> { [Key] = stored[..("gzip ".Length + charactersLeft)] },
+        };
+        await _records.Client.CoreV1.CreateNamespacedConfigMapAsync(map, "default", cancellationToken: Token);
+
+        Assert.Null(await _records.Open().ReadAsync(Key, Token));
+    }
+
+    [Fact]
+    public async Task One_that_somebody_has_deleted_is_written_again_though_it_has_not_changed()
+    {
+        var time = new FakeTimeProvider();
+        var records = _records.Open(time: time);
+        var text = Begun("platform", clusters: 3).Write();
+        await records.WriteAsync(Key, text, Token);
+        await _records.Client.CoreV1.DeleteNamespacedConfigMapAsync(KeptRecords.Name, "default", cancellationToken: Token);
+
+        time.Advance(TimeSpan.FromMinutes(5));
+        await records.WriteAsync(Key, text, Token);
+
+        Assert.Equal(text, await _records.Open().ReadAsync(Key, Token));
+    }
+
+    /// <summary>Returns a rollout in which all clusters have begun. No two have the same spec, which compresses worst.</summary>
+    private static Rollout Begun(string repository, int clusters)
+    {
+        var keys = Enumerable
+            .Range(0, clusters)
+            .Select(number => new ClusterKey("etcd", $"{repository}-{number / 10}", $"orders-{number}"));
+        return new()
+        {
+            Base = new('a', 40),
+            Begun = keys.ToImmutableSortedDictionary(
+                key => key,
+                key => new RolloutStart(new('b', 40), Digest(key, "before"), Digest(key, "after"), DateTimeOffset.UnixEpoch.AddYears(56))
+                {
+                    IsDone = key.Name.EndsWith('0'),
+                    HasFailed = key.Name.EndsWith('1'),
+                }
+            ),
+            Former = keys.ToImmutableSortedDictionary(key => key, key => Digest(key, "long before")),
+        };
+
+        static string Digest(ClusterKey key, string when) => ContentDigest.Of([$"{key}", when]);
+    }
+}

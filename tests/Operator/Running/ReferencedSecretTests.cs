@@ -1,0 +1,31 @@
+using System.Net;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Sandbox.Api;
+using k8s;
+using Microsoft.Extensions.Time.Testing;
+
+namespace GitOpsOperator.Operator.Tests.Running;
+
+/// <summary>Secrets that documents refer to are cached, and each repository reads them with its own account.</summary>
+public sealed class ReferencedSecretTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task What_one_account_has_just_read_is_still_refused_to_another()
+    {
+        await using var api = await ApiServer.StartAsync(new(), Token);
+        using var client = new Kubernetes(api.ClientConfiguration(), new Impersonation());
+        await client.CoreV1.CreateNamespacedSecretAsync(new() { Metadata = new() { Name = "pager" } }, "default", cancellationToken: Token);
+        var secret = new ReferencedObject(IsSecret: true, "default", "pager");
+        var objects = new ReferencedObjects(client, new FakeTimeProvider());
+        Assert.NotNull(await objects.ReadAsync(secret, Token));
+
+        var refused = await Assert.ThrowsAsync<KubernetesCallException>(() =>
+            Impersonation.RunAsync("team-a/deployer", () => objects.ReadAsync(secret, Token))
+        );
+
+        Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
+    }
+}

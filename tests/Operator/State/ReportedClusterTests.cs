@@ -1,0 +1,28 @@
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Tests.State;
+
+/// <summary>What is listed of documents that were never accepted.</summary>
+public sealed class ReportedClusterTests
+{
+    [Fact]
+    public void A_new_cluster_with_an_error_is_refused_and_a_rule_with_one_is_no_cluster()
+    {
+        var state = new OperatorState(
+            LeadershipState.Unconditional(TimeProvider.System),
+            new([new("platform", "https://git.example/a.git")])
+        );
+        Finding[] errors = [Error(new("etcd", "default", "orders")), Error(new("prometheusrule", "default", "alerts"))];
+        state.Repositories.Set(state.Repositories["platform"] with { Report = new("platform", "c0ffee05", null, [.. errors]) });
+
+        var report = Assert.Single(ReportedCluster.All(state)).Report;
+
+        Assert.Equal(("etcd/orders", ClusterPhase.Refused), ($"{report.Cluster}", report.Phase));
+        Assert.Equal([$"{errors[0]}"], report.Findings);
+    }
+
+    private static Finding Error(ClusterKey subject) =>
+        new(FindingSeverity.Error, new($"{subject.Name}.yaml", 4, 1), "spek", "unknown field", "unknown-field", subject);
+}
