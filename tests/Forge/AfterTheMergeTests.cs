@@ -108,7 +108,38 @@ public sealed partial class AfterTheMergeTests
 
         await repository.PassAsync();
 
+        Assert.StartsWith("**Done: 0 of 1 cluster as merged, 1 changed again since**", repository.Comment(7), StringComparison.Ordinal);
         Assert.Contains("changed again by a later commit", repository.Comment(7), StringComparison.Ordinal);
+    }
+
+    [GitHubFact]
+    public async Task A_later_commit_that_breaks_the_document_does_not_end_the_story()
+    {
+        await using var repository = await ReviewedAsync();
+        var merged = Follow(repository, await repository.MergeAsync(7));
+        repository.Clusters.Followed = repository.Git.Commit("A slip", (File, ReviewedRepository.Document(0)));
+        await repository.FollowAsync();
+        Report(repository, merged, ClusterPhase.Progressing, "4/5 healthy");
+
+        await repository.PassAsync();
+
+        Assert.StartsWith("**In progress: 0 of 1 cluster done**", repository.Comment(7), StringComparison.Ordinal);
+    }
+
+    [GitHubFact]
+    public async Task What_was_pushed_after_the_last_review_is_part_of_the_story()
+    {
+        await using var repository = await ReviewedAsync();
+        repository.Propose(7, files: ("clusters/other.yaml", ReviewedRepository.Document(3, "other")));
+        var commit = repository.MergeUnnoticed(7);
+        await repository.PassAsync();
+        await repository.FollowAsync();
+        Report(repository, Follow(repository, commit), ClusterPhase.Converged, "3/3 healthy");
+
+        await repository.PassAsync();
+
+        Assert.StartsWith("**In progress: 0 of 1 cluster done**", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains("| etcd/other | not yet observed", repository.Comment(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]

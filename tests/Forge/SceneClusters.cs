@@ -29,6 +29,10 @@ internal sealed class SceneClusters : ILiveClusters
 
     public string? Followed { get; set; }
 
+    public string? HeldAt { get; set; }
+
+    public Task<string?> FindHeldAtAsync(CancellationToken cancellationToken) => Task.FromResult(HeldAt);
+
     /// <summary>Called before each plan.</summary>
     public Action BeforePlan { get; set; } = () => { };
 

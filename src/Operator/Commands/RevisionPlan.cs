@@ -119,6 +119,8 @@ internal static class RevisionPlan
         public Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
             throw new InvalidOperationException("Live state was not to be looked at");
 
+        public Task<string?> FindHeldAtAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
         public ClusterReport? Report(ClusterKey cluster) => null;
 
         public bool IsOfAnotherShard(ClusterKey cluster) => false;

@@ -173,7 +173,8 @@ internal static class RepositoryServices
             provider.GetRequiredService<ClusterSupervisor>(),
             state,
             repository.Name,
-            provider.GetRequiredService<RepositoryScopes>().ServiceAccountOf(repository.Name)
+            provider.GetRequiredService<RepositoryScopes>().ServiceAccountOf(repository.Name),
+            provider.GetRequiredService<RepositoryRecords>()
         );
         return new(
             new(

@@ -21,6 +21,13 @@ internal interface ILiveClusters
     /// <summary>The revision of the repository that the clusters follow; null before there is one.</summary>
     string? Followed { get; }
 
+    /// <summary>
+    /// Returns the revision that the clusters stay at while newer commits change more of them than the limit allows. Null if no commit is
+    /// held back.
+    /// </summary>
+    /// <exception cref="IOException">The API server does not answer.</exception>
+    Task<string?> FindHeldAtAsync(CancellationToken cancellationToken);
+
     /// <summary>Returns whether another operator of the same id changes the cluster, so that nothing is known of it here.</summary>
     bool IsOfAnotherShard(ClusterKey cluster);
 

@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Records;
+using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
@@ -13,12 +16,14 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <summary>The clusters that the operator manages.</summary>
 /// <param name="repository">Name of the repository whose pull requests are reviewed.</param>
 /// <param name="account">In whose name the clusters are looked at, as <c>NAMESPACE/NAME</c>. Null for the operator's own.</param>
+/// <param name="records">Remember which revision last passed the limit for bulk changes. Null in a command.</param>
 internal sealed class LiveClusters(
     IEnumerable<IClusterDomain> domains,
     ClusterSupervisor supervisor,
     OperatorState state,
     string repository,
-    string? account = null
+    string? account = null,
+    RepositoryRecords? records = null
 ) : ILiveClusters
 {
     public IReadOnlyDictionary<ClusterKey, string> OfOthers(IEnumerable<ClusterKey> clusters) =>
@@ -27,6 +32,12 @@ internal sealed class LiveClusters(
     public bool IsOfAnotherShard(ClusterKey cluster) => supervisor.IsOfAnotherShard(cluster);
 
     public string? Followed => state.Repositories[repository].Applied?.Revision;
+
+    public async Task<string?> FindHeldAtAsync(CancellationToken cancellationToken)
+    {
+        var isHeld = state.Repositories[repository].Report.Findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id);
+        return isHeld && records is not null ? await records.ReadAsync(AdmittedDocuments.KeyFor(repository), cancellationToken) : null;
+    }
 
     public async Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
         (await Impersonation.RunAsync(account, () => DomainOf(document).PlanAsync(document, source, cancellationToken))).Forecast;

@@ -24,7 +24,10 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         var newest = documents.At(followed);
         var files = merged.Changes.Select(change => newest.GetValueOrDefault(change.Cluster)?.Location.Path).OfType<string>().Distinct();
         var commits = mirror.LastCommitsThatChanged(followed, files);
-        return new(mergeCommit, [.. merged.Changes.Select(change => Of(change, newest.GetValueOrDefault(change.Cluster), commits))])
+        return new(
+            mergeCommit,
+            [.. merged.Changes.Select(change => Of(change, followed, newest.GetValueOrDefault(change.Cluster), commits))]
+        )
         {
             Errors = documents.ErrorsLeft(merged, followed),
         };
@@ -32,14 +35,16 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
 
     /// <param name="newest">The cluster's document at the revision that is followed. Null if that has none that can be used.</param>
     /// <param name="commits">The last commit that changed each file.</param>
-    private ClusterProgress Of(ProposedChange change, ClusterDocument? newest, ImmutableDictionary<string, string> commits)
+    private ClusterProgress Of(ProposedChange change, string followed, ClusterDocument? newest, ImmutableDictionary<string, string> commits)
     {
         if (change.Document is not { } document)
         {
             return new(change.Cluster, StageOfRemoved(change.Cluster, newest));
         }
 
-        if (newest is null || newest.DiffersFrom(document))
+        // A later document with an error leaves the merged one in force.
+        var isSuperseded = newest?.DiffersFrom(document) ?? documents.IsWithdrawn(followed, change.Cluster);
+        if (isSuperseded)
         {
             return new(change.Cluster, ProgressStage.Superseded);
         }
@@ -60,7 +65,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
             return new(change.Cluster, StageOfHeld(report.Blocker!), report.Summary, Remaining: report.Remaining, Blocker: report.Blocker);
         }
 
-        return report.Revision == commits.GetValueOrDefault(newest.Location.Path)
+        return newest is null || report.Revision == commits.GetValueOrDefault(newest.Location.Path)
             ? Of(change, report)
             : new(change.Cluster, ProgressStage.NotYetSeen);
     }

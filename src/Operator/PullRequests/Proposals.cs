@@ -108,11 +108,14 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         var findings = read.Findings.AddRange(after.Findings);
         findings = findings.AddRange(Lost(before, after, findings, read));
         var introduced = Introduced(Read(target).Known, findings, read.Files);
+
+        // An unreadable file that the target has already only postpones that a cluster is let go.
+        var deciding = findings.RemoveAll(finding => finding.Subject is null && !introduced.Contains(finding));
         return new(
             target,
             head,
-            before.Documents.Concat(after.Documents).DistinctBy(document => document.Key).Count(),
-            Changes(before, after with { Findings = findings }),
+            FindPlaces(before).Keys.Union(after.Documents.Select(document => document.Key)).Count(),
+            Changes(before, after with { Findings = deciding }),
             introduced,
             findings.Except(introduced).Count(finding => finding.Severity == FindingSeverity.Error),
             null
@@ -127,6 +130,29 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public IReadOnlyDictionary<ClusterKey, ClusterDocument> At(string revision) =>
         Target(revision).Documents.ToDictionary(document => document.Key);
+
+    /// <summary>Returns whether a revision has neither a document of the cluster nor an error that may hide one.</summary>
+    /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
+    public bool IsWithdrawn(string revision, ClusterKey cluster) => Target(revision).IsWithdrawn(cluster);
+
+    /// <summary>Returns a proposal with all that its merge changes since an earlier revision, which the clusters still follow.</summary>
+    /// <exception cref="IOException">A revision is missing, or the mirror is damaged.</exception>
+    public Proposal Since(string inForce, Proposal proposal)
+    {
+        var before = Target(inForce);
+        var target = Target(proposal.Target);
+        var changed = proposal.Changes.Select(change => change.Cluster).ToHashSet();
+        var after = target with
+        {
+            Documents =
+            [
+                .. target.Documents.Where(document => !changed.Contains(document.Key)),
+                .. proposal.Changes.Select(change => change.Document).OfType<ClusterDocument>(),
+            ],
+            Findings = target.Findings.RemoveAll(finding => finding.Subject is not { } subject || changed.Contains(subject)),
+        };
+        return proposal with { Changes = Changes(before, after) };
+    }
 
     /// <summary>Returns those of a merge's errors that a later revision still has, as it has them.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
@@ -169,16 +195,9 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     }
 
     /// <summary>Clusters that would be kept after the merge, with an error, since their files are still there and define none.</summary>
-    private IEnumerable<Finding> Lost(DesiredState before, DesiredState after, ImmutableArray<Finding> findings, RevisionFiles.Read read)
-    {
-        var places = before.Documents.ToDictionary(document => document.Key, document => document.Location.Path);
-        foreach (var broken in before.Findings.Where(finding => IsError(finding) && finding.Subject is { } key && IsCluster(key)))
-        {
-            places.TryAdd(broken.Subject!.Value, broken.Location.Path);
-        }
-
-        return LostDefinitions.Find(
-            places,
+    private IEnumerable<Finding> Lost(DesiredState before, DesiredState after, ImmutableArray<Finding> findings, RevisionFiles.Read read) =>
+        LostDefinitions.Find(
+            FindPlaces(before),
             new("", mirror.Options.Url, mirror.Options.Path, []),
             read.Files.Select(file => file.Path).ToHashSet(),
             after.Documents,
@@ -186,6 +205,17 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             exists: _ => false,
             isLetGo: _ => false
         );
+
+    /// <summary>Returns the file of each cluster that is defined, also of those whose documents have an error.</summary>
+    private Dictionary<ClusterKey, string> FindPlaces(DesiredState state)
+    {
+        var places = state.Documents.ToDictionary(document => document.Key, document => document.Location.Path);
+        foreach (var broken in state.Findings.Where(finding => IsError(finding) && finding.Subject is { } key && IsCluster(key)))
+        {
+            places.TryAdd(broken.Subject!.Value, broken.Location.Path);
+        }
+
+        return places;
     }
 
     private bool IsCluster(ClusterKey key) => kinds.Any(kind => kind.DefinesCluster && kind.Domain == key.Domain);
@@ -238,33 +268,22 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return _target;
     }
 
-    private static ImmutableArray<ProposedChange> Changes(DesiredState before, DesiredState after)
+    private ImmutableArray<ProposedChange> Changes(DesiredState before, DesiredState after)
     {
         var were = before.Documents.ToDictionary(document => document.Key);
-        var become = after.Documents.ToDictionary(document => document.Key);
-        return
-        [
-            .. were
-                .Keys.Union(become.Keys)
-                .Order()
-                .Select(key => Change(were.GetValueOrDefault(key), become.GetValueOrDefault(key), key, before, after))
-                .OfType<ProposedChange>(),
-        ];
+        var remaining = after.Documents.Select(document => document.Key).ToHashSet();
+        var changed = after.Documents.Select(document => Change(were.GetValueOrDefault(document.Key), document, before));
+
+        // A document that the merge breaks keeps its cluster as it is; its findings say so.
+        var removed = FindPlaces(before)
+            .Where(place => !remaining.Contains(place.Key) && after.IsWithdrawn(place.Key))
+            .Select(place => new ProposedChange(place.Key, place.Value, DocumentChange.Removed, [], null));
+        return [.. changed.OfType<ProposedChange>().Concat(removed).OrderBy(change => change.Cluster)];
     }
 
-    private static ProposedChange? Change(
-        ClusterDocument? was,
-        ClusterDocument? becomes,
-        ClusterKey key,
-        DesiredState before,
-        DesiredState after
-    )
+    private static ProposedChange? Change(ClusterDocument? was, ClusterDocument becomes, DesiredState before)
     {
-        if (becomes is null)
-        {
-            // A broken document keeps its cluster as it is; its findings say so.
-            return was is not null && after.IsWithdrawn(key) ? new(key, was.Location.Path, DocumentChange.Removed, [], null) : null;
-        }
+        var key = becomes.Key;
 
         // Parts that the merge would break stay as they are.
         var followed = was is null ? becomes : becomes.After(was);

@@ -194,6 +194,7 @@ internal sealed partial class PullRequestPass(
         }
 
         known.Hear(pull.IsLocked);
+        proposal = await IncludeHeldAsync(proposal, cancellationToken);
         var review = await reviewer.ReviewAsync(proposal, settings.Distrust(pull), cancellationToken) with
         {
             AsOf = settings.Distrust(pull) is null ? time.GetUtcNow() : null,
@@ -256,6 +257,12 @@ internal sealed partial class PullRequestPass(
             };
     }
 
+    /// <summary>Adds the changes that the target branch has and that are held back: the merge releases them or is held with them.</summary>
+    private async Task<Proposal> IncludeHeldAsync(Proposal proposal, CancellationToken cancellationToken) =>
+        proposal.Blocker is null && await clusters.FindHeldAtAsync(cancellationToken) is { } inForce && mirror.Has(inForce)
+            ? proposals.Since(inForce, proposal)
+            : proposal;
+
     private async Task FollowUpAsync(int number, KnownPull known, CancellationToken cancellationToken)
     {
         if (known.Merged is null && known.Proposal is not null)
@@ -270,16 +277,23 @@ internal sealed partial class PullRequestPass(
             known.Merged = now is { State: PullRequestState.Merged } ? now : null;
         }
 
-        if (known is not { Merged.MergeCommit: { } commit, Proposal: { } proposal, Comment: not null })
+        if (known is not { Merged: { MergeCommit: { } commit } merged, Proposal: { } proposal, Comment: not null })
         {
             await ForgetAsync(number, cancellationToken);
             return;
         }
 
-        if (!known.IsAsMerged && mirror.Has(commit))
+        var isReviewed = proposal.Head == merged.Head && proposal.Blocker is null;
+        if (!known.IsAsMerged && mirror.ParentOf(commit) is { } before)
         {
-            known.Proposal = proposal = proposals.AsMerged(proposal, commit);
+            known.Proposal = proposal = isReviewed ? proposals.AsMerged(proposal, commit) : proposals.Compare(before, commit);
             known.IsAsMerged = true;
+        }
+
+        if (!known.IsAsMerged && !isReviewed)
+        {
+            // Something else was merged than was reviewed. What it changes is known once the commit is fetched.
+            return;
         }
 
         var progress = new Progress(mirror, proposals, clusters, known.Review).Of(commit, proposal);

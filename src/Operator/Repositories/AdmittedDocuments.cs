@@ -12,11 +12,14 @@ namespace GitOpsOperator.Operator.Repositories;
 /// <param name="records">Remember the revision. Null if it need not outlive the process.</param>
 internal sealed class AdmittedDocuments(string repository, RepositoryRecords? records)
 {
-    private readonly string _key = $"{repository}.admitted";
+    private readonly string _key = KeyFor(repository);
     private ImmutableDictionary<ClusterKey, ClusterDocument>? _documents;
 
     /// <summary>What passed the limit while nothing could be written down. Null if there is no such revision.</summary>
     private (string Revision, ImmutableDictionary<ClusterKey, ClusterDocument> Documents)? _unwritten;
+
+    /// <summary>Returns the key of the record that has their revision.</summary>
+    public static string KeyFor(string repository) => $"{repository}.admitted";
 
     /// <summary>Returns them by cluster. Clusters are missing whose documents are not known.</summary>
     /// <exception cref="IOException">The API server does not answer.</exception>

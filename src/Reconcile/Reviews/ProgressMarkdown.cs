@@ -83,9 +83,10 @@ public static class ProgressMarkdown
         if (progress.Done)
         {
             var others = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.OfAnotherShard);
-            return others == 0
-                ? $" {clusters} as merged"
-                : $" {done - others} of {clusters} as merged, {others} left to other shards of the operator";
+            var superseded = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Superseded);
+            return (others + superseded == 0 ? $" {clusters} as merged" : $" {done - others - superseded} of {clusters} as merged")
+                + (superseded == 0 ? "" : $", {superseded} changed again since")
+                + (others == 0 ? "" : $", {others} left to other shards of the operator");
         }
 
         if (!progress.Errors.IsEmpty)

@@ -152,6 +152,34 @@ public sealed class ProposalTests : IDisposable
         Assert.Equal(DocumentChange.Removed, Assert.Single(deleted.Changes).Change);
     }
 
+    /// <summary>Its cluster is looked after as it was last accepted, until the merge.</summary>
+    [Fact]
+    public async Task Deleting_a_broken_document_lets_its_cluster_go()
+    {
+        _git.Commit("A slip", ("a.yaml", Etcd("a").Replace("size: 3", "sizee: 3", StringComparison.Ordinal)), ("b.yaml", Etcd("b")));
+
+        var proposal = await CompareAsync(("a.yaml", null));
+
+        var change = Assert.Single(proposal.Changes);
+        Assert.Equal(("etcd/a", DocumentChange.Removed, 2), ($"{change.Cluster}", change.Change, proposal.ClustersInAll));
+    }
+
+    /// <summary>The cluster is let go as soon as the other file is corrected, and that pull request cannot tell.</summary>
+    [Fact]
+    public async Task Deleting_a_document_lets_its_cluster_go_also_while_another_file_cannot_be_read()
+    {
+        _git.Commit(
+            "A slip",
+            ("a.yaml", Etcd("a")),
+            ("b.yaml", Etcd("b")),
+            ("c.yaml", "apiVersion: gitops-operator.dev/v1alpha1\nkind: [\n")
+        );
+
+        var proposal = await CompareAsync(("a.yaml", null));
+
+        Assert.Equal((1, DocumentChange.Removed), (proposal.ErrorsBefore, Assert.Single(proposal.Changes).Change));
+    }
+
     [Fact]
     public async Task A_document_that_is_mended_is_no_new_cluster()
     {
