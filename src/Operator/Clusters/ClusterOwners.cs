@@ -52,8 +52,10 @@ internal sealed class ClusterOwners(
             .Where(asked => asked.WhyNot is not null)
             .ToDictionary(asked => asked.Cluster, asked => asked.WhyNot!);
 
-    /// <summary>Whether the cluster's objects say another URL than this one.</summary>
-    public bool IsMadeElsewhere(ClusterKey cluster, string url) => made.TryGetValue(cluster, out var origin) && origin.Repository != url;
+    /// <summary>Returns whether the cluster's objects name another URL, or a folder that another entry of the configuration has.</summary>
+    /// <param name="repository">By its name.</param>
+    public bool IsMadeElsewhere(ClusterKey cluster, string repository, string url) =>
+        made.TryGetValue(cluster, out var origin) && (origin.Repository != url || scopes.Of(origin)?.Name != repository);
 
     private static string BelongsTo(ClusterKey cluster, string owner) =>
         $"{cluster} belongs to the repository '{owner}'; to hand it over, remove its document there, and this one is taken as soon as "

@@ -55,9 +55,15 @@ internal sealed class ClusterSupervisor(
                 return true;
             }
 
-            if (Take(document.Key, repository, origin) is not { } managed)
+            if (Take(document.Key, repository) is not { } managed)
             {
                 return false;
+            }
+
+            if (origin is not null && origin != managed.Origin)
+            {
+                managed.Origin = origin;
+                Start(managed, token => _domains[document.Key.Domain].TakeOverAsync(document.Key, origin, token));
             }
 
             if (managed.Control.Desire(document, source))
@@ -114,12 +120,7 @@ internal sealed class ClusterSupervisor(
     {
         lock (_lock)
         {
-            if (
-                !_ended
-                && _shard.Has(cluster)
-                && _domains.ContainsKey(cluster.Domain)
-                && Take(cluster, repository, origin: null) is { } managed
-            )
+            if (!_ended && _shard.Has(cluster) && _domains.ContainsKey(cluster.Domain) && Take(cluster, repository) is { } managed)
             {
                 managed.IsAsked = managed.Control.KeepAccepted(source);
                 if (managed is { IsAsked: true, Control.IsCurrent: false })
@@ -301,7 +302,7 @@ internal sealed class ClusterSupervisor(
             [.. RunningFrom(repository).Select(running => running.Key).Where(cluster => !_clusters.ContainsKey(cluster))]
         );
 
-    private Managed? Take(ClusterKey key, string repository, ClusterOrigin? origin)
+    private Managed? Take(ClusterKey key, string repository)
     {
         if (_clusters.TryGetValue(key, out var taken))
         {
@@ -314,18 +315,19 @@ internal sealed class ClusterSupervisor(
         managed = new(key, repository, control, stop);
         _clusters[key] = managed;
         known.Manage(repository, key);
-        managed.Loop = Task.Run(
-            () =>
-                Impersonation.RunAsync(
-                    scopes.ServiceAccountOf(repository),
-                    () =>
-                        origin is null
-                            ? control.RunAsync(stop.Token)
-                            : Task.WhenAll(control.RunAsync(stop.Token), _domains[key.Domain].TakeOverAsync(key, origin, stop.Token))
-                ),
-            CancellationToken.None
-        );
+        Start(managed, control.RunAsync);
         return managed;
+    }
+
+    /// <summary>Starts work on a cluster in the name of its repository. It is ended with the cluster's loop.</summary>
+    private void Start(Managed managed, Func<CancellationToken, Task> work)
+    {
+        var account = scopes.ServiceAccountOf(managed.Repository);
+        var token = managed.Stop.Token;
+        managed.Loop = Task.WhenAll(
+            managed.Loop,
+            Task.Run(() => Impersonation.RunAsync(account, () => work(token)), CancellationToken.None)
+        );
     }
 
     /// <summary>Only of what is managed: a loop that is about to end must not report a cluster again that was released.</summary>
@@ -365,6 +367,9 @@ internal sealed class ClusterSupervisor(
         public CancellationTokenSource Stop => stop;
 
         public Task Loop { get; set; } = Task.CompletedTask;
+
+        /// <summary>What was last written to its objects of where they are made from. Null if nothing was.</summary>
+        public ClusterOrigin? Origin { get; set; }
 
         /// <summary>It is known what it shall be.</summary>
         public bool IsAsked { get; set; }

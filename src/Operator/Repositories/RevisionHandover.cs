@@ -286,7 +286,7 @@ internal sealed class RevisionHandover(
     private bool IsTaken(SourcedDocument followed, ClusterOwners owners)
     {
         var (document, source) = followed;
-        var origin = owners.IsMadeElsewhere(document.Key, source.Repository)
+        var origin = owners.IsMadeElsewhere(document.Key, repository, source.Repository)
             ? new ClusterOrigin(source.Repository, document.Location.Path)
             : null;
         return clusters.Desire(repository, document, source, origin);

@@ -80,7 +80,7 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
         && item.GetLabel(ObjectLabels.Cluster) == cluster.Name
         && item.GetLabel(ObjectLabels.Application) == application
         && item.GetAnnotation(ObjectLabels.RepositoryAnnotation) is { } repository
-        && repository != origin.Repository;
+        && (repository != origin.Repository || item.GetAnnotation(ObjectLabels.PathAnnotation) != origin.Path);
 
     private Task WriteAsync(IKubernetesObject<V1ObjectMeta> item, ClusterOrigin origin, CancellationToken cancellationToken)
     {

@@ -135,6 +135,43 @@ public sealed class OwnershipTests : IDisposable
         Assert.Equal(["etcd/stock with size 1"], await two.PassAsync());
     }
 
+    /// <summary>Otherwise a slip in the former folder would keep the cluster from its loop after the next start.</summary>
+    [Fact]
+    public async Task A_cluster_that_has_moved_to_another_folder_of_its_repository_is_said_to_be_of_that()
+    {
+        _a.Commit("Handed over", ("two/orders.yaml", Document("orders", 1)), ("one/stock.yaml", Document("stock", 1)));
+        var domain = new RecordingDomain();
+        domain.There[Orders] = new(_a.FileUrl, "one/orders.yaml");
+        await using var life = new OperatorLife(domain, Scope("one", _a) with { Path = "one" }, Scope("two", _a) with { Path = "two" });
+        await using var one = new FollowedRepository("one", _a, life, path: "one");
+        await using var two = new FollowedRepository("two", _a, life, path: "two");
+
+        await one.PassAsync();
+        await two.PassAsync();
+
+        await OperatorWorld.UntilAsync(
+            () => Task.FromResult(domain.Told.GetValueOrDefault(Orders)?.Path == "two/orders.yaml"),
+            "the cluster's objects name the new folder"
+        );
+    }
+
+    [Fact]
+    public async Task A_cluster_that_was_kept_before_its_document_could_be_read_is_said_to_be_of_the_new_URL()
+    {
+        const string Former = "https://git.example.com/former.git";
+        var domain = new RecordingDomain();
+        domain.There[Orders] = new(Former, "orders.yaml");
+        await using var life = new OperatorLife(domain, Scope("b", _b) with { FormerUrls = [Former] });
+        await using var b = new FollowedRepository("b", _b, life);
+        Define(_b, size: 0);
+        Assert.Equal(["etcd/orders kept"], await b.PassAsync());
+
+        Define(_b, size: 3);
+        await b.PassAsync();
+
+        await SaidToBeOfBAsync(life);
+    }
+
     [Theory]
     [InlineData("https://git.example.com/team/state.git", "ssh://git@git.example.com/team/state", true)]
     [InlineData("https://git.example.com/team/state", "https://git.example.com:443/team/state/", true)]
