@@ -30,3 +30,26 @@ subjects:
   - kind: ServiceAccount
     name: gitops-operator
     namespace: gitops-operator-system
+---
+# The operator reads from its own pod which image it is: pods that bring backups to a store, or try a new version of etcd, run it too.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: gitops-operator-own-pod
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: gitops-operator-own-pod
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: gitops-operator-own-pod
+subjects:
+  - kind: ServiceAccount
+    name: gitops-operator
+    namespace: gitops-operator-system

@@ -38,6 +38,26 @@ tests:
             exp_annotations:
               summary: More than one replica of the GitOps operator is active.
               description: Two operators with one id and different leases, or one without election. Stop one.
+  # Of three shards the last one goes. Another operator, with an id of its own, runs beside the default one.
+  - interval: 1m
+    input_series:
+      - {series: 'gitops_operator_leader{pod="a", operator_id="team-a", shard="0"}', values: "1x20"}
+      - {series: 'gitops_operator_leader{pod="b", operator_id="team-a", shard="1"}', values: "1x20"}
+      - {series: 'gitops_operator_leader{pod="c", operator_id="team-a", shard="2"}', values: "1x5 stale"}
+      - {series: 'gitops_operator_shards{pod="a", operator_id="team-a"}', values: "3x20"}
+      - {series: 'gitops_operator_leader{pod="d", operator_id="team-b"}', values: "1x20"}
+      - {series: 'gitops_operator_leader{pod="e"}', values: "1x20"}
+      - {series: 'gitops_operator_shards{pod="e"}', values: "1x20"}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: GitOpsOperatorShardMissing, exp_alerts: []}
+      - {eval_time: 5m, alertname: GitOpsOperatorTwoAct, exp_alerts: []}
+      - eval_time: 10m
+        alertname: GitOpsOperatorShardMissing
+        exp_alerts:
+          - exp_labels: {severity: critical, operator_id: team-a}
+            exp_annotations:
+              summary: A shard of the GitOps operator does not run.
+              description: Its clusters keep running, but nobody looks after them and their alerts are silent. Look at the pods of each shard.
   # Three operators share the clusters: of the first shard one replica is active, of the second none, of the third two.
   - interval: 1m
     input_series:

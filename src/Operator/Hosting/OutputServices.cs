@@ -159,7 +159,7 @@ internal static class OutputServices
                     [KubernetesCallMeter.MeterName, .. configuration.Modules.SelectMany(module => module.Meters)]
                 )
                 {
-                    Shard = configuration.Shard.Shard is { IsWhole: false, Index: var part } ? part : null,
+                    Shard = (configuration.Shard.Shard.Index, configuration.Shard.Shard.Of),
                     PublicHost = Uri.TryCreate(configuration.Http.PageUrl, UriKind.Absolute, out var page) ? page.IdnHost : null,
                 }
             )

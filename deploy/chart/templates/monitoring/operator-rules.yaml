@@ -13,7 +13,7 @@ spec:
     - name: gitops-operator
       rules:
         - alert: GitOpsOperatorNobodyActs
-          expr: sum by (shard) (gitops_operator_leader) < 1 or absent(gitops_operator_leader)
+          expr: sum by (operator_id, shard) (gitops_operator_leader) < 1 or absent(gitops_operator_leader)
           for: 3m
           labels: {severity: critical}
           annotations:
@@ -22,9 +22,20 @@ spec:
             {{- end }}
             summary: No replica of the GitOps operator is active.
             description: Clusters keep running, but commits are not carried out and failed members are not replaced. Look at the pods' logs and at the Lease.
+        - alert: GitOpsOperatorShardMissing
+          # A shard without a running pod has no series that could be 0.
+          expr: count by (operator_id) (count by (operator_id, shard) (gitops_operator_leader)) < max by (operator_id) (gitops_operator_shards)
+          for: 3m
+          labels: {severity: critical}
+          annotations:
+            {{- with $.Values.monitoring.runbookUrl }}
+            runbook_url: {{ . }}#gitopsoperatorshardmissing
+            {{- end }}
+            summary: A shard of the GitOps operator does not run.
+            description: Its clusters keep running, but nobody looks after them and their alerts are silent. Look at the pods of each shard.
         - alert: GitOpsOperatorTwoAct
           # Each shard has one that is active (docs/sharding.md).
-          expr: sum by (shard) (gitops_operator_leader) > 1
+          expr: sum by (operator_id, shard) (gitops_operator_leader) > 1
           for: 2m
           labels: {severity: critical}
           annotations:

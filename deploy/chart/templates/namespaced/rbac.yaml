@@ -40,4 +40,35 @@ subjects:
   - kind: ServiceAccount
     name: {{ $.Values.fullnameOverride }}
     namespace: {{ $.Release.Namespace }}
+---
+# The operator reads from its own pod which image it is: pods that bring backups to a store, or try a new version of etcd, run it too.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $.Values.fullnameOverride }}-own-pod
+  namespace: {{ $.Release.Namespace }}
+  labels:
+    app.kubernetes.io/name: gitops-operator
+    app.kubernetes.io/part-of: gitops-operator
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $.Values.fullnameOverride }}-own-pod
+  namespace: {{ $.Release.Namespace }}
+  labels:
+    app.kubernetes.io/name: gitops-operator
+    app.kubernetes.io/part-of: gitops-operator
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $.Values.fullnameOverride }}-own-pod
+subjects:
+  - kind: ServiceAccount
+    name: {{ $.Values.fullnameOverride }}
+    namespace: {{ $.Release.Namespace }}
 {{- end }}

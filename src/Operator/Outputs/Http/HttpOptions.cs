@@ -28,8 +28,8 @@ internal sealed record HttpOptions(
     ImmutableArray<string> Meters
 )
 {
-    /// <summary>Number of the part of the clusters that this operator manages. Null if it manages all.</summary>
-    public int? Shard { get; init; }
+    /// <summary>The part of all clusters that this operator manages, counted from 0, and how many parts there are.</summary>
+    public (int Index, int Count) Shard { get; init; } = (0, 1);
 
     /// <summary>The host by which people reach the page. Null if the configuration does not say.</summary>
     public string? PublicHost { get; init; }

@@ -29,14 +29,17 @@ internal sealed class OperatorMetrics : IDisposable
 
     public OperatorMetrics(
         OperatorState state,
-        int? shard,
+        string operatorId,
+        (int Index, int Count) shard,
         IReadOnlyCollection<IClusterDomain> domains,
         KubernetesCache cache,
         TimeProvider time
     )
     {
         (_state, _time) = (state, time);
-        (string, string)[] part = shard is { } index ? [("shard", index.ToString(CultureInfo.InvariantCulture))] : [];
+        (string, string)[] id = operatorId == "default" ? [] : [("operator_id", operatorId)];
+        (string, string)[] part = shard.Count == 1 ? id : [.. id, ("shard", shard.Index.ToString(CultureInfo.InvariantCulture))];
+        _meter.CreateObservableGauge("gitops_operator.shards", () => Of(shard.Count, id), null, "Operators that share the clusters");
         _meter.CreateObservableGauge(
             "gitops_operator.leader",
             () => Of(state.Leadership.Holds ? 1 : 0, part),

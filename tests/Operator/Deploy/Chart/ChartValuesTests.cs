@@ -64,6 +64,10 @@ public sealed class ChartValuesTests : IDisposable
         Assert.Equal([.. new[] { lease, common }.Distinct()], NamesOf(chart[$"Role {home}/gitops-operator-election"], "leases"));
         if (configuration.Namespaces.Count > 0)
         {
+            // It learns its image from its pod, wherever the Lease is.
+            var ownPod = chart[$"Role {Release}/gitops-operator-own-pod"]["rules"]![0]!;
+            Assert.Equal(("pods", "get"), ($"{ownPod["resources"]![0]}", $"{ownPod["verbs"]![0]}"));
+            Assert.Contains($"RoleBinding {Release}/gitops-operator-own-pod", chart.Keys);
             Assert.Equal(
                 [.. new[] { lease, common }.Distinct(), $"{lease}-revisions"],
                 NamesOf(chart[$"Role {home}/gitops-operator-stop-switch"], "configmaps")
@@ -185,8 +189,9 @@ public sealed class ChartValuesTests : IDisposable
         Assert.True(oldest.Code == newest.Code, $"{oldest}\n{newest}");
         Assert.Equal(ObjectsOf(newest), ObjectsOf(oldest));
 
+        // Only one of them prints an empty line before each separator.
         static string[] ObjectsOf((int Code, string Text) rendered) =>
-            rendered.Code == 0 ? [.. Manifests.Read(rendered.Text).Values.Select(Manifests.Text)] : [];
+            rendered.Code == 0 ? [.. Manifests.Read(rendered.Text.Replace("\n---\n", "\n\n---\n")).Values.Select(Manifests.Text)] : [];
     }
 
     public void Dispose() => _folder.Delete(recursive: true);

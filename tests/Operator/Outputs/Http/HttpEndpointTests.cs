@@ -158,14 +158,13 @@ public sealed partial class HttpEndpointTests
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync(
             "operator",
-            configure: configuration => configuration.Shard = new() { Index = 1, Of = 3 }
+            configure: configuration => (configuration.OperatorId, configuration.Shard) = ("team-a", new() { Index = 1, Of = 3 })
         );
 
-        Assert.Contains(
-            "gitops_operator_leader{shard=\"1\"} ",
-            (await OperatorWorld.AskAsync(host, "/metrics")).Text,
-            StringComparison.Ordinal
-        );
+        var (_, metrics) = await OperatorWorld.AskAsync(host, "/metrics");
+
+        Assert.Contains("gitops_operator_leader{operator_id=\"team-a\",shard=\"1\"} ", metrics, StringComparison.Ordinal);
+        Assert.Contains("gitops_operator_shards{operator_id=\"team-a\"} 3", metrics, StringComparison.Ordinal);
     }
 
     /// <summary>The exporter has room for a thousand at first, and would say nothing of the others.</summary>
