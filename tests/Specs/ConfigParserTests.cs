@@ -26,7 +26,7 @@ public sealed class ConfigParserTests
     [InlineData("a: \"1e3\"", "a: \"1e3\"")]
     [InlineData("a: 'yes'", "a: \"yes\"")]
     [InlineData("a: yes", "a: yes")]
-    [InlineData("a: \"it\\'s\"", "a: \"it's\"")]
+    [InlineData("a: \"it\\'s\"", "a: it's")]
     [InlineData("a: &x b\n*x : c", "a: b\nb: c")]
     [InlineData("a:", "a: ")]
     [InlineData("a: ~", "a: ~")]

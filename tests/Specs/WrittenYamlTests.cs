@@ -20,7 +20,7 @@ public sealed class WrittenYamlTests
     [InlineData(""" "it\'s" """, "it's")]
     [InlineData(""" "a\\'b" """, @"a\'b")]
     [InlineData(""" "a\\\'b" """, @"a\'b")]
-    [InlineData(""" "\uFDD0\'" """, "\uFDD0'")]
+    [InlineData(""" "\uFDD0\'" """, @"\u{FDD0}'")]
     [InlineData(@"'a\'", @"a\")]
     [InlineData(@"'a\''b'", @"a\'b")]
     [InlineData(@"a\'b", @"a\'b")]
@@ -56,26 +56,15 @@ public sealed class WrittenYamlTests
         Assert.Equal("it's down", Assert.Single(state.Parts).Fields["spec.groups[0].rules[4999].annotations.summary"]);
     }
 
-    [Fact]
-    public void A_time_needs_no_quotes()
+    [Theory]
+    [InlineData("08:00")]
+    [InlineData("17:30")]
+    public void A_time_needs_no_quotes(string time)
     {
-        var state = Documents.Read(
-            """
-            apiVersion: monitoring.coreos.com/v1alpha1
-            kind: AlertmanagerConfig
-            metadata: {name: orders}
-            spec:
-              muteTimeIntervals:
-                - name: day
-                  timeIntervals:
-                    - times:
-                        - startTime: 08:00
-                          endTime: 17:30
-            """
-        );
+        var state = Documents.Read(Prometheus.Replace("VALUE", time, StringComparison.Ordinal));
 
         Assert.Empty(state.Findings);
-        Assert.Equal("17:30", Assert.Single(state.Parts).Fields["spec.muteTimeIntervals[0].timeIntervals[0].times[0].endTime"]);
+        Assert.Equal(time, Assert.Single(state.Documents).Fields["spec.externalLabels.site"]);
     }
 
     /// <param name="becomes">With <c>_</c> for the no-break space.</param>

@@ -16,44 +16,50 @@ internal sealed class StopSwitch
 
     private const int MaxReasonLength = 200;
 
-    private readonly string _namespace;
-    private readonly string _name;
-    private readonly WatchedConfigMap _map;
+    private readonly WatchedConfigMap[] _maps = [];
 
+    /// <param name="names">
+    /// Of the ConfigMaps, the operator's own first. A shard also obeys that of all shards, which stays when their number changes.
+    /// </param>
     /// <param name="state">Is told why nothing is changed.</param>
     /// <param name="changes">Notified when it may have been thrown or released.</param>
-    public StopSwitch(KubernetesCache cache, string @namespace, string name, OperatorState state, ChangeSignal changes)
+    public StopSwitch(KubernetesCache cache, string @namespace, IEnumerable<string> names, OperatorState state, ChangeSignal changes)
     {
-        (_namespace, _name) = (@namespace, name);
-        _map = cache.Watch(
-            @namespace,
-            name,
-            () =>
+        var telling = new Lock();
+        _maps = [.. names.Distinct().Select(name => cache.Watch(@namespace, name, Tell))];
+
+        void Tell()
+        {
+            lock (telling)
             {
                 state.StoppedBecause = State?.Reason;
-                changes.Notify();
             }
-        );
+
+            changes.Notify();
+        }
     }
 
-    /// <summary>The ConfigMap, of which other annotations say other things.</summary>
-    public WatchedConfigMap Map => _map;
+    /// <summary>The operator's own ConfigMap, of which other annotations say other things.</summary>
+    public WatchedConfigMap Map => _maps[0];
 
     /// <summary>Null while it is not thrown.</summary>
     public Denied? State
     {
         get
         {
-            if (_map.Current?.GetAnnotation(Annotation) is not { } reason)
+            foreach (var map in _maps)
             {
-                return null;
+                if (map.Current?.GetAnnotation(Annotation) is { } reason)
+                {
+                    return new(
+                        AdmissionBlockers.OperatorStopped,
+                        Shown(reason),
+                        $"Remove the annotation: kubectl -n {map.Namespace} annotate configmap {map.Name} {Annotation}-"
+                    );
+                }
             }
 
-            return new(
-                AdmissionBlockers.OperatorStopped,
-                Shown(reason),
-                $"Remove the annotation: kubectl -n {_namespace} annotate configmap {_name} {Annotation}-"
-            );
+            return null;
         }
     }
 
@@ -64,7 +70,8 @@ internal sealed class StopSwitch
         return $"the operator is stopped by hand{(said.Length > 0 ? $": {said}" : "")}";
     }
 
-    public Task WaitSyncedAsync(CancellationToken cancellationToken) => _map.WaitSyncedAsync(cancellationToken);
+    public Task WaitSyncedAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(_maps.Select(map => map.WaitSyncedAsync(cancellationToken)));
 
-    public Task RunAsync(CancellationToken cancellationToken) => _map.RunAsync(cancellationToken);
+    public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(_maps.Select(map => map.RunAsync(cancellationToken)));
 }

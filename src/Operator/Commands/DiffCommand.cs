@@ -33,7 +33,7 @@ internal static class DiffCommand
             OperatorCommand.Exit(ExitCode.Success, "nothing differs"),
             OperatorCommand.Exit(ExitCode.Changes, "something differs"),
             OperatorCommand.Exit(ExitCode.Progressing, "clusters do not follow the newest commit yet"),
-            OperatorCommand.Exit(ExitCode.Blocked, "errors in documents")
+            OperatorCommand.Exit(ExitCode.Blocked, "errors in documents or a rule refuses one")
         )
         {
             output,

@@ -43,10 +43,12 @@ internal sealed record FolderDocuments(
         var state = followed.Interpret(kinds, configuration, place);
         var source = new DocumentSource(path, "the working folder") { Approvals = state.Approvals, IsDraft = true };
         return new(
-            [.. state.Documents.Select(document => new SourcedDocument(document, source))],
+            [.. state.Documents.Select(document => new SourcedDocument(document, source with { Mode = ModeOf(document) }))],
             [.. state.Findings, .. outside, .. DisabledDomains.Find(followed.Files, configuration.Modules)],
             place is null ? [] : [.. FindGone(place, state, known)]
         );
+
+        DriftMode ModeOf(ClusterDocument document) => place?.FindRepository(document.Location.Path)?.Mode ?? source.Mode;
     }
 
     /// <summary>Leaves out what no operator would read, with a warning for each document.</summary>

@@ -64,7 +64,10 @@ public sealed class LeaderElectionConfiguration
             LeaseDuration,
             RenewDeadline,
             RetryPeriod
-        );
+        )
+        {
+            PodNamespace = FindPodNamespace(kubeconfig),
+        };
     }
 
     /// <summary>Returns the namespace of the program's pod. Null if it runs in none of the cluster that it looks at.</summary>

@@ -11,6 +11,12 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseTerms terms, TimeProvi
     /// <summary>Where the holder serves its page.</summary>
     public const string PageAnnotation = "gitops-operator.dev/page";
 
+    /// <summary>The namespace of the holder's pod, if that is not the Lease's own.</summary>
+    private const string PodNamespaceAnnotation = "gitops-operator.dev/pod-namespace";
+
+    /// <summary>Returns the namespace in which the holder of a Lease runs.</summary>
+    public static string GetPodNamespace(V1Lease lease) => lease.GetAnnotation(PodNamespaceAnnotation) ?? lease.Metadata.NamespaceProperty;
+
     /// <returns>Null where there is none.</returns>
     public async Task<V1Lease?> ReadAsync(CancellationToken cancellationToken)
     {
@@ -54,6 +60,12 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseTerms terms, TimeProvi
         if (page is not null)
         {
             lease.Metadata.Annotations[PageAnnotation] = page.ToString();
+        }
+
+        lease.Metadata.Annotations.Remove(PodNamespaceAnnotation);
+        if (terms is { IsShared: false, PodNamespace: { } own } && own != terms.Namespace)
+        {
+            lease.Metadata.Annotations[PodNamespaceAnnotation] = own;
         }
 
         try

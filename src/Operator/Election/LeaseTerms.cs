@@ -27,6 +27,9 @@ internal sealed record LeaseTerms(
     /// </summary>
     public bool IsShared { get; init; }
 
+    /// <summary>The namespace of this process' pod. Null if it runs in none.</summary>
+    public string? PodNamespace { get; init; }
+
     /// <summary>Three renewals may fail before the holder has to stop acting.</summary>
     public TimeSpan RenewInterval => RenewDeadline / 4;
 

@@ -70,7 +70,7 @@ internal static class ClusterServices
                 new(
                     provider.GetRequiredService<KubernetesCache>(),
                     @namespace,
-                    name,
+                    [name, configuration.LeaderElection.SharedObject(configuration.OperatorId, configuration.Kubeconfig).Name],
                     provider.GetRequiredService<OperatorState>(),
                     provider.GetRequiredService<ChangeSignal>()
                 )

@@ -1,7 +1,10 @@
 using System.Text.Json.Nodes;
+using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;
+using k8s;
+using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
@@ -73,6 +76,32 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
         Assert.Matches("(?m)^error +repository misplaced: .+clustres", text);
         Assert.Matches(@"(?m)^warning +repository platform: .+'etcd/shop/\*' is the name of no cluster", text);
         Assert.DoesNotContain("'etcd/default/*'", text, StringComparison.Ordinal);
+    }
+
+    /// <summary>The operator has the network of the pods, and the command has the API server alone.</summary>
+    [Fact]
+    public async Task A_member_that_is_not_reached_from_outside_is_no_error()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var port = new Uri(LoopbackPorts.RefusingUrl).Port;
+        var pod = KubernetesYaml.Deserialize<V1Pod>(
+            $$"""
+            metadata:
+              name: orders-0-0
+              labels: {"{{ObjectLabels.Owner}}": "{{new OwnerId("default").Label}}", "{{ObjectLabels.Member}}": "0"}
+            spec:
+              containers: [{name: etcd, image: etcd, ports: [{containerPort: {{port}} }] }]
+            """
+        );
+        pod = await client.CoreV1.CreateNamespacedPodAsync(pod, "default", cancellationToken: Token);
+        pod.Status = new() { PodIP = "127.0.0.1" };
+        await client.CoreV1.ReplaceNamespacedPodStatusAsync(pod, "orders-0-0", "default", cancellationToken: Token);
+
+        var (code, text) = await RunAsync("--kubeconfig", world.Kubeconfig, "--config", Configuration(world));
+
+        Assert.Equal(0, code);
+        Assert.Matches("(?m)^warning +members: in 1 of 1 cluster .+ default/orders-0-0: .+ run check in its pod$", text);
     }
 
     [Fact]

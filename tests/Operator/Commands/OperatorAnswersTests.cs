@@ -128,6 +128,24 @@ public sealed class OperatorAnswersTests
         await ExpectAsync(ExitCode.Blocked, ExitCode.Success);
     }
 
+    [Fact]
+    public async Task Diff_names_a_cluster_whose_document_a_rule_refuses()
+    {
+        var refused = PageSample.Converged("team-000", 0) with
+        {
+            Phase = ClusterPhase.Refused,
+            Blocker = new(new("version-downgrade"), "3.4 does not start on this data", "Put the version back"),
+        };
+        _sample.Add("platform", refused);
+        await using var page = await ServedPage.StartWithAsync(new RecordingDomain(), _sample);
+        using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
+
+        var compared = await OperatorAnswers.AskAsync(running, AnswerRoutes.Drift, TestContext.Current.CancellationToken);
+
+        Assert.StartsWith("etcd/team-000: what git says is refused [version-downgrade]", Assert.Single(compared.LeftOut));
+        Assert.Equal(ExitCode.Blocked, compared.Code);
+    }
+
     /// <summary>Nobody has changed it, and it is not as git says all the same.</summary>
     [Fact]
     public async Task Diff_names_a_cluster_in_the_middle_of_a_change()

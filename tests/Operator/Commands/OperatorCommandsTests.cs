@@ -1,6 +1,10 @@
 using System.Text.RegularExpressions;
+using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.TestKit;
 using k8s;
 using Microsoft.Extensions.DependencyInjection;
@@ -91,6 +95,8 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         var host = await world.StartOperatorAsync("operator");
         await OperatorWorld.UntilReadyAsync(host);
 
+        // A slip in git keeps nobody from being restarted.
+        world.Commit("stock.yaml", _ => world.Document.Replace("orders", "stock").Replace("size: 3", "sise: 3"));
         var (code, text) = await RunAsync(world, host, "restart", "etcd/orders");
 
         Assert.Equal(0, code);
@@ -98,6 +104,55 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         var map = await client.CoreV1.ReadNamespacedConfigMapAsync("gitops-operator-default", "default", cancellationToken: Token);
         Assert.StartsWith("etcd/orders=", map.Metadata.Annotations["gitops-operator.dev/restart"], StringComparison.Ordinal);
         Assert.Matches("^.+ knows no cluster etcd/gone; ", (await RunAsync(world, host, "restart", "etcd/gone")).Text);
+    }
+
+    /// <summary>The request would be carried out on the day on which somebody lets the operator change the cluster again.</summary>
+    [Fact]
+    public async Task A_suspended_cluster_is_not_restarted_and_that_is_no_success()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        world.Commit("orders.yaml", text => $"{text}\n  suspend: true\n");
+        var host = await world.StartOperatorAsync("operator");
+        await OperatorWorld.UntilAsync(
+            () => Task.FromResult(OperatorWorld.State(host).Clusters.All is [{ Phase: ClusterPhase.Suspended }]),
+            "the cluster is suspended"
+        );
+
+        var (code, text) = await RunAsync(world, host, "restart", "etcd/orders");
+
+        Assert.Equal(4, code);
+        Assert.StartsWith("etcd/orders is not restarted: it is Suspended", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Requests_that_are_written_at_the_same_time_are_all_kept()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var map = new OperatorConfigMap(client, "default", "requests");
+
+        await Task.WhenAll("abcdefgh".Select(letter => map.ChangeAsync("example.com/all", before => $"{before}{letter}", Token)));
+
+        var written = await client.CoreV1.ReadNamespacedConfigMapAsync("requests", "default", cancellationToken: Token);
+        Assert.Equal("abcdefgh", string.Concat(written.Metadata.Annotations["example.com/all"].Order()));
+    }
+
+    /// <summary>Shards that Helm installs have all their Leases in the namespace of the first.</summary>
+    [Fact]
+    public async Task The_pod_of_an_operator_is_looked_for_in_its_own_namespace_and_not_beside_its_Lease()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var terms = new LeaderElectionConfiguration { Enabled = true, Namespace = "default" }.Terms("default", world.Kubeconfig)! with
+        {
+            PodNamespace = "shard-1",
+            RenewDeadline = TimeSpan.FromHours(1),
+        };
+        await new LeaseCalls(client, terms, TimeProvider.System).TryWriteAsync(null, "pod_1", new(LoopbackPorts.RefusingUrl), Token);
+
+        var (_, text) = await RunAsync(["logs", "--operator", "default/default", "--kubeconfig", world.Kubeconfig]);
+
+        Assert.Contains("runs in no pod of shard-1", text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,6 +1,9 @@
+using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Specs;
 using k8s;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -155,6 +158,60 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
             (await RunAsync("status", "--operator", "default/default", "--kubeconfig", world.Kubeconfig)).Text,
             StringComparison.Ordinal
         );
+    }
+
+    [Fact]
+    public async Task The_stop_outlasts_a_change_of_the_number_of_shards()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var whole = await world.StartOperatorAsync("whole");
+        await OperatorWorld.UntilReadyAsync(whole);
+        Assert.Equal(0, (await RunAsync(world, "suspend")).Code);
+        await world.StopOperatorAsync(whole);
+
+        var shards = new List<IHost>();
+        for (var index = 0; index < 2; index++)
+        {
+            shards.Add(
+                await world.StartOperatorAsync($"shard-{index}", configure: started => started.Shard = new() { Index = index, Of = 2 })
+            );
+        }
+
+        await OperatorWorld.UntilAsync(
+            () =>
+                Task.FromResult(
+                    shards.Select(OperatorWorld.State).All(state => state is { Leadership.Holds: true, StoppedBecause: not null })
+                ),
+            "both are active and stopped"
+        );
+        Assert.Equal(0, (await RunAsync(world, "resume")).Code);
+        Assert.All(shards, shard => Assert.Null(OperatorWorld.State(shard).StoppedBecause));
+        Assert.Equal(0, (await RunAsync(world, "suspend")).Code);
+        var common = await client.CoreV1.ReadNamespacedConfigMapAsync("gitops-operator-default", "default", cancellationToken: Token);
+        Assert.Contains("gitops-operator.dev/stop", common.Metadata.Annotations.Keys);
+    }
+
+    [Fact]
+    public async Task A_folder_is_planned_in_the_mode_of_its_repository()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var configuration = new OperatorConfiguration(Modules.Create())
+        {
+            Repositories =
+            [
+                new()
+                {
+                    Name = "platform",
+                    Url = world.RepositoryUrl,
+                    Mode = DriftMode.Report,
+                },
+            ],
+        };
+
+        var folder = FolderDocuments.Interpret(LocalDocuments.Read(world.Repository), world.Repository, configuration, []);
+
+        Assert.Equal(DriftMode.Report, Assert.Single(folder.Documents).Source.Mode);
     }
 
     private static bool HasLooked(IHost host) =>

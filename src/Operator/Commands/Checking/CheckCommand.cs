@@ -7,6 +7,7 @@ using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Reviews;
 using k8s;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
@@ -180,10 +181,10 @@ internal static class CheckCommand
         try
         {
             var status = await running.ReadAsync(cancellationToken);
-            var clusters = (status.Clusters ?? []).Count;
+            var clusters = ReviewWords.Count((status.Clusters ?? []).Count, "cluster");
             return status.Operator?.Stopped is { } stopped
                 ? CheckResult.Warning(Check, stopped, "Have it go on by gitops-operator resume")
-                : CheckResult.Ok(Check, $"version {status.Operator?.Version} answers and knows {clusters} clusters");
+                : CheckResult.Ok(Check, $"version {status.Operator?.Version} answers and knows {clusters}");
         }
         catch (NoOperatorException)
         {

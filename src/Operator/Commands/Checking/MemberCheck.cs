@@ -2,6 +2,7 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Connecting;
+using GitOpsOperator.Reconcile.Reviews;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;
@@ -60,13 +61,20 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
             }
         }
 
-        return unreached.Count == 0
-            ? CheckResult.Ok(Check, $"{asked.Count} of as many clusters take connections")
-            : CheckResult.Error(
-                Check,
-                $"{unreached.Count} of {asked.Count} do not take connections: {string.Join("; ", unreached)}",
-                "Look at the pods, and at network policies between them and the operator"
-            );
+        return Judge(ReviewWords.Count(asked.Count, "cluster"), unreached);
+    }
+
+    private CheckResult Judge(string clusters, List<string> unreached)
+    {
+        if (unreached.Count == 0)
+        {
+            return CheckResult.Ok(Check, $"one was asked in each of {clusters}, and takes connections");
+        }
+
+        var message = $"in {unreached.Count} of {clusters} the one that was asked takes no connection: {string.Join("; ", unreached)}";
+        return LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig)
+            ? CheckResult.Error(Check, message, "Look at the pods, and at network policies between them and the operator")
+            : CheckResult.Warning(Check, message, "The operator reaches them another way than this machine: run check in its pod");
     }
 
     private static int? PortOf(V1Pod pod) => pod.Spec.Containers[0].Ports?.FirstOrDefault()?.ContainerPort;

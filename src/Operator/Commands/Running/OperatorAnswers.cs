@@ -69,6 +69,7 @@ internal static partial class OperatorAnswers
                 if (question == AnswerRoutes.Drift)
                 {
                     Add(waiting, $"{key}", why is null ? WhyWaiting(report) : null);
+                    Add(leftOut, $"{key}", answer is null ? null : WhyRefused(report));
                     leftOut.AddRange((cluster.LeftOut ?? []).Select(MarkdownText.Printable));
                 }
             }
@@ -157,6 +158,12 @@ internal static partial class OperatorAnswers
     /// <summary>Returns what is left to be done of what git says. Null if nothing is.</summary>
     private static string? WhyWaiting(ClusterReport? report) =>
         report is { Phase: ClusterPhase.Progressing or ClusterPhase.Blocked } ? $"it is not as git says yet: {report.Doing}" : null;
+
+    /// <summary>Returns why a cluster will not become what git says without another commit. Null if nothing says so.</summary>
+    private static string? WhyRefused(ClusterReport? report) =>
+        report is { Phase: ClusterPhase.Refused, Blocker: { } blocker }
+            ? $"what git says is refused [{blocker.Rule}]: {blocker.Reason}. {blocker.Remediation}"
+            : null;
 
     /// <summary>Returns why an answer does not tell how the cluster compares with git now. Null if it does.</summary>
     private static string? WhyUnknown(ClusterReport? report, bool isPending, CommandAnswer? answer)

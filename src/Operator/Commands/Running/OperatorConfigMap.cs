@@ -12,22 +12,22 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
 {
     public override string ToString() => $"{@namespace}/{name}";
 
-    /// <summary>Returns the value of an annotation; null where there is none.</summary>
+    /// <summary>Changes an annotation without losing what another command writes to it at the same time.</summary>
+    /// <param name="change">Returns the new value for the present one, which is null if there is none.</param>
     /// <exception cref="CommandException">The API server refuses it; the message says why.</exception>
-    public async Task<string?> ReadAsync(string annotation, CancellationToken cancellationToken)
+    public async Task ChangeAsync(string annotation, Func<string?, string> change, CancellationToken cancellationToken)
     {
         try
         {
-            var map = await client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken);
-            return map.GetAnnotation(annotation);
-        }
-        catch (HttpOperationException missing) when (missing.Response.StatusCode == HttpStatusCode.NotFound)
-        {
-            return null;
+            var isWritten = false;
+            while (!isWritten)
+            {
+                isWritten = await TryChangeAsync(annotation, change, cancellationToken);
+            }
         }
         catch (HttpOperationException refused)
         {
-            throw new CommandException(new KubernetesCallException($"read the ConfigMap {this}", refused).Message);
+            throw new CommandException(new KubernetesCallException($"annotate the ConfigMap {this}", refused).Message);
         }
     }
 
@@ -49,6 +49,32 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
         catch (HttpOperationException refused)
         {
             throw new CommandException(new KubernetesCallException($"annotate the ConfigMap {this}", refused).Message);
+        }
+    }
+
+    /// <returns>False where somebody else has written between reading and writing.</returns>
+    private async Task<bool> TryChangeAsync(string annotation, Func<string?, string> change, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var map = await client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken);
+            var annotations = new Dictionary<string, string> { [annotation] = change(map.GetAnnotation(annotation)) };
+            var patch = new { metadata = new { resourceVersion = map.Metadata.ResourceVersion, annotations } };
+            await client.CoreV1.PatchNamespacedConfigMapAsync(
+                new V1Patch(patch, V1Patch.PatchType.MergePatch),
+                name,
+                @namespace,
+                cancellationToken: cancellationToken
+            );
+            return true;
+        }
+        catch (HttpOperationException missing) when (missing.Response.StatusCode == HttpStatusCode.NotFound)
+        {
+            return await CreateAsync(new() { [annotation] = change(null) }, cancellationToken);
+        }
+        catch (HttpOperationException conflict) when (conflict.Response.StatusCode == HttpStatusCode.Conflict)
+        {
+            return false;
         }
     }
 

@@ -90,7 +90,7 @@ internal sealed class OperatorConnection(
         if (!found.IsLoopback)
         {
             _connections = connect();
-            _connections.Add(found.Host, new(held.Metadata.NamespaceProperty, PodOf(holder)));
+            _connections.Add(found.Host, new(LeaseCalls.GetPodNamespace(held), PodOf(holder)));
             _http = CreateClient(new() { ConnectCallback = _connections.ConnectAsync });
         }
 

@@ -89,6 +89,11 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
         return [.. _all.Select(one => one.Operator)];
     }
 
+    /// <summary>Returns the ConfigMap that all shards obey, however many they are. Null if there is one operator alone.</summary>
+    /// <exception cref="CommandException">It has never run, or its Lease may not be read.</exception>
+    public async Task<OperatorConfigMap?> FindCommonConfigMapAsync(CancellationToken cancellationToken) =>
+        (await FindAllAsync(cancellationToken)).Count > 1 ? named.ConfigMapOf(status: null) : null;
+
     public void Dispose()
     {
         foreach (var (_, one) in _all ?? [])

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
@@ -22,7 +23,7 @@ internal static class RestartCommand
             """,
             OperatorCommand.Exit(ExitCode.Success, "the operator has taken it up"),
             OperatorCommand.Exit(ExitCode.Progressing, "the operator has not taken it up yet"),
-            OperatorCommand.Exit(ExitCode.Blocked, "errors in documents")
+            OperatorCommand.Exit(ExitCode.Blocked, "the cluster is suspended or orphaned")
         );
         cluster.AddTo(command);
         options.AddTo(command);
@@ -40,16 +41,26 @@ internal static class RestartCommand
     private static async Task<ExitCode> RunAsync(RunningOperator running, ClusterKey cluster, CancellationToken cancellationToken)
     {
         var status = await running.ReadAsync(cancellationToken);
-        if (status.Clusters?.Exists(one => one.Cluster == $"{cluster}") != true)
+        var known =
+            status.Clusters?.Find(one => one.Cluster == $"{cluster}")
+            ?? throw new CommandException($"{running.Name} knows no cluster {cluster}; gitops-operator status lists them");
+        if (known.Read()?.Phase is ClusterPhase.Suspended or ClusterPhase.Orphaned)
         {
-            throw new CommandException($"{running.Name} knows no cluster {cluster}; gitops-operator status lists them");
+            await Console.Error.WriteLineAsync(
+                $"{cluster} is not restarted: it is {known.Phase}, so the operator changes nothing of it. Commit a document that lets it"
+            );
+            return ExitCode.Blocked;
         }
 
-        var map = running.ConfigMapOf(status);
-        var requests = await map.ReadAsync(ClusterDocument.RestartAnnotation, cancellationToken);
-        var now = TimeProvider.System.GetUtcNow();
-        await map.AnnotateAsync(ClusterDocument.RestartAnnotation, RestartRequests.Add(requests, cluster, now), cancellationToken);
+        // By the operator's clock: that of this machine may be ahead or behind.
+        var now = status.At;
+        await running
+            .ConfigMapOf(status)
+            .ChangeAsync(ClusterDocument.RestartAnnotation, requests => RestartRequests.Add(requests, cluster, now), cancellationToken);
         Console.WriteLine($"{cluster}: pods that were made before {RestartTime.Write(now)} are restarted, one after the other");
-        return await ReconcileCommand.RunAsync(running, $"{cluster}", cancellationToken);
+        var code = await ReconcileCommand.RunAsync(running, $"{cluster}", cancellationToken);
+
+        // Errors in documents are printed, and do not keep pods from being restarted. A job that tried again would restart them twice.
+        return code == ExitCode.Blocked ? ExitCode.Success : code;
     }
 }

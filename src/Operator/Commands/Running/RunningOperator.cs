@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.Outputs.Reports;
@@ -269,7 +270,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     public async Task<IReadOnlyList<V1Pod>> PodsAsync(CancellationToken cancellationToken)
     {
         var (lease, holder) = await Lease.ReadHeldAsync(cancellationToken);
-        var @namespace = lease.Metadata.NamespaceProperty;
+        var @namespace = LeaseCalls.GetPodNamespace(lease);
         var pods = await KubernetesQuestion.AskAsync(
             $"list pods of {named}",
             () => Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken)

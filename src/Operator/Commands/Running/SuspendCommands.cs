@@ -63,7 +63,13 @@ internal static class SuspendCommands
     {
         var all = await running.FindAllAsync(cancellationToken);
         await ApiServerProbe.SayAsync(all[0].Client);
-        var answers = await Task.WhenAll(all.Select(one => SetAsync(one, reason, cancellationToken)));
+        var known = await Task.WhenAll(all.Select(one => AskAsync(one, cancellationToken)));
+        var refusals = await SetCommonAsync(running, reason, cancellationToken);
+        (ExitCode Code, string Text)[] answers =
+        [
+            .. refusals,
+            .. await Task.WhenAll(all.Zip(known, (one, before) => SetAsync(one, before, reason, cancellationToken))),
+        ];
         foreach (var (code, text) in answers.Distinct())
         {
             await (code == ExitCode.Success ? Console.Out : Console.Error).WriteLineAsync(text);
@@ -72,15 +78,38 @@ internal static class SuspendCommands
         return ExitRule.Worst(answers.Select(answer => answer.Code));
     }
 
-    private static async Task<(ExitCode Code, string Text)> SetAsync(
-        RunningOperator running,
+    /// <summary>Tells the shards that are added later. Returns why that is refused, or nothing.</summary>
+    private static async Task<(ExitCode Code, string Text)[]> SetCommonAsync(
+        OperatorShards running,
         string? reason,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            var (before, unanswered) = await AskAsync(running, cancellationToken);
+            if (await running.FindCommonConfigMapAsync(cancellationToken) is { } common)
+            {
+                await common.AnnotateAsync(StopSwitch.Annotation, reason, cancellationToken);
+            }
+
+            return [];
+        }
+        catch (CommandException refused)
+        {
+            return [(ExitCode.Error, refused.Message)];
+        }
+    }
+
+    private static async Task<(ExitCode Code, string Text)> SetAsync(
+        RunningOperator running,
+        (WrittenStatus? Status, string? Unanswered) known,
+        string? reason,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            var (before, unanswered) = known;
             var map = running.ConfigMapOf(before);
             await map.AnnotateAsync(StopSwitch.Annotation, reason, cancellationToken);
             var expected = reason is null ? null : StopSwitch.Shown(reason);
@@ -129,7 +158,7 @@ internal static class SuspendCommands
         {
             return (await running.ReadAsync(cancellationToken), null);
         }
-        catch (CommandException e) when (e is not NoOperatorException)
+        catch (CommandException e)
         {
             return (null, e.Message);
         }
