@@ -159,6 +159,7 @@ internal static class OutputServices
                     [KubernetesCallMeter.MeterName, .. configuration.Modules.SelectMany(module => module.Meters)]
                 )
                 {
+                    CommonId = configuration.OperatorId,
                     Shard = (configuration.Shard.Shard.Index, configuration.Shard.Shard.Of),
                     PublicHost = Uri.TryCreate(configuration.Http.PageUrl, UriKind.Absolute, out var page) ? page.IdnHost : null,
                 }

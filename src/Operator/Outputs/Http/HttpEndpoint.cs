@@ -28,7 +28,7 @@ internal sealed class HttpEndpoint(
     /// <summary>Far more than Prometheus, people and other replicas need, and far less than would cost memory that matters.</summary>
     private const int MaxConnections = 100;
 
-    private readonly OperatorMetrics _metrics = new(state, options.OperatorId, options.Shard, [.. domains], cache, time);
+    private readonly OperatorMetrics _metrics = new(state, options.CommonId, options.Shard, [.. domains], cache, time);
     private readonly MetricsRoutes _exposition = new(options.Meters, () => state.Clusters.All.Length);
     private readonly PageRoutes? _page = options.HasPage
         ? new(options.OperatorId, options.ConfigMap, state, domains, new(options.Viewers, logger), time, options.Settings)

@@ -28,6 +28,9 @@ internal sealed record HttpOptions(
     ImmutableArray<string> Meters
 )
 {
+    /// <summary>The id that all shards of the operator have. <see cref="OperatorId"/> names the shard as well.</summary>
+    public string CommonId { get; init; } = "default";
+
     /// <summary>The part of all clusters that this operator manages, counted from 0, and how many parts there are.</summary>
     public (int Index, int Count) Shard { get; init; } = (0, 1);
 
