@@ -42,6 +42,8 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
     /// <summary>Takes two to seven actions. None waits for what the one before has caused.</summary>
     public async Task DisturbAsync()
     {
+        // A flaw in a server's own document keeps all its files as they are. If it stayed for long, rests would prove little.
+        await RevertAsync(file => file.IsServer);
         for (var left = random.Next(2, 8); left > 0; left--)
         {
             await ActAsync();
@@ -69,6 +71,14 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
         }
     }
 
+    public async Task RevertAsync(Func<StormFile, bool> fits)
+    {
+        foreach (var flawed in Files.Where(file => file.Flaw != StormFlaw.None && fits(file)))
+        {
+            await CommitGoodAsync("revert", flawed, flawed.LastGood);
+        }
+    }
+
     private Task ActAsync() =>
         random.Next(22) switch
         {
@@ -77,7 +87,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
             < 7 => RemoveAsync(Pick(file => file.IsRemovable)),
             < 10 => MistypeAsync(Pick(_ => true)),
             < 12 => CommitRefusedAsync(Pick(_ => true)),
-            < 17 => RevertAsync(),
+            < 17 => RevertOneAsync(),
             < 19 => KillOperatorAsync(),
             _ => SilenceAsync(Pick(file => file.IsServer).Server),
         };
@@ -91,7 +101,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
     private Task RemoveAsync(StormFile file) =>
         file.LastGood == StormFile.Absent ? ChangeAsync(file) : CommitGoodAsync("removal", file, StormFile.Absent);
 
-    private Task RevertAsync()
+    private Task RevertOneAsync()
     {
         if (Files.All(file => file.Flaw == StormFlaw.None))
         {

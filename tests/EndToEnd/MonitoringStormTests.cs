@@ -37,6 +37,10 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
             await RestAsync(run, storm);
         }
 
+        await storm.RevertAsync(_ => true);
+        await RestAsync(run, storm);
+        rests++;
+
         var to = Now;
         storm.Log($"{(to - from).TotalMinutes:0.0} minutes, {rests} rests, {storm.Actions.Values.Sum()} actions");
         storm.Log(string.Join(", ", storm.Actions.Select(action => $"{action.Key}: {action.Value}")));
