@@ -33,13 +33,14 @@ internal sealed partial class TenantWorld
         await BeginsAsync(TeamB, "orders");
 
         Commit(TeamB, ("ledger.yaml", ToyCluster(box.Name, TeamB, round)));
-        Propose(TeamB, round, fork: false, ($"proposed-{round}.yaml", ToyCluster($"proposed-{round}", TeamB)));
         await Client.CoreV1.DeleteNamespacedServiceAsync("orders-client", TeamB, cancellationToken: Token);
         await OperatorWorld.UntilAsync(
             () => Task.FromResult(Report(TeamB, box.Name, box.Domain) is { Phase: ClusterPhase.Converged } && _toys[box] == round),
             () => $"the second team's cluster converges: {Report(TeamB, box.Name, box.Domain)}"
         );
 
+        // Only now: reviewed against the revision before, the pull request would also have the commit above.
+        Propose(TeamB, round, fork: false, ($"proposed-{round}.yaml", ToyCluster($"proposed-{round}", TeamB)));
         _toys[box] = 0;
         await OperatorWorld.UntilAsync(() => Task.FromResult(_toys[box] == round), "the second team's cluster is healed");
         await OperatorWorld.UntilAsync(
