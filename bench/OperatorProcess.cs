@@ -22,7 +22,9 @@ internal sealed partial class OperatorProcess : IAsyncDisposable
 
     public HttpClient Http { get; }
 
-    public static async Task<OperatorProcess> StartAsync(ApiServer api, TestRepository repository)
+    /// <param name="url">By which the repository is reached; null: as a folder.</param>
+    /// <param name="path">The folder in it that is followed.</param>
+    public static async Task<OperatorProcess> StartAsync(ApiServer api, TestRepository repository, string? url = null, string path = "")
     {
         var port = LoopbackPorts.Free();
         var folder = Directory.CreateDirectory(repository.Folder("operator")).FullName;
@@ -32,7 +34,7 @@ internal sealed partial class OperatorProcess : IAsyncDisposable
             $"""
             kubeconfig: {folder}/kubeconfig
             stateDirectory: {folder}/state
-            repositories: [{"{"}name: load, url: "{repository.FileUrl}", interval: 2s{"}"}]
+            repositories: [{"{"}name: load, url: "{url ?? repository.FileUrl}", path: "{path}", interval: 2s{"}"}]
             limits: {"{"}clustersChangedAtOnce: 0{"}"}
             http: {"{"}listen: "127.0.0.1:{port}"{"}"}
             """

@@ -5,6 +5,11 @@ if (args is [ApiProcess.Command, var kubeconfig, var ticks])
     return await ApiProcess.RunAsync(kubeconfig, ticks);
 }
 
+if (args is [GitServerProcess.Command, var root])
+{
+    return await GitServerProcess.RunAsync(root);
+}
+
 (string Name, Func<Task> RunAsync)[] all =
 [
     ("drift", Now(DriftBench.Run)),
@@ -15,6 +20,9 @@ if (args is [ApiProcess.Command, var kubeconfig, var ticks])
     ("load", LoadBench.RunAsync),
     ("idle", IdleBench.RunAsync),
     ("repositories", RepositoriesBench.RunAsync),
+    ("polls", PollBench.RunAsync),
+    ("large", LargeRepositoryBench.RunAsync),
+    ("image", ImageBench.RunAsync),
     ("change", ChangeBench.RunAsync),
 ];
 var page = new PerformancePage("docs/performance.md");

@@ -1,16 +1,10 @@
 using System.Globalization;
 using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Sync.Git;
-using GitOpsOperator.Sync.Git.Mirror;
-using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>
-/// An hour of fifty repositories in which nothing happens, by a clock that the bench turns; beside it what the calls of git take where each
-/// has a process of its own.
-/// </summary>
+/// <summary>An hour of fifty repositories in which nothing happens, by a clock that the bench turns.</summary>
 internal static class RepositoriesBench
 {
     private const int Repositories = 50;
@@ -55,15 +49,6 @@ internal static class RepositoriesBench
         }
 
         var used = running.Processor - before;
-        before = running.Processor;
-        for (var poll = 0; poll < Repositories; poll++)
-        {
-            using var network = new GitNetwork(TimeProvider.System);
-            using var mirror = GitMirror.Open(repository.Folder("alone"), new RepositoryOptions { Url = repository.FileUrl }, network);
-            await mirror.PollAsync(CancellationToken.None);
-        }
-
-        var alone = (running.Processor - before).Children * polls / Repositories;
         Console.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
@@ -71,12 +56,11 @@ internal static class RepositoriesBench
 
                 ### An hour in which nothing happens in {Repositories} repositories
 
-                | what | count or time | ratio |
-                |---|--:|--:|
-                | polls | {polls} | |
-                | processor of git's processes, were there one for each poll | {alone.TotalSeconds:0.0} s | |
-                | processor of git's processes | {used.Children.TotalSeconds:0.0} s | {used.Children / alone:0.000} |
-                | processor of the operator | {used.Own.TotalSeconds:0.0} s | {used.Own / alone:0.000} |
+                | what | count or time |
+                |---|--:|
+                | polls | {polls} |
+                | processor of git's processes | {used.Children.TotalSeconds:0.0} s |
+                | processor of the operator | {used.Own.TotalSeconds:0.0} s |
                 """
             )
         );

@@ -1,0 +1,70 @@
+using System.Globalization;
+using System.IO.Compression;
+using GitOpsOperator.Demo;
+
+namespace GitOpsOperator.Bench;
+
+/// <summary>The files that the image has besides the operator, as <c>scripts/image-root.sh</c> takes them from this machine.</summary>
+internal static class ImageBench
+{
+    public static async Task RunAsync()
+    {
+        var folder = Directory.CreateTempSubdirectory("gitops-image-");
+        try
+        {
+            var root = Path.Combine(folder.FullName, "root");
+            var added = Path.Combine(folder.FullName, "added");
+            await ProgramRun.OutputAsync(["scripts/image-root.sh", root], null, CancellationToken.None);
+            await ProgramRun.OutputAsync(["scripts/image-programs.sh", added], null, CancellationToken.None);
+            var ofSsh = await ProgramRun.OutputAsync(["ldd", "/usr/bin/ssh", "/usr/bin/ssh-keygen"], null, CancellationToken.None);
+            var files = new DirectoryInfo(root).EnumerateFiles("*", WithoutLinks).ToList();
+            var parts = files.ToLookup(file => PartOf(Path.GetRelativePath(root, file.FullName), added, ofSsh));
+
+            Console.WriteLine("\n### The image without the operator\n\n| what | size | compressed |\n|---|--:|--:|");
+            foreach (var part in parts.OrderBy(part => part.Key, StringComparer.Ordinal))
+            {
+                Print(part.Key, [.. part]);
+            }
+
+            Print("all", files);
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    private static EnumerationOptions WithoutLinks =>
+        new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
+
+    /// <param name="added">The folder with what the Dockerfile adds to the base.</param>
+    /// <param name="ofSsh">What <c>ldd</c> says of ssh and ssh-keygen.</param>
+    private static string PartOf(string path, string added, string ofSsh)
+    {
+        if (!File.Exists(Path.Combine(added, path)))
+        {
+            return "base";
+        }
+
+        if (path.Contains("/zoneinfo/", StringComparison.Ordinal))
+        {
+            return "time zones";
+        }
+
+        return ofSsh.Contains($"/{Path.GetFileName(path)}", StringComparison.Ordinal)
+            ? "ssh and ssh-keygen with their libraries"
+            : "git with its further libraries";
+    }
+
+    private static void Print(string name, List<FileInfo> files)
+    {
+        using var packed = new MemoryStream();
+        using (var packing = new GZipStream(packed, CompressionLevel.Optimal, leaveOpen: true))
+        {
+            files.ForEach(file => packing.Write(File.ReadAllBytes(file.FullName)));
+        }
+
+        var size = files.Sum(file => file.Length);
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"| {name} | {size / 1e6:0.0} MB | {packed.Length / 1e6:0.0} MB |"));
+    }
+}

@@ -1,0 +1,57 @@
+using System.Globalization;
+using GitOpsOperator.Sandbox.Api;
+using GitOpsOperator.TestKit.Git;
+
+namespace GitOpsOperator.Bench;
+
+/// <summary>A whole operator with its default limits follows one folder of a repository of 500 MB, until its first status.</summary>
+internal static class LargeRepositoryBench
+{
+    public static async Task RunAsync()
+    {
+        using var repository = new TestRepository();
+        var first = repository.Commit("one", ("clusters/orders.yaml", await File.ReadAllTextAsync("examples/repo/clusters/orders.yaml")));
+        await GeneratedRepository.AddHistoryAsync(repository);
+        GeneratedRepository.AddRefs(repository, first);
+        var objects = repository.Git(repository.Bare, "count-objects", "-v").Split('\n').Select(line => line.Split(": "));
+        await using var server = await GitServerProcess.StartAsync(repository);
+        await using var api = await ApiServer.StartAsync(new(), CancellationToken.None);
+
+        var before = ProcessorTime.Read(except: server.Id);
+        using var stop = new CancellationTokenSource();
+        var memory = PeakMemory.WatchChildrenAsync(except: server.Id, stop.Token);
+        await using var running = await OperatorProcess.StartAsync(api, repository, server.HttpUrl, "clusters");
+        await running.UntilAsync(() => Task.FromResult(HasStatus(repository)));
+        var used = (ProcessorTime.Read(except: server.Id) - before).Children;
+        var own = (await running.UsageAsync()).Processor;
+        await stop.CancelAsync();
+        var most = await memory;
+        var transferred = await server.CountBytesAsync();
+
+        var disk = new DirectoryInfo(repository.Folder("operator")).EnumerateFiles("*", SearchOption.AllDirectories);
+        Console.WriteLine(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"""
+
+                ### The first status of one folder in a repository of 500 MB
+
+                | what | count, time or size |
+                |---|--:|
+                | objects | {objects.Single(line => line[0] == "in-pack")[1]} |
+                | transferred | {transferred / 1e6:0} MB |
+                | on the operator's disk | {disk.Sum(file => file.Length) / 1e6:0} MB |
+                | processor of git's processes | {(used - own).TotalSeconds:0.0} s |
+                | processor of the operator, its start included | {own.TotalSeconds:0.0} s |
+                | most memory of the operator and git together, without files | {most / 1e6:0} MB |
+                """
+            )
+        );
+    }
+
+    private static bool HasStatus(TestRepository repository)
+    {
+        using var bare = new LibGit2Sharp.Repository(repository.Bare);
+        return bare.Branches["gitops-status/default"]?.Tip["status/default/orders.yaml"] is not null;
+    }
+}
