@@ -5,37 +5,42 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Admission;
 
-/// <summary>A time that comes again and again, and in which clusters may be disrupted.</summary>
-/// <param name="Opens">When it opens, with its time zone.</param>
-internal sealed record MaintenanceWindow(CronExpression Opens, TimeSpan Duration)
+/// <summary>A recurring time in which clusters may be disrupted.</summary>
+/// <param name="NextOpening">Returns the first opening after a moment. Null if it never opens again.</param>
+internal sealed record MaintenanceWindow(Func<DateTimeOffset, DateTimeOffset?> NextOpening, TimeSpan Duration, TimeZoneInfo TimeZone)
 {
     /// <summary>Keys of the clusters that it is about, <c>*</c> standing for any number of characters.</summary>
     public ImmutableArray<string> Clusters { get; init; } = ["*"];
 
-    /// <exception cref="FormatException">It is no cron expression of Quartz, or names no time zone.</exception>
+    /// <param name="cron">The five fields of a CronJob or a macro, as in documents. Six or seven fields are Quartz's spelling.</param>
+    /// <exception cref="FormatException">It is no cron expression, or names no time zone.</exception>
     public static MaintenanceWindow Parse(string cron, TimeSpan duration, string timeZone)
     {
-        try
+        if (!TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out var zone))
         {
-            return new(new(cron, TimeZoneInfo.FindSystemTimeZoneById(timeZone)), duration);
+            throw new FormatException($"'{timeZone}' is no time zone; give a name of the IANA database, such as Europe/Berlin");
         }
-        catch (Exception error) when (error is TimeZoneNotFoundException or InvalidTimeZoneException)
+
+        if (CronTimes.Words(cron).Length > CronTimes.Fields)
         {
-            throw new FormatException($"'{timeZone}' is no time zone; give a name of the IANA database, such as Europe/Berlin", error);
+            var quartz = new CronExpression(cron, zone);
+            return new(after => quartz.GetNextValidTimeAfter(after), duration, zone);
         }
+
+        if (!CronTimes.IsValid(cron))
+        {
+            throw new FormatException($"cron: '{cron}' is no schedule; {CronTimes.Advice}");
+        }
+
+        var times = new CronTimes(CronTimes.Normalize(cron));
+        return new(after => times.Next(after, zone), duration, zone);
     }
 
     public bool IsAbout(ClusterKey cluster) => ClusterPatterns.Match(Clusters, cluster);
 
-    public bool IsOpen(DateTimeOffset now) => Opens.GetNextValidTimeAfter(now - Duration) <= now;
+    public bool IsOpen(DateTimeOffset now) => NextOpening(now - Duration) <= now;
 
-    /// <summary>Null where it never opens again.</summary>
-    public DateTimeOffset? NextOpening(DateTimeOffset now) => Opens.GetNextValidTimeAfter(now);
-
-    /// <summary>A moment as the clocks of the window's time zone show it.</summary>
+    /// <summary>Formats a moment as the clocks of the window's time zone show it.</summary>
     public string Local(DateTimeOffset moment) =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"{TimeZoneInfo.ConvertTime(moment, Opens.TimeZone):yyyy-MM-dd HH:mm} {Opens.TimeZone.Id}"
-        );
+        string.Create(CultureInfo.InvariantCulture, $"{TimeZoneInfo.ConvertTime(moment, TimeZone):yyyy-MM-dd HH:mm} {TimeZone.Id}");
 }

@@ -8,7 +8,9 @@ public sealed class MaintenanceWindowConfiguration
     private static readonly TimeSpan Shortest = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Longest = TimeSpan.FromDays(7);
 
-    /// <summary>When it opens: a cron expression of Quartz, with seconds first, such as <c>0 0 22 ? * MON-FRI</c>.</summary>
+    /// <summary>
+    /// When it opens: the five fields of a CronJob, such as <c>0 22 * * MON-FRI</c>. Six or seven fields are read as by Quartz.
+    /// </summary>
     public string Cron { get; set; } = "";
 
     /// <summary>How long it stays open.</summary>

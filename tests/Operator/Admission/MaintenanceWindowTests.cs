@@ -19,7 +19,19 @@ public sealed class MaintenanceWindowTests
     // Summer time: the same wall clock is an hour earlier.
     [InlineData("2026-07-01T19:59:59Z", false)]
     [InlineData("2026-07-01T20:00:00Z", true)]
-    public void It_is_open_by_the_clocks_of_its_time_zone(string now, bool open) => Assert.Equal(open, State(now, Window()) is null);
+    public void It_is_open_by_the_clocks_of_its_time_zone(string now, bool open)
+    {
+        Assert.Equal(open, State(now, Window()) is null);
+        Assert.Equal(open, State(now, Window("0 22 * * MON-FRI")) is null);
+    }
+
+    [Theory]
+    [InlineData("0 22 * * 1", "2026-11-30 22:00")]
+    [InlineData("0 0 22 ? * 1", "2026-11-29 22:00")]
+    [InlineData("0  22 27 * 1", "2026-11-27 22:00")]
+    [InlineData("@weekly", "2026-11-29 00:00")]
+    public void Each_spelling_counts_days_as_its_origin_does(string cron, string opening) =>
+        Assert.EndsWith($"opens at {opening} Europe/Berlin", State("2026-11-25T12:00:00Z", Window(cron))!.Reason, StringComparison.Ordinal);
 
     [Fact]
     public void While_it_is_closed_the_next_opening_is_told_in_local_time()
@@ -70,7 +82,10 @@ public sealed class MaintenanceWindowTests
 
     [Theory]
     [InlineData("0 0 22 ? * MON-FRI", "Europe/Berlin", 4, null)]
-    [InlineData("0 22 * * 1", "Europe/Berlin", 4, "w[0]: ")]
+    [InlineData("0 22 * * 1", "Europe/Berlin", 4, null)]
+    [InlineData("0 22 * *", "Europe/Berlin", 4, "w[0]: cron: '0 22 * *' is no schedule; give minute, hour")]
+    [InlineData("", "UTC", 4, "w[0]: cron: '' is no schedule")]
+    [InlineData("0 0 30 2 *", "UTC", 4, "w[0]: cron: '0 0 30 2 *' never comes")]
     [InlineData("0 0 22 ? * MON-FRI", "Mars/Olympus", 4, "w[0]: 'Mars/Olympus' is no time zone")]
     [InlineData("0 0 22 ? * MON-FRI", "UTC", 0, "w[0].duration: 0 s is too short")]
     [InlineData("0 0 22 ? * MON-FRI", "UTC", 200, "w[0].duration: 8.33")]

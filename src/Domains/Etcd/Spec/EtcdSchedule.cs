@@ -11,7 +11,6 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 [JsonConverter(typeof(EtcdScheduleJsonConverter))]
 public sealed record EtcdSchedule
 {
-    private const string Allowed = "give minute, hour, day, month and day of the week, such as \"0 3 * * *\"";
     private const string ZoneAllowed = "give a name of the IANA database, such as Europe/Berlin";
 
     private const int Longest = 100;
@@ -47,7 +46,7 @@ public sealed record EtcdSchedule
     /// <summary>Reads <c>schedule</c>, which has to be there, and <c>timeZone</c>; null where they cannot be used.</summary>
     internal static EtcdSchedule? Read(Fields fields, Rule rule)
     {
-        var schedule = fields.RequiredText("schedule", Allowed);
+        var schedule = fields.RequiredText("schedule", CronTimes.Advice);
         var zone = fields.Text("timeZone", ZoneAllowed);
         var isKnown = zone is null || (zone.Length <= Longest && TimeZoneInfo.TryFindSystemTimeZoneById(zone, out _));
         if (!isKnown)
@@ -62,14 +61,14 @@ public sealed record EtcdSchedule
 
         if (schedule.Length > Longest || !CronTimes.IsValid(schedule))
         {
-            fields.Error("schedule", $"{Shown.Quoted(schedule)} is no schedule; {Allowed}", rule);
+            fields.Error("schedule", $"{Shown.Quoted(schedule)} is no schedule; {CronTimes.Advice}", rule);
             return null;
         }
 
         var read = new EtcdSchedule(schedule, isKnown ? zone : null);
         if (read.Next(DateTimeOffset.UnixEpoch) is null)
         {
-            fields.Error("schedule", $"{Shown.Quoted(schedule)} never comes; {Allowed}", rule);
+            fields.Error("schedule", $"{Shown.Quoted(schedule)} never comes; {CronTimes.Advice}", rule);
         }
 
         return isKnown ? read : null;
@@ -79,12 +78,10 @@ public sealed record EtcdSchedule
 /// <summary>Writes a schedule as one text: its fields or its macro, and after them the time zone where there is one.</summary>
 internal sealed class EtcdScheduleJsonConverter : JsonConverter<EtcdSchedule>
 {
-    private const int Fields = 5;
-
     public override EtcdSchedule Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         var words = CronTimes.Words(reader.GetString() ?? "");
-        var ofCron = words is [['@', ..], ..] ? 1 : Fields;
+        var ofCron = words is [['@', ..], ..] ? 1 : CronTimes.Fields;
         try
         {
             return new(string.Join(' ', words.Take(ofCron)), words.Length > ofCron ? string.Join(' ', words.Skip(ofCron)) : null);

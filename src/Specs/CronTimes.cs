@@ -1,13 +1,19 @@
 using Cronos;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Specs;
 
 /// <summary>
 /// The times of a cron expression as a CronJob of Kubernetes has them: one that restricts both the day of the month and the day of the week
 /// means days that are either. Cronos alone takes days that are both.
 /// </summary>
-internal sealed class CronTimes
+public sealed class CronTimes
 {
+    /// <summary>How many fields an expression has that is no macro.</summary>
+    public const int Fields = 5;
+
+    /// <summary>What to tell somebody whose text is no schedule.</summary>
+    public const string Advice = "give minute, hour, day, month and day of the week, such as \"0 3 * * *\"";
+
     private const string EveryMinute = "* * * * *";
 
     private const int DayOfMonth = 2;
