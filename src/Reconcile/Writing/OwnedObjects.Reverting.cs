@@ -64,7 +64,7 @@ public sealed partial class OwnedObjects
                 {
                     await ChangeAsync(
                         $"patch {kind.Kind}/{key}",
-                        () => kind.Patch(key, new V1Patch(patch.ToJsonString(), V1Patch.PatchType.JsonPatch), null, cancellationToken)
+                        () => kind.PatchAsync(key, new V1Patch(patch.ToJsonString(), V1Patch.PatchType.JsonPatch), null, cancellationToken)
                     );
                 }
             }

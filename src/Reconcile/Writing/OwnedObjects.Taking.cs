@@ -33,7 +33,7 @@ public sealed partial class OwnedObjects
             PropagationPolicy = "Orphan",
             Preconditions = new V1Preconditions { Uid = uid },
         };
-        await EndAsync($"delete {kind.Kind}/{set}", () => kind.Delete(set, options, cancellationToken));
+        await EndAsync($"delete {kind.Kind}/{set}", () => kind.DeleteAsync(set, options, cancellationToken));
 
         // The set has created this pod in the meantime.
         await LabelAsync();
@@ -49,7 +49,7 @@ public sealed partial class OwnedObjects
             {
                 var key = ObjectKey.Of(pod);
                 var patch = new V1Patch(new { metadata = new { uid = pod.Metadata.Uid, labels } }, V1Patch.PatchType.MergePatch);
-                var labelled = await ChangeAsync($"label Pod/{key}", () => Kinds.Pods.Patch(key, patch, null, cancellationToken));
+                var labelled = await ChangeAsync($"label Pod/{key}", () => Kinds.Pods.PatchAsync(key, patch, null, cancellationToken));
                 await _watches.SeeAsync(Kinds.Pods.Copy, key, labelled, cancellationToken);
             }
         }

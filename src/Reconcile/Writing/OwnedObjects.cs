@@ -38,7 +38,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             desired.Metadata.ResourceVersion = existing?.Metadata.ResourceVersion;
             return await ChangeAsync(
                 $"apply {kind.Kind}/{key}",
-                () => kind.Patch(key, ApplyPatch.Of(desired), existing is not null, cancellationToken)
+                () => kind.PatchAsync(key, ApplyPatch.Of(desired), existing is not null, cancellationToken)
             );
         });
         await _watches.SeeAsync(kind.Copy, key, applied, cancellationToken);
@@ -104,7 +104,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             Preconditions = new V1Preconditions { Uid = uid ?? existing.Metadata.Uid },
             GracePeriodSeconds = byForce ? 0 : null,
         };
-        await EndAsync($"delete {kind.Kind}/{key}", () => kind.Delete(key, options, cancellationToken));
+        await EndAsync($"delete {kind.Kind}/{key}", () => kind.DeleteAsync(key, options, cancellationToken));
         await _watches.SeeGoneAsync(kind.Copy, key, options.Preconditions.Uid, cancellationToken, byForce);
     }
 
@@ -186,7 +186,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             {
                 try
                 {
-                    return await kind.Read(key, cancellationToken);
+                    return await kind.ReadAsync(key, cancellationToken);
                 }
                 catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
                 {
@@ -228,7 +228,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     {
         var patched = await OverNewestAsync(async () =>
             await find() is { } existing
-                ? await ChangeAsync(what, () => kind.Patch(key, new V1Patch(OnlyOver(existing, patch), type), null, cancellationToken))
+                ? await ChangeAsync(what, () => kind.PatchAsync(key, new V1Patch(OnlyOver(existing, patch), type), null, cancellationToken))
                 : null
         );
         if (patched is not null)

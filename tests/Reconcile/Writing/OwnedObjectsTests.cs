@@ -89,7 +89,7 @@ public sealed class OwnedObjectsTests
         {
             Read = async (key, cancellationToken) =>
             {
-                var read = await objects.Kinds.ConfigMaps.Read(key, cancellationToken);
+                var read = await objects.Kinds.ConfigMaps.ReadAsync(key, cancellationToken);
                 if (writes < othersWrites)
                 {
                     writes++;

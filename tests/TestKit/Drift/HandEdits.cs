@@ -72,14 +72,14 @@ public sealed class HandEdits : IAsyncDisposable
             applied,
             async before =>
             {
-                var changed = await kind.Read(ObjectKey.Of(before), cancellationToken);
+                var changed = await kind.ReadAsync(ObjectKey.Of(before), cancellationToken);
                 if (!Ownership.IsOurs(changed.Metadata, _owner))
                 {
                     return null;
                 }
 
                 await Objects.ApplyAsync(kind, KeptChanges.Keep(rendered(), applied(), changed), cancellationToken);
-                var after = await kind.Read(ObjectKey.Of(before), cancellationToken);
+                var after = await kind.ReadAsync(ObjectKey.Of(before), cancellationToken);
                 return ChangesOf(applied(), changed)
                     .Except(ChangesOf(rendered(), after))
                     .Select(lost => $"{lost} is lost")
@@ -116,12 +116,15 @@ public sealed class HandEdits : IAsyncDisposable
         {
             if (tried++ > 0)
             {
-                await kind.Delete(key, new V1DeleteOptions(), cancellationToken);
+                await kind.DeleteAsync(key, new V1DeleteOptions(), cancellationToken);
             }
 
             await Objects.ApplyAsync(kind, applied(), cancellationToken);
-            var before = await kind.Read(key, cancellationToken);
-            if (!await IsTakenAsync(before, edit, cancellationToken) || Content(await kind.Read(key, cancellationToken)) == Content(before))
+            var before = await kind.ReadAsync(key, cancellationToken);
+            if (
+                !await IsTakenAsync(before, edit, cancellationToken)
+                || Content(await kind.ReadAsync(key, cancellationToken)) == Content(before)
+            )
             {
                 // Kubernetes refuses the change, or puts its default in the place of what is removed.
                 continue;
@@ -148,7 +151,7 @@ public sealed class HandEdits : IAsyncDisposable
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var changed = await kind.Read(key, cancellationToken);
+        var changed = await kind.ReadAsync(key, cancellationToken);
         if (!Ownership.IsOurs(changed.Metadata, _owner))
         {
             // Somebody has given it to another owner: the status names it (foreign-objects), and nobody touches it.
@@ -177,7 +180,7 @@ public sealed class HandEdits : IAsyncDisposable
             return refused.Message;
         }
 
-        var after = await kind.Read(key, cancellationToken);
+        var after = await kind.ReadAsync(key, cancellationToken);
         return ObjectDrift.Compare(rendered(), after).FirstOrDefault(fact => fact.Reverts) is { } left
                 ? $"{left.Path} is {left.Live} after it was reverted"
             : TemplateOf(applied, after).Except(TemplateOf(applied, changed)).FirstOrDefault() is { } early
