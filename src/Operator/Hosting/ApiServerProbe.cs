@@ -8,7 +8,8 @@ namespace GitOpsOperator.Operator.Hosting;
 /// </summary>
 internal static class ApiServerProbe
 {
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
+    /// <summary>About as long as kubectl waits: on a busy machine the first TLS handshake of a process takes many seconds.</summary>
+    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     /// <summary>Names the API server that a command acts on, apart from its results.</summary>
     public static Task SayAsync(IKubernetes client) => Console.Error.WriteLineAsync($"Kubernetes API: {client.BaseUri}");
