@@ -106,7 +106,8 @@ internal sealed class NumberDomain(DomainServices services)
             Remaining = decision is Decision<NumberStep>.Act(var next) ? [next.Sentence] : [],
         };
 
-    protected internal override ImmutableArray<DriftEntry> Explain(NumberDesired desired, ImmutableArray<DriftEntry> entries) => entries;
+    protected internal override ImmutableArray<DriftEntry> ExplainDrift(NumberDesired desired, ImmutableArray<DriftEntry> entries) =>
+        entries;
 
     protected override PlanForecast Plan(NumberDesired desired, NumberLive live) =>
         new(Cluster, "", "", [], [], default, [], $"{live.Number}" == desired.Wanted ? PlanVerdict.NothingToDo : PlanVerdict.Changes, null)

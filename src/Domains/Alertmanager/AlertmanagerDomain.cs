@@ -203,8 +203,8 @@ public sealed class AlertmanagerDomain : ClusterDomain<AlertmanagerDesired, Aler
     ) => AlertmanagerReport.Of(desired.For(live), live, decision, note);
 
     /// <inheritdoc/>
-    protected override ImmutableArray<DriftEntry> Explain(AlertmanagerDesired desired, ImmutableArray<DriftEntry> entries) =>
-        AlertmanagerReport.Explain(desired, entries);
+    protected override ImmutableArray<DriftEntry> ExplainDrift(AlertmanagerDesired desired, ImmutableArray<DriftEntry> entries) =>
+        AlertmanagerReport.ExplainDrift(desired, entries);
 
     /// <inheritdoc/>
     protected override PlanForecast Plan(AlertmanagerDesired desired, AlertmanagerLive live) =>

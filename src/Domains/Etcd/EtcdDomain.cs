@@ -19,7 +19,6 @@ using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd;
@@ -295,68 +294,17 @@ public sealed class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
     ) => EtcdPlanner.DecideMeanwhile(desired, live, EtcdHashes.Rendered.Remembering(), mayRun);
 
     /// <inheritdoc/>
-    protected override async Task<StepOutcome> ExecuteAsync(
+    protected override Task<StepOutcome> ExecuteAsync(
         EtcdDesired desired,
         EtcdLive live,
         long observedAt,
         EtcdStep step,
         CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            var outcome = await _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken);
-            if (step is EtcdStep.TakeSnapshot asked && outcome == OwnImage.Unknown)
-            {
-                _observer.RefusalsOf(desired.Cluster)?.NoteSnapshot(asked.File, OwnImage.UnknownReason);
-            }
-
-            if (step is EtcdStep.ApplyShared && outcome is StepOutcome.Done)
-            {
-                _observer.RefusalsOf(desired.Cluster)?.ForgetClientService();
-            }
-
-            return outcome;
-        }
-        catch (KubernetesCallException refused)
-            when (step is EtcdStep.GrowClaim grow && RefusedWrite.By(refused, desired.Cluster.Namespace) is not null)
-        {
-            // Other steps come first until it is tried again.
-            _observer.RefusalsOf(desired.Cluster)?.NoteGrowth(grow.ClaimUid, new(refused.Message, grow.To));
-            return new StepOutcome.NotYet(refused.Message);
-        }
-        catch (KubernetesCallException refused)
-            when (step is EtcdStep.TakeSnapshot snapshot
-                && snapshot.File == live.AskedSnapshot
-                && RefusedWrite.By(refused, desired.Cluster.Namespace) is not null
-            )
-        {
-            // It is answered with that, as one that failed, and tried again with the next one.
-            _observer.RefusalsOf(desired.Cluster)?.NoteSnapshot(snapshot.File, refused.Message);
-            return new StepOutcome.NotYet(refused.Message);
-        }
-        catch (KubernetesCallException refused)
-            when (step is EtcdStep.ApplyShared shared && RefusedWrite.By(refused, desired.Cluster.Namespace) is { } why)
-        {
-            _observer
-                .RefusalsOf(desired.Cluster)
-                ?.NoteClientService(EtcdRendering.SharedHashes(desired.InForce(live), shared.MinAvailable).ClientServiceHash!, why);
-            throw;
-        }
-        catch (EtcdCallException failed) when (step is EtcdStep.Defragment { Index: var index })
-        {
-            var claim = live.Members.FirstOrDefault(member => member.Index == index)?.Claim;
-            _observer.RefusalsOf(desired.Cluster)?.NoteDefragmentation(index, claim, failed.Detail);
-            return new StepOutcome.NotYet(failed.Message);
-        }
-        catch (KubernetesCallException refused)
-            when (step is EtcdStep.RestoreMember restore && RefusedWrite.By(refused, desired.Cluster.Namespace) is not null)
-        {
-            // The next attempt is made from what git says by now.
-            _observer.RefusalsOf(desired.Cluster)?.NoteSet(restore.Index);
-            throw;
-        }
-    }
+    ) =>
+        new RefusalRecorder(desired, live, _observer.RefusalsOf(desired.Cluster)).ExecuteAsync(
+            step,
+            () => _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken)
+        );
 
     /// <summary>A voter is down: one more, and the cluster may have no quorum.</summary>
     protected override bool IsUrgent(EtcdLive live) =>
@@ -393,8 +341,8 @@ public sealed class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
         EtcdReport.Of(desired, live, decision, note);
 
     /// <inheritdoc/>
-    protected override ImmutableArray<DriftEntry> Explain(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
-        EtcdReport.Explain(desired, entries);
+    protected override ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
+        EtcdReport.ExplainDrift(desired, entries);
 
     /// <inheritdoc/>
     protected override PlanForecast Plan(EtcdDesired desired, EtcdLive live)

@@ -227,8 +227,8 @@ public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, Promethe
     }
 
     /// <inheritdoc/>
-    protected override ImmutableArray<DriftEntry> Explain(PrometheusDesired desired, ImmutableArray<DriftEntry> entries) =>
-        PrometheusReport.Explain(desired, entries);
+    protected override ImmutableArray<DriftEntry> ExplainDrift(PrometheusDesired desired, ImmutableArray<DriftEntry> entries) =>
+        PrometheusReport.ExplainDrift(desired, entries);
 
     /// <inheritdoc/>
     protected override PlanForecast Plan(PrometheusDesired desired, PrometheusLive live) =>

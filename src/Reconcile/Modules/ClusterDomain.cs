@@ -157,7 +157,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal abstract ClusterReport Report(TDesired desired, TLive live, Decision<TStep> decision, string? note);
 
     /// <summary>Entries of drift, with what becomes of them in the mode that the cluster is in.</summary>
-    protected internal abstract ImmutableArray<DriftEntry> Explain(TDesired desired, ImmutableArray<DriftEntry> entries);
+    protected internal abstract ImmutableArray<DriftEntry> ExplainDrift(TDesired desired, ImmutableArray<DriftEntry> entries);
 
     protected abstract PlanForecast Plan(TDesired desired, TLive live);
 
@@ -254,7 +254,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         var desired = DesiredAfterCurrent(document, source);
         var ledger = new DriftLedger(new(), Services.Time);
         ledger.Take(DriftsOf(await ObserveForPeopleAsync(desired, cancellationToken)));
-        return Explain(desired, ledger.Entries);
+        return ExplainDrift(desired, ledger.Entries);
     }
 
     /// <inheritdoc/>

@@ -443,9 +443,9 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
 
     private ImmutableArray<DriftEntry> DriftsOf(Pass pass)
     {
-        var entries = _domain.Explain(pass.Target.Desired, [.. _drifts.Entries.Where(entry => !entry.Fact.IsUnderWay)]);
+        var entries = _domain.ExplainDrift(pass.Target.Desired, [.. _drifts.Entries.Where(entry => !entry.Fact.IsUnderWay)]);
         return pass.Decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly
-            ? ClusterReport.Explain(entries, DriftMode.Correct, $"nothing for now: {blocker.Rule}")
+            ? ClusterReport.ExplainDrift(entries, DriftMode.Correct, $"nothing for now: {blocker.Rule}")
             : entries;
     }
 

@@ -251,7 +251,7 @@ public sealed record ClusterReport
 
     /// <summary>Says of each difference that it is not reverted, if the mode or a pause prevents it.</summary>
     /// <param name="paused">Why the cluster is not changed at all. Null if it is.</param>
-    public static ImmutableArray<DriftEntry> Explain(ImmutableArray<DriftEntry> entries, DriftMode mode, string? paused)
+    public static ImmutableArray<DriftEntry> ExplainDrift(ImmutableArray<DriftEntry> entries, DriftMode mode, string? paused)
     {
         var why = paused ?? (mode == DriftMode.Report ? "nothing: the mode is report" : null);
         return why is null

@@ -147,7 +147,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
             Blocker = decision.Blocker,
         };
 
-    protected override ImmutableArray<DriftEntry> Explain(ToyDesired desired, ImmutableArray<DriftEntry> entries) => entries;
+    protected override ImmutableArray<DriftEntry> ExplainDrift(ToyDesired desired, ImmutableArray<DriftEntry> entries) => entries;
 
     protected override PlanForecast Plan(ToyDesired desired, ToyLive live)
     {

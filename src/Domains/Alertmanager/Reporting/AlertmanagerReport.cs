@@ -53,8 +53,8 @@ public static class AlertmanagerReport
     }
 
     /// <summary>The entries, with what becomes of them in the mode that the repository is in.</summary>
-    public static ImmutableArray<DriftEntry> Explain(AlertmanagerDesired desired, ImmutableArray<DriftEntry> entries) =>
-        ClusterReport.Explain(entries, desired.RepositoryMode, desired.Paused ? "nothing while spec.paused is true" : null);
+    public static ImmutableArray<DriftEntry> ExplainDrift(AlertmanagerDesired desired, ImmutableArray<DriftEntry> entries) =>
+        ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "nothing while spec.paused is true" : null);
 
     /// <summary>Of each AlertmanagerConfig whether it is in, where it comes from, and why: one line each.</summary>
     public static IEnumerable<string> Selection(RenderedConfiguration rendered) =>

@@ -53,8 +53,8 @@ public static class EtcdReport
     }
 
     /// <summary>The entries, with what becomes of them in the mode that the cluster is in.</summary>
-    public static ImmutableArray<DriftEntry> Explain(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
-        ClusterReport.Explain(entries, desired.Mode, desired.Spec.Suspend ? "nothing while spec.suspend is true" : null);
+    public static ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
+        ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "nothing while spec.suspend is true" : null);
 
     private static string Summary(EtcdPlanningContext situation, ClusterPhase phase)
     {

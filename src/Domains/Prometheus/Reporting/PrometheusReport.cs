@@ -47,8 +47,8 @@ public static class PrometheusReport
     }
 
     /// <summary>The entries, with what becomes of them in the mode that the repository is in.</summary>
-    public static ImmutableArray<DriftEntry> Explain(PrometheusDesired desired, ImmutableArray<DriftEntry> entries) =>
-        ClusterReport.Explain(entries, desired.RepositoryMode, desired.Paused ? "nothing while spec.paused is true" : null);
+    public static ImmutableArray<DriftEntry> ExplainDrift(PrometheusDesired desired, ImmutableArray<DriftEntry> entries) =>
+        ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "nothing while spec.paused is true" : null);
 
     /// <summary>Thousands of objects may have a fault each; every one has its row among the parts.</summary>
     private static ImmutableArray<string> Bounded(ImmutableArray<string> notes) =>

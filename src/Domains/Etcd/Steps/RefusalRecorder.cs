@@ -1,0 +1,77 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Access;
+using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+
+namespace GitOpsOperator.Domains.Etcd.Steps;
+
+/// <summary>Records what Kubernetes or etcd refuses of a step, so that the next observation shows it to the planner.</summary>
+/// <param name="refusals">Null if the cluster is no longer observed.</param>
+internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, RememberedRefusals? refusals)
+{
+    public async Task<StepOutcome> ExecuteAsync(EtcdStep step, Func<Task<StepOutcome>> execute)
+    {
+        try
+        {
+            var outcome = await execute();
+            RecordOutcome(step, outcome);
+            return outcome;
+        }
+        catch (KubernetesCallException refused) when (RefusedWrite.By(refused, desired.Cluster.Namespace) is { } why)
+        {
+            if (RecordRefusal(step, refused.Message, why) is { } outcome)
+            {
+                return outcome;
+            }
+
+            throw;
+        }
+        catch (EtcdCallException failed) when (step is EtcdStep.Defragment { Index: var index })
+        {
+            var claim = live.Members.FirstOrDefault(member => member.Index == index)?.Claim;
+            refusals?.NoteDefragmentation(index, claim, failed.Detail);
+            return new StepOutcome.NotYet(failed.Message);
+        }
+    }
+
+    private void RecordOutcome(EtcdStep step, StepOutcome outcome)
+    {
+        if (step is EtcdStep.TakeSnapshot asked && outcome == OwnImage.Unknown)
+        {
+            refusals?.NoteSnapshot(asked.File, OwnImage.UnknownReason);
+        }
+
+        if (step is EtcdStep.ApplyShared && outcome is StepOutcome.Done)
+        {
+            refusals?.ForgetClientService();
+        }
+    }
+
+    /// <summary>Returns the outcome of the refused step. Null if the refusal blocks the cluster.</summary>
+    private StepOutcome.NotYet? RecordRefusal(EtcdStep step, string message, Blocker why)
+    {
+        switch (step)
+        {
+            case EtcdStep.GrowClaim grow:
+                // Other steps come first until it is tried again.
+                refusals?.NoteGrowth(grow.ClaimUid, new(message, grow.To));
+                return new(message);
+            case EtcdStep.TakeSnapshot snapshot when snapshot.File == live.AskedSnapshot:
+                // It counts as a snapshot that has failed, and is tried again with the next one.
+                refusals?.NoteSnapshot(snapshot.File, message);
+                return new(message);
+            case EtcdStep.ApplyShared shared:
+                var hashes = EtcdRendering.SharedHashes(desired.InForce(live), shared.MinAvailable);
+                refusals?.NoteClientService(hashes.ClientServiceHash!, why);
+                return null;
+            case EtcdStep.RestoreMember restore:
+                // The next attempt is made from what git says by then.
+                refusals?.NoteSet(restore.Index);
+                return null;
+            default:
+                return null;
+        }
+    }
+}
