@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.Logging;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using GitOpsOperator.Specs;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Servers.Live;
 
@@ -31,16 +32,9 @@ public sealed record RejectedFiles(string Digest, string Error)
     public bool IsDueAgain { get; init; }
 
     /// <summary>Returns the same as it is at a moment. The pause doubles with each try.</summary>
-    public RejectedFiles AsOf(DateTimeOffset now)
-    {
-        var pause = FirstPause * Math.Pow(2, Math.Min(Repeated, MaxDoublings));
-        return this with { IsDueAgain = At is { } at && now - at >= pause };
-    }
+    public RejectedFiles AsOf(DateTimeOffset now) => this with { IsDueAgain = At is { } at && now - at >= Pause.After(Repeated + 1) };
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMinutes(5);
-
-    /// <summary>From then on they are tried about every three hours.</summary>
-    private const int MaxDoublings = 5;
+    private static readonly Backoff Pause = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(160));
 }
 
 /// <param name="Digest">Digest of the files that were to be loaded.</param>

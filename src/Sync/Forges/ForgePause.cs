@@ -1,4 +1,5 @@
 using System.Globalization;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Sync.Forges;
 
@@ -6,8 +7,7 @@ namespace GitOpsOperator.Sync.Forges;
 /// <param name="Failures">How many requests in a row have now failed by the forge's own doing; 0 where it named the time itself.</param>
 internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeOffset Until, int Failures)
 {
-    private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(10);
+    private static readonly Backoff Delay = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(10));
 
     /// <summary>Less would let a forge that asks for nothing be asked at once again and again.</summary>
     private static readonly TimeSpan Min = TimeSpan.FromSeconds(1);
@@ -38,13 +38,13 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
         {
             (429 or 403, { } asked) => For(asked, ForgeErrorKind.RateLimited, $"{host} asks to be called less often"),
             (429, null) => For(
-                Delay(failures) + WithoutTimeNamed,
+                Delay.After(failures) + WithoutTimeNamed,
                 ForgeErrorKind.RateLimited,
                 $"{host} asks to be called less often",
                 failures
             ),
             (403, null) when IsOfRate(said) => For(
-                Delay(failures) + WithoutTimeNamed,
+                Delay.After(failures) + WithoutTimeNamed,
                 ForgeErrorKind.RateLimited,
                 $"{host} asks to be called less often",
                 failures
@@ -56,7 +56,7 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
                     + "is used without a restart"
             ),
             (>= 500, { } asked) => For(asked, ForgeErrorKind.Server, Failed()),
-            (>= 500, null) => For(Delay(failures), ForgeErrorKind.Server, Failed(), failures),
+            (>= 500, null) => For(Delay.After(failures), ForgeErrorKind.Server, Failed(), failures),
             _ => null,
         };
 
@@ -77,12 +77,9 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
     }
 
     public static ForgePause Unanswered(string message, int failures, DateTimeOffset now) =>
-        new(ForgeErrorKind.Unreachable, message, now + Delay(failures), failures);
+        new(ForgeErrorKind.Unreachable, message, now + Delay.After(failures), failures);
 
     public ForgeException ToException(Exception? cause = null) => new(Kind, Message, Until, cause);
-
-    private static TimeSpan Delay(int failures) =>
-        TimeSpan.FromTicks(Math.Min(MaxDelay.Ticks, FirstDelay.Ticks << Math.Min(failures - 1, 20)));
 
     /// <summary>A 403 that only its words tell from one for good.</summary>
     private static bool IsOfRate(ReadOnlySpan<byte> said) => said.IndexOf("rate limit"u8) >= 0;

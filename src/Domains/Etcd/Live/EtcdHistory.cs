@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;

@@ -1,4 +1,3 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Specs;
 

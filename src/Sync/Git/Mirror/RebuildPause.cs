@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs;
+
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
@@ -6,23 +8,20 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 /// </summary>
 internal sealed class RebuildPause(TimeProvider time)
 {
-    private static readonly TimeSpan First = TimeSpan.FromMinutes(2);
-    private static readonly TimeSpan Longest = TimeSpan.FromHours(2);
+    private static readonly Backoff Pause = new(TimeSpan.FromMinutes(2), TimeSpan.FromHours(2));
 
     private long? _last;
-    private TimeSpan _pause = First;
+    private int _rebuilds;
 
     public bool IsOver => Left <= TimeSpan.Zero;
 
-    public TimeSpan Left => _last is { } last ? _pause - time.GetElapsedTime(last) : TimeSpan.Zero;
+    public TimeSpan Left => _last is { } last ? Pause.After(_rebuilds) - time.GetElapsedTime(last) : TimeSpan.Zero;
 
-    /// <summary>Twice as long as the one before, unless that was long ago.</summary>
+    /// <summary>Begins a pause twice as long as the one before, unless that was long ago.</summary>
     public void Begin()
     {
-        _pause =
-            _last is not { } last || time.GetElapsedTime(last) > 4 * Longest ? First
-            : _pause * 2 < Longest ? _pause * 2
-            : Longest;
+        var isInARow = _last is { } last && time.GetElapsedTime(last) <= 4 * Pause.Max;
+        _rebuilds = isInARow ? _rebuilds + 1 : 1;
         _last = time.GetTimestamp();
     }
 }

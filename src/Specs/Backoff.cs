@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Specs;
 
 /// <summary>A pause that doubles with each failure in a row, from <paramref name="First"/> up to <paramref name="Max"/>.</summary>
 public readonly record struct Backoff(TimeSpan First, TimeSpan Max)
