@@ -36,14 +36,11 @@ demo-in-cluster: build tools binaries ## the operator as deploy/ deploys it: two
 check: ## what each commit needs: format, rules, shell scripts, and every quick test that starts no process; under two minutes once it was built
 	scripts/test.sh --check
 
-# Servers of others that tests speak to. They come from conda-forge; without its client those tests are skipped, and say so.
-SERVERS = scripts/gitea.sh || true; KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(scripts/kube.sh)}
+test: ## every test that one machine can run
+	scripts/test.sh --fetch
 
-test: binaries github-api browser ## every test that one machine can run
-	$(SERVERS) scripts/test.sh
-
-test-long: binaries github-api browser ## the tests, and those that take longer
-	$(SERVERS) TEST_LONG=1 TEST_TIME_LIMIT=10000 TEST_PROJECT_LIMIT=14400 TEST_LIMIT=43200 scripts/test.sh
+test-long: ## the tests, and those that take longer
+	TEST_LONG=1 TEST_TIME_LIMIT=10000 TEST_PROJECT_LIMIT=14400 TEST_LIMIT=43200 scripts/test.sh --fetch
 
 kube: ## fetch a real kube-apiserver from conda-forge, cached; KUBERNETES=1.21.2 is another version
 	scripts/kube.sh

@@ -34,7 +34,7 @@ for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
   references+=(-r "$(dotnet --list-runtimes | awk -v name=$framework '$1 == name && $2 ~ /^10\./ { print substr($3, 2, length($3) - 2) "/" $2 }' | tail -n 1)/*.dll")
 done
 # Two at a time: most of a small one is the compiler's own start.
-printf '%s\n' gitops-operator gitops-sandbox GitOpsOperator.{Specs,Sync,Drift,Reconcile,Domains.{Alertmanager,Etcd,Prometheus}} \
+printf '%s\n' gitops-operator gitops-sandbox GitOpsOperator.{Specs,Sync,Drift,Reconcile,Servers,Domains.{Alertmanager,Etcd,Prometheus}} \
   KubernetesClient LibGit2Sharp YamlDotNet System.CommandLine Quartz OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client \
   | xargs -P 2 -I{} "$compiler" "$from/{}.dll" -o "$to/{}.dll" -O "${references[@]}" >/dev/null
 for folder in tests/*/bin/Release/net10.0 tests/Domains/*/bin/Release/net10.0; do

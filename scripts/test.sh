@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Builds and runs the tests of the solution, or of the projects named; the last line sums what the result files say.
-# Usage: test.sh [--check] [PROJECT.csproj[=CLASS]…]
+# Usage: test.sh [--check | --fetch] [PROJECT.csproj[=CLASS]…]
+#   --fetch   fetches the programs that tests start, while the build runs.
 #   --check   only what is quick and starts no process: without the traits starts=processes and takes=long. The kernel refuses to start
 #             one (tests/NoProcesses.cs), so a test that lacks the trait fails.
 # TEST_PAUSES=1 stops the tests, and all that they start, for two seconds now and then (scripts/pauses.sh).
@@ -28,6 +29,29 @@ results=$PWD/out/test-results
 rm -rf "$results"
 mkdir -p "$results"
 
+# Gitea and Kubernetes come from conda-forge. Without them, the browser or GitHub's description their tests are skipped, and say so.
+fetch() {
+  make --no-print-directory binaries github-api browser || return
+  scripts/gitea.sh
+  [ -n "${KUBEBUILDER_ASSETS:-}" ] || scripts/kube.sh >"$results/kube-assets"
+  return 0
+}
+
+fetching=
+if [ "${1:-}" = --fetch ]; then
+  shift
+  fetch &
+  fetching=$!
+fi
+
+# give_up REASON: ends before any test has run.
+give_up() {
+  wait
+  echo "$1" >&2
+  echo "0 passed, $((1 + lint)) failed, 0 skipped"
+  exit 1
+}
+
 projects=("$@")
 [ $# -gt 0 ] || projects=(tests/*/*.Tests.csproj tests/Domains/*/*.Tests.csproj)
 
@@ -41,12 +65,13 @@ end_of_lint() {
 for what in "${@:-GitOpsOperator.sln}"; do
   dotnet build "${what%%=*}" -c Release --nologo -v quiet || {
     end_of_lint
-    echo "The build failed." >&2
-    echo "0 passed, $((1 + lint)) failed, 0 skipped"
-    exit 1
+    give_up "The build failed."
   }
 done
 end_of_lint
+[ -z "$fetching" ] || wait "$fetching" || give_up "The programs that tests start could not be fetched; the lines above say why."
+[ ! -s "$results/kube-assets" ] || KUBEBUILDER_ASSETS=$(tail -n 1 "$results/kube-assets")
+export KUBEBUILDER_ASSETS
 
 [ $# -gt 0 ] || [ ${#traits[@]} -gt 0 ] || scripts/compile-ahead.sh
 
@@ -124,6 +149,12 @@ done
 
 # What the tests measured: worlds explored, writes acknowledged, wrong operators caught.
 grep -hoE '(states explored: |acknowledged [0-9]|golden: |caught: )[^<&]*' "$results"/*.trx
+
+# Where the time goes. Several tests run at once, so the sum is more than the run took.
+echo "The classes that took longest, in seconds:"
+grep -hoE '<UnitTestResult [^>]*>' "$results"/*.trx \
+  | sed -nE 's/.*testName="GitOpsOperator\.([^"(]*)\.[^"(.]*[("].*duration="([0-9]+):([0-9]+):([0-9.]+)".*/\1 \2 \3 \4/p' \
+  | awk '{ took[$1] += $2 * 3600 + $3 * 60 + $4 } END { for (class in took) printf "%6.0f  %s\n", took[class], class }' | sort -rn | sed -n 1,10p
 
 # Which tests failed and with which words, once more at the end, where a cut log still has it.
 for file in "$results"/*.trx; do
