@@ -107,7 +107,7 @@ public sealed class DocumentReader
         return unread.IsEmpty ? UnreadFiles.None : new(unread, [.. files.Select(file => file.Path)], [.. skipped]);
     }
 
-    /// <summary>With what the repository may not decide on, which is looked for once as long as the file stays.</summary>
+    /// <summary>Adds findings on what the repository may not decide. They are computed once for as long as the file is unchanged.</summary>
     private FileContent Judge(FileContent content) =>
         content with
         {

@@ -27,7 +27,7 @@ public static partial class Duration
             match.Groups[unit] is { Success: true } group ? size * int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : TimeSpan.Zero;
     }
 
-    /// <summary>In the largest unit that holds it whole, down to milliseconds.</summary>
+    /// <summary>Formats a duration in the largest unit that divides it, down to milliseconds.</summary>
     public static string Write(TimeSpan duration) =>
         duration.TotalMilliseconds % 1000 != 0 ? string.Create(CultureInfo.InvariantCulture, $"{duration.TotalMilliseconds:0}ms")
         : duration == TimeSpan.Zero || duration.TotalSeconds % 60 != 0

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Sync;
 /// </summary>
 public static class ProxyChoice
 {
-    /// <summary>In a configuration: no proxy, whatever the environment says.</summary>
+    /// <summary>The configured value for no proxy, whatever the environment says.</summary>
     public const string None = "none";
 
     /// <summary>What is wrong with a configured proxy, as a sentence that begins with <c>proxy</c>, or null.</summary>

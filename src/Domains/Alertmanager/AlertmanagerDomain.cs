@@ -68,7 +68,7 @@ public sealed class AlertmanagerDomain : ClusterDomain<AlertmanagerDesired, Aler
     public override ViewAge? Stale => base.Stale ?? _objects.Stale;
 
     /// <summary>
-    /// By the Alertmanager's own document: what AlertmanagerConfigs were is not kept, and changes of theirs restart nothing.
+    /// Compares the Alertmanager's own document only. Earlier AlertmanagerConfigs are not kept, and their changes restart nothing.
     /// </summary>
     public override bool IsChange(ClusterDocument document) =>
         View.StatefulSets.Find(document.Key.Namespace, new AlertmanagerNames(document.Key).Set) is { } set

@@ -92,7 +92,9 @@ public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, Promethe
     public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks =>
         _kubelets is null ? [_bindings.RunAsync] : [_bindings.RunAsync, _kubelets.RunAsync];
 
-    /// <summary>By the Prometheus' own document: what monitors and rules were is not kept, and changes of theirs restart nothing.</summary>
+    /// <summary>
+    /// Compares the Prometheus' own document only. Earlier monitors and rules are not kept, and their changes restart nothing.
+    /// </summary>
     public override bool IsChange(ClusterDocument document)
     {
         var secret = View.Secrets?.Find(document.Key.Namespace, new PrometheusNames(document.Key).Confirmed);

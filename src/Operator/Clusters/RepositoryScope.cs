@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Clusters;
 /// <param name="FormerUrls">Where the repository was before.</param>
 internal sealed record RepositoryScope(string Name, string Url, string Path, ImmutableArray<string> FormerUrls)
 {
-    /// <summary>In whose name its clusters are managed, as <c>NAMESPACE/NAME</c>; null: in the operator's own.</summary>
+    /// <summary>The service account that manages its clusters, as <c>NAMESPACE/NAME</c>. Null for the operator's own.</summary>
     public string? ServiceAccount { get; init; }
 
     /// <summary>What its documents may decide on.</summary>

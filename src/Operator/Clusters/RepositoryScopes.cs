@@ -12,7 +12,7 @@ internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scope
     private readonly ImmutableArray<RepositoryScope> _scopes = [.. scopes];
     private readonly ConcurrentDictionary<string, ImmutableArray<RepositoryScope>> _byUrl = [];
 
-    /// <summary>In whose name a repository's clusters are managed; null: in the operator's own.</summary>
+    /// <summary>Returns the service account that manages a repository's clusters. Null for the operator's own.</summary>
     public string? ServiceAccountOf(string repository) => _scopes.FirstOrDefault(scope => scope.Name == repository)?.ServiceAccount;
 
     /// <summary>

@@ -24,7 +24,9 @@ public readonly record struct Shard(int Index, int Of)
 
     public bool IsWhole => Of == 1;
 
-    /// <summary>By what all shards hold their common Lease together, so that those of another number do not.</summary>
+    /// <summary>
+    /// The holder name that all shards share on their common Lease. It keeps out operators with another number of shards.
+    /// </summary>
     public string CommonHolder => string.Create(CultureInfo.InvariantCulture, $"{Of}{HolderEnding}");
 
     /// <summary>The shards that hold a common Lease; one that is whole where it is held by a replica.</summary>

@@ -5,7 +5,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Where a working folder, or one file, is in the repository that it will be committed to.</summary>
+/// <summary>The place of a working folder, or of one file, in the repository that it will be committed to.</summary>
 internal sealed class FolderPlace
 {
     private readonly string _path;

@@ -102,7 +102,7 @@ internal static class RevisionPlan
         return [.. DisabledDomains.Find([.. changed], configuration.Modules)];
     }
 
-    /// <summary>Where live state is not asked for, nothing may ask.</summary>
+    /// <summary>Stands in for live clusters when the plan must not read any.</summary>
     private sealed class NoClusters : ILiveClusters
     {
         public Task<ImmutableArray<DriftFact>> DriftAsync(

@@ -108,8 +108,8 @@ internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
 }
 
 /// <summary>
-/// Of a section that protects and is absent by default. Written and left empty it is there all the same, so that what it lacks is an error
-/// and not silence.
+/// Marks a protective section that is absent by default. If it is written and left empty it still counts as present, so that its missing
+/// settings are an error.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class ThereWhenEmptyAttribute : Attribute;

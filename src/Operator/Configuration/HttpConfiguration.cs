@@ -27,13 +27,14 @@ public sealed class HttpConfiguration
     public IList<ViewerConfiguration> Viewers { get; set; } = [];
 
     /// <summary>
-    /// Where people reach the page, as <c>https://gitops.example.com/</c>: comments on pull requests lead there. Empty: they do not.
+    /// The URL at which people reach the page, as <c>https://gitops.example.com/</c>. Comments on pull requests link to it. Empty: no
+    /// links.
     /// </summary>
     public string PageUrl { get; set; } = "";
 
     /// <summary>
-    /// Where other replicas reach this one, as an address: a standby shows the page of the active one, and tells it what forges
-    /// say. Empty: where it listens, unless that is every address. deploy/ gives the pod's by the environment variable
+    /// The address at which other replicas reach this one: a standby shows the page of the active one, and forwards webhooks to it. Empty:
+    /// the address it listens on, unless that is every address. deploy/ gives the pod's by the environment variable
     /// <c>GITOPS_OPERATOR_ADDRESS</c>.
     /// </summary>
     public string Address { get; set; } = "";

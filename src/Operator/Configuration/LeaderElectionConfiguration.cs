@@ -5,7 +5,7 @@ using k8s;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Of several replicas exactly one is active: the one that holds a Lease.</summary>
+/// <summary>Leader election: of several replicas only the one that holds a Lease is active.</summary>
 public sealed class LeaderElectionConfiguration
 {
     private static readonly TimeSpan UsualRetryPeriod = TimeSpan.FromSeconds(2);

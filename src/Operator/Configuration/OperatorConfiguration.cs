@@ -15,7 +15,7 @@ namespace GitOpsOperator.Operator.Configuration;
 /// </summary>
 public sealed class OperatorConfiguration
 {
-    /// <summary>With the domains of this program.</summary>
+    /// <summary>Creates a configuration with the domains of this program.</summary>
     public OperatorConfiguration()
         : this(Operator.Modules.Create()) { }
 
@@ -134,7 +134,7 @@ public sealed class OperatorConfiguration
     /// <summary>How this operator reviews pull requests; null where it does not. Of several shards the first one speaks for all.</summary>
     internal PullRequestConfiguration? ReviewsOf(RepositoryConfiguration repository) => Shard.Index == 0 ? repository.PullRequests : null;
 
-    /// <summary>By what the operator's branch, comments and commit statuses are told apart from those of others.</summary>
+    /// <summary>Returns the id that tells this operator's branch, comments and commit statuses apart from those of others.</summary>
     internal string StatusIdOf(RepositoryConfiguration repository) =>
         repository.StatusBranch.Length > 0 ? repository.StatusBranch[(repository.StatusBranch.IndexOf('/') + 1)..] : InstanceId;
 
@@ -257,8 +257,8 @@ public sealed class RepositoryConfiguration
     } = [];
 
     /// <summary>
-    /// In which order clusters that are there follow a commit that changes them; none: all at once. A wave begins when the one before has
-    /// converged and been healthy for its soak time. What heals a cluster waits for no wave.
+    /// The order in which existing clusters follow a commit that changes them. None: all at once. A wave begins when the one before has
+    /// converged and been healthy for its soak time. Repairs wait for no wave.
     /// </summary>
     public IList<WaveConfiguration> Waves
     {
@@ -266,7 +266,7 @@ public sealed class RepositoryConfiguration
         set => field = value ?? [];
     } = [];
 
-    /// <summary>With waves: so many clusters that fail after a change keep all others from beginning it.</summary>
+    /// <summary>The number of clusters that have to fail after a change before waves stop all others from beginning it.</summary>
     public int StopAfterFailures { get; set; } = 1;
 
     /// <summary>Whether status is committed to the status branch.</summary>
@@ -286,14 +286,14 @@ public sealed class RepositoryConfiguration
         set => field = value ?? new();
     } = new();
 
-    /// <summary>By whom a commit has to be signed to be followed; absent: nobody has to.</summary>
+    /// <summary>The keys with which a commit has to be signed to be followed. Absent: no signature is needed.</summary>
     [ThereWhenEmpty]
     public VerifyConfiguration? Verify { get; set; }
 
     /// <summary>Lets the repository's forge have it polled at once; absent: nobody can.</summary>
     public WebhookConfiguration? Webhook { get; set; }
 
-    /// <summary>Where pull requests are commented; absent: nowhere.</summary>
+    /// <summary>The forge on which pull requests are commented. Absent: no comments.</summary>
     public PullRequestConfiguration? PullRequests { get; set; }
 
     internal RepositoryScope Scope =>

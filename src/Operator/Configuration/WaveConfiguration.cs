@@ -11,16 +11,16 @@ public sealed class WaveConfiguration
 {
     private static readonly TimeSpan LongestSoak = TimeSpan.FromDays(30);
 
-    /// <summary>By which status and plans name it, such as <c>canary</c>.</summary>
+    /// <summary>The name shown in status and plans, such as <c>canary</c>.</summary>
     public string Name { get; set; } = "";
 
-    /// <summary>By the labels of their documents, as Kubernetes selects. Absent: whatever their labels are.</summary>
+    /// <summary>Selects clusters by the labels of their documents, as Kubernetes does. Absent: any labels.</summary>
     [ThereWhenEmpty]
     public LabelSelectorConfiguration? Selector { get; set; }
 
     /// <summary>
-    /// By their keys, <c>*</c> standing for any number of characters: <c>etcd/staging/*</c>. With a selector, both have to match. Default:
-    /// all.
+    /// Selects clusters by their keys, <c>*</c> standing for any number of characters: <c>etcd/staging/*</c>. With a selector, both have to
+    /// match. Default: all.
     /// </summary>
     public IList<string> Clusters { get; set; } = ["*"];
 

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.Election;
 /// <summary>The three calls on one Lease, each with a limit. Every write replaces the very version that was read.</summary>
 internal sealed class LeaseCalls(IKubernetes client, LeaseTerms terms, TimeProvider time)
 {
-    /// <summary>Where the holder serves its page.</summary>
+    /// <summary>The annotation with the address of the holder's page.</summary>
     public const string PageAnnotation = "gitops-operator.dev/page";
 
     /// <summary>The namespace of the holder's pod, if that is not the Lease's own.</summary>

@@ -20,9 +20,7 @@ internal sealed partial class LeaseElection(
     private readonly LeaseCalls _calls = new(client, terms, time);
     private V1Lease? _held;
 
-    /// <summary>
-    /// Where this process serves its page, for those that stand by. To be said before the Lease is contended for; null for none.
-    /// </summary>
+    /// <summary>The address of this process's page, for standbys. Set it before contending for the Lease. Null if there is none.</summary>
     public Uri? Page { get; set; }
 
     /// <summary>Waits until the Lease is held by this process.</summary>

@@ -24,7 +24,7 @@ internal sealed class KnownPull
 
     public ForgeComment? Comment { get; set; }
 
-    /// <summary>Of the comment as it stands; null where that is not known.</summary>
+    /// <summary>The digest of the current comment. Null if it is not known.</summary>
     public string? Digest { get; set; }
 
     /// <summary>When the comment was last known to stand as it was written.</summary>

@@ -11,10 +11,10 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// </param>
 internal sealed record PullRequestSettings(string OperatorId, string Repository, string Branch, ImmutableArray<string> TrustedAuthors)
 {
-    /// <summary>Where people find the repository; null where its URL does not tell.</summary>
+    /// <summary>The links to the repository's pages. Null if they cannot be derived from its URL.</summary>
     public ForgeLinks? Links { get; init; }
 
-    /// <summary>Where people reach the operator's page; null where the configuration does not say.</summary>
+    /// <summary>The URL at which people reach the operator's page. Null if it is not configured.</summary>
     public string? PageUrl { get; init; }
 
     /// <summary>One status for each operator and repository, so that two do not overwrite each other's.</summary>

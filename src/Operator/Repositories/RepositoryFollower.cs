@@ -25,7 +25,7 @@ internal sealed partial class RepositoryFollower(
     RepositoryMemory? memory = null
 )
 {
-    /// <summary>Of the commits of a revision that are known by name: whoever has pushed one asks for it soon after.</summary>
+    /// <summary>The number of a revision's commits that are remembered by id. Whoever has pushed one asks for it soon after.</summary>
     private const int MaxCommits = 1000;
 
     /// <summary>A revision that was over the budget is read again after so many times as long as reading it took.</summary>

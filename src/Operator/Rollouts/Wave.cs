@@ -17,7 +17,7 @@ internal sealed record Wave(string Name, LabelSelector? Selector, ImmutableArray
         Selector?.Mismatch(document.Labels) is null && ClusterPatterns.Match(Clusters, document.Key);
 }
 
-/// <summary>In which order the clusters of a repository follow a commit.</summary>
+/// <summary>The order in which the clusters of a repository follow a commit.</summary>
 /// <param name="stopAfterFailures">So many clusters that fail keep all others from beginning.</param>
 internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
 {

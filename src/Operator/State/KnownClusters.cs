@@ -44,7 +44,9 @@ internal sealed class KnownClusters
         }
     }
 
-    /// <summary>Of the repository's clusters, and of those that were made from it and that it no longer defines; in order.</summary>
+    /// <summary>
+    /// Returns the reports, in order, of the repository's clusters and of those that were made from it and that it no longer defines.
+    /// </summary>
     public ImmutableArray<ClusterReport> Of(string repository)
     {
         lock (_lock)

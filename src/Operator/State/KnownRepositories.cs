@@ -30,7 +30,7 @@ internal sealed class KnownRepositories
         }
     }
 
-    /// <summary>In the order of the configuration.</summary>
+    /// <summary>All repositories, in the order of the configuration.</summary>
     public IReadOnlyList<KnownRepository> All
     {
         get

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.State;
 /// <param name="Name">As the configuration has it.</param>
 internal sealed record KnownRepository(string Name, string Url)
 {
-    /// <summary>Where people find it on its forge; null where that is not known.</summary>
+    /// <summary>The links to its pages on the forge. Null if they are not known.</summary>
     public ForgeLinks? Links { get; init; }
 
     /// <summary>What is to be said of it.</summary>

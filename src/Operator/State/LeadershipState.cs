@@ -16,7 +16,7 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     private volatile bool _hasHeld;
     private volatile Uri? _otherPage;
 
-    /// <summary>Of a replica that contends with nobody.</summary>
+    /// <summary>Returns the state of a replica that leads without an election.</summary>
     public static LeadershipState Unconditional(TimeProvider time) => new(null, TimeSpan.Zero, time);
 
     /// <summary>What has to be held as well; null where nothing has.</summary>
@@ -34,7 +34,7 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     /// <summary>Whether any replica, this one or another, was ever seen to be active.</summary>
     public bool WasAnySeen => (identity is null || _hasHeld || _other is not null) && Beside is not { WasAnySeen: false };
 
-    /// <summary>Where the other replica that is active has its page and takes webhooks.</summary>
+    /// <summary>The address of the active replica's page and webhooks, if that is another replica.</summary>
     public Uri? HolderPage => Holds ? null : _otherPage;
 
     /// <param name="sent">Monotonic time before the renewal that succeeded was sent.</param>

@@ -16,7 +16,7 @@ internal static class StandardWebhook
     public const string TimestampHeader = "webhook-timestamp";
     public const string SignatureHeader = "webhook-signature";
 
-    /// <summary>By which the caller's clock may differ from this one, either way.</summary>
+    /// <summary>The time by which the caller's clock may differ from this one, in either direction.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
 
     private const string Version = "v1,";

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Operator.Webhooks;
 
-/// <summary>By which one repository's forge says that there is news.</summary>
+/// <summary>The webhook by which one repository's forge reports changes.</summary>
 /// <param name="Repository">Its name in the configuration.</param>
 /// <param name="SecretFile">
 /// Has one secret a line, of which each fits, so that they can be exchanged one side after the other. Read at each call.

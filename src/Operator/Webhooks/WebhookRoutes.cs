@@ -26,7 +26,7 @@ internal sealed partial class WebhookRoutes(
     /// <summary>GitHub sends no larger ones.</summary>
     public const int MaxBodyBytes = 25 * 1024 * 1024;
 
-    /// <summary>Of the whole body. Forges wait no longer for an answer.</summary>
+    /// <summary>The time limit for reading the whole body. Forges wait no longer for an answer.</summary>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
 
     /// <summary>

@@ -34,7 +34,7 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
     /// </summary>
     private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(30);
 
-    /// <summary>By the account that has read it: another one may have no right to.</summary>
+    /// <summary>What was read, keyed by the account that has read it: another account may have no right to it.</summary>
     private readonly ConcurrentDictionary<
         (string? Account, ReferencedObject Reference),
         (long ReadAt, IReadOnlyDictionary<string, string> Entries)

@@ -69,7 +69,7 @@ public static partial class PodWords
             : null;
 
     /// <summary>
-    /// Of what a process has written at its end, the first line that says error, without its time; the last line where none does.
+    /// Returns the first line of a process's last output that reports an error, without its time. If none does, returns the last line.
     /// </summary>
     public static string ErrorIn(string words)
     {

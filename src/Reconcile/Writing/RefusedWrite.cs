@@ -61,7 +61,7 @@ public static class RefusedWrite
             $"Create it (kubectl create namespace {space}), and the cluster begins automatically; or give another metadata.namespace"
         );
 
-    /// <summary>By the API server's own words for policies ("denied request: …") and for webhooks ("denied the request").</summary>
+    /// <summary>Recognises the API server's messages for policies ("denied request: …") and for webhooks ("denied the request").</summary>
     private static bool IsDeniedByAdmission(KubernetesCallException refused) =>
         refused.Message.Contains(" denied request: ", StringComparison.Ordinal)
         || refused.Message.Contains(" denied the request", StringComparison.Ordinal);

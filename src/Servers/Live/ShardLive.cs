@@ -16,7 +16,7 @@ public sealed record ShardLive(int Index)
     /// <summary>Digest that the configuration's Secret was written with. Null if it does not exist.</summary>
     public string? ConfigurationDigest { get; init; }
 
-    /// <summary>In which generation it was written. Null for the first.</summary>
+    /// <summary>The generation in which the configuration was written. Null for the first.</summary>
     public string? ConfigurationGeneration { get; init; }
 
     /// <summary>Secrets beside the configuration's, by their number.</summary>

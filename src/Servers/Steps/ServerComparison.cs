@@ -178,7 +178,7 @@ public abstract class ServerComparison
         && (rejected.Digest == files.Digest || rejected.Fallback == files.Digest)
         && (rejected.Template is null || rejected.Template == PodsTemplate || rejected.Template == TemplateHash(0));
 
-    /// <summary>Of the first shard, which stands for all: theirs differ in nothing but the shard's number.</summary>
+    /// <summary>The template hash of the first shard. It stands for all, since their templates differ only in the shard's number.</summary>
     public string PodsTemplate => Live.Shard(0)?.Set?.TemplateHash ?? TemplateHash(0);
 
     /// <summary>Some shards' pods are made from what git asks for now, and others' are not yet.</summary>

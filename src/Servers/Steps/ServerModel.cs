@@ -8,7 +8,7 @@ namespace GitOpsOperator.Servers.Steps;
 /// </summary>
 public abstract class ServerModel
 {
-    /// <summary>Of files that are written again.</summary>
+    /// <summary>The generation that the model gives to files that are written again.</summary>
     public const string NextGeneration = "next";
 
     public abstract ServerComparison Compare(ServersLive live);

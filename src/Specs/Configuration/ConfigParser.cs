@@ -143,7 +143,7 @@ public static class ConfigParser
         }
     }
 
-    /// <summary>In quotes it is a key like any other.</summary>
+    /// <summary>Recognises the merge key. In quotes it is a key like any other.</summary>
     private static bool IsMerge(YamlNode key) => key is YamlScalarNode { Value: "<<", Style: ScalarStyle.Plain };
 
     /// <summary>

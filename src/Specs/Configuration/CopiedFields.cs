@@ -22,7 +22,7 @@ public static class CopiedFields
         return value.IsList ? new ConfigSequence(value.Items.Select(Of)) : new ConfigScalar(value.ScalarText ?? "null", value.IsText);
     }
 
-    /// <summary>Where it is there.</summary>
+    /// <summary>Copies the value if it is present.</summary>
     public static void Copy(this ConfigMapping target, string key, SpecNode value)
     {
         if (value.Exists)
@@ -31,7 +31,7 @@ public static class CopiedFields
         }
     }
 
-    /// <summary>Where it says something.</summary>
+    /// <summary>Copies the value unless it is empty.</summary>
     public static void CopyNonEmpty(this ConfigMapping target, string key, SpecNode value)
     {
         if (SaysSomething(value))

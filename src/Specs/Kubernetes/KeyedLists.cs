@@ -8,7 +8,9 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// </summary>
 internal static class KeyedLists
 {
-    /// <summary>By field. Containers and their variables are merged by name, and volumes are looked at with their mounts.</summary>
+    /// <summary>
+    /// The keys of each list field. Containers and their variables are merged by name, and volumes are checked with their mounts.
+    /// </summary>
     private static readonly Dictionary<string, string[]> Keys = new(StringComparer.Ordinal)
     {
         ["hostAliases"] = ["ip"],

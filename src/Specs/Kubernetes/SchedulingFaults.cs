@@ -107,7 +107,7 @@ internal static class SchedulingFaults
             ? [StructureFault.Value(peer, "ipBlock", "stands alone; give pods as an entry of their own")]
         : [];
 
-    /// <summary>Of a range of addresses, what is left out has to lie within it.</summary>
+    /// <summary>Checks that the exceptions of an address range lie within it.</summary>
     private static IEnumerable<StructureFault> OfExceptions(YamlMapping block)
     {
         if (block["cidr"].TextOf() is not { } cidr || !KubernetesText.TryReadRange(cidr, out var address, out var bits))

@@ -307,7 +307,7 @@ public sealed class SpecReader(
                 or YamlMapping { Entries.Count: 0 }
                 or YamlSequence { Items.Count: 0 };
 
-    /// <summary>Of the resources that Kubernetes names itself, all but processors are bytes.</summary>
+    /// <summary>Returns whether a resource is counted in bytes, as all of Kubernetes' own are except processors.</summary>
     private static bool IsOfBytes(string path) => BytesAt.Any(name => path.EndsWith(name, StringComparison.Ordinal));
 
     private static bool IsAbsent(YamlNode? node) => node is null or YamlScalar { Type: ScalarType.Null };

@@ -64,7 +64,7 @@ internal static class StructureFaults
         }
     }
 
-    /// <summary>Of seccomp or AppArmor.</summary>
+    /// <summary>Checks a seccomp or AppArmor profile.</summary>
     private static IEnumerable<StructureFault> OfProfile(YamlMapping profile) =>
         (profile["type"].TextOf() == "Localhost") == profile["localhostProfile"].TextOf() is { Length: > 0 }
             ? []

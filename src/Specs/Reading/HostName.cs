@@ -6,7 +6,7 @@ namespace GitOpsOperator.Specs.Reading;
 /// <summary>DNS names and IP addresses, which people write in many forms and programs compare in one.</summary>
 public static partial class HostName
 {
-    /// <summary>Of a DNS name in characters (RFC 1035, 2.3.4).</summary>
+    /// <summary>The length limit of a DNS name in characters (RFC 1035, 2.3.4).</summary>
     public const int Longest = 253;
 
     private const int LongestLabel = 63;

@@ -19,7 +19,7 @@ internal sealed class DiskEntry(FileSystemInfo item) : SourceEntry
             _ => SourceEntryKind.File,
         };
 
-    /// <summary>In the order in which git has them, without git's own folder.</summary>
+    /// <summary>The folder's entries in git's order, without git's own folder.</summary>
     public override IEnumerable<SourceEntry> Entries =>
         item is DirectoryInfo folder
             ? folder

@@ -10,7 +10,7 @@ internal sealed class ForgeBackoff(TimeProvider time)
     private ForgePause? _pause;
     private int _failures;
 
-    /// <summary>To be called before a request is sent.</summary>
+    /// <summary>Checks that a request may be sent. Call it before each one.</summary>
     /// <returns>How many requests in a row have failed should this one fail, too: those sent side by side count as one.</returns>
     /// <exception cref="ForgeException">It is not yet time; nothing is to be sent.</exception>
     public int Begin()
@@ -21,7 +21,7 @@ internal sealed class ForgeBackoff(TimeProvider time)
         }
     }
 
-    /// <summary>Of two pauses the one that ends later holds.</summary>
+    /// <summary>Keeps the pause unless the current one ends later.</summary>
     public void Keep(ForgePause pause)
     {
         lock (_lock)

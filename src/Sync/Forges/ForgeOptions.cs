@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>Where a repository's pull requests are. Taken from the operator's configuration alone, never from a pull request.</summary>
+/// <summary>The forge of a repository's pull requests. Taken from the operator's configuration alone, never from a pull request.</summary>
 public sealed record ForgeOptions
 {
     /// <summary>Which forge it is: <see cref="IForgeKind.Name"/>.</summary>
@@ -9,7 +9,7 @@ public sealed record ForgeOptions
     /// <summary>Root of the forge's API, which a token may be sent to.</summary>
     public required Uri Api { get; init; }
 
-    /// <summary>In the form of this kind of forge.</summary>
+    /// <summary>The repository's name, in the form that this kind of forge uses.</summary>
     public required string Repository { get; init; }
 
     /// <summary>Read anew for every call, so that a rotated token is used at once. Not read where there is an <see cref="App"/>.</summary>

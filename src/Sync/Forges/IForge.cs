@@ -75,7 +75,7 @@ public sealed record PullRequest(
     bool IsLocked
 )
 {
-    /// <summary>In its author's words; empty where nobody needs it.</summary>
+    /// <summary>The title as its author wrote it. Empty if it is not needed.</summary>
     public string Title { get; init; } = "";
 }
 

@@ -20,7 +20,7 @@ public interface IForgeKind
     /// <summary>Hosts of this forge that everybody knows, such as <c>github.com</c>.</summary>
     IReadOnlyList<string> PublicHosts { get; }
 
-    /// <summary>Where people find what is in a repository.</summary>
+    /// <summary>The paths of this forge's pages for a repository.</summary>
     ForgePages Pages { get; }
 
     /// <summary>API and repository as the URL of a repository implies them; null where it does not.</summary>

@@ -3,7 +3,7 @@ namespace GitOpsOperator.Sync.Git;
 /// <summary>What one repository may cost. Beyond a limit nothing of it changes, and the error names the limit.</summary>
 public sealed record RepositoryLimits
 {
-    /// <summary>With less, git could not do anything.</summary>
+    /// <summary>The least memory with which git can work.</summary>
     private const long MinMemoryBytes = 64L * 1024 * 1024;
 
     /// <summary>YAML files that are read.</summary>

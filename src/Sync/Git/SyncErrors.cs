@@ -9,7 +9,7 @@ internal static class SyncErrors
     public static SyncError Writing(SyncErrorKind kind, string reason, RepositoryOptions options, string branch) =>
         new(kind, Sentence($"The status could not be written to branch {branch} of {options.Url}", kind, reason, options, branch));
 
-    /// <summary>In the message of a commit: it takes the place of the revision that follows.</summary>
+    /// <summary>The trailer by which a commit takes the place of the revision that it names.</summary>
     public const string RewriteTrailer = "Replaces-Revision: ";
 
     public static SyncError Rewritten(RepositoryOptions options, string accepted, string found) =>

@@ -48,7 +48,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     /// <summary>Names of AlertmanagerConfigs begin with <c>NAMESPACE/NAME/</c>.</summary>
     private static bool IsMerged(string name) => name.Count(letter => letter == '/') >= 2;
 
-    /// <summary>Of a Secret's entries; null where there is no such Secret.</summary>
+    /// <summary>Reads the base from a Secret's entries, which are null if the Secret is missing.</summary>
     /// <param name="secret">As <c>NAMESPACE/NAME</c>.</param>
     /// <param name="isNamed">The document names it, so that it is not to do without.</param>
     /// <exception cref="InvalidDataException">There is no configuration in it that can be read; the message says why.</exception>
@@ -76,7 +76,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         }
     }
 
-    /// <summary>Of <c>spec.alertmanagerConfiguration</c>.</summary>
+    /// <summary>Builds the base from <c>spec.alertmanagerConfiguration</c>.</summary>
     /// <exception cref="InvalidDataException">Nobody would be notified; the message says why.</exception>
     public static BaseConfiguration OfConfig(ConfigRendering config, SpecNode given, AlertmanagerVersion version, ReferencedEntries entries)
     {

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// </summary>
 internal static class ClusterTls
 {
-    /// <summary>With which a replica understands encrypted ones alone.</summary>
+    /// <summary>The flag that makes a replica accept encrypted gossip only.</summary>
     public const string Flag = "--cluster.tls-config=";
 
     public const string VolumeName = "cluster-tls-config";

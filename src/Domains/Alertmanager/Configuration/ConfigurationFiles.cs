@@ -14,7 +14,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// <param name="Text">Its first line names the digest of the other files, so that a change of one of them is another configuration.</param>
 public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<string, string> Others) : ServerFiles
 {
-    /// <summary>Where pods have them. Upstream's pods have templates of the base Secret there, too.</summary>
+    /// <summary>The folder of these files in a pod. Upstream's pods keep the templates of the base Secret there, too.</summary>
     public const string Folder = "/etc/alertmanager/config";
 
     /// <summary>Name of the configuration among them.</summary>

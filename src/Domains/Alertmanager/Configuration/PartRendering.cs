@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// </summary>
 internal sealed partial class PartRendering(ReferencedEntries entries, AlertmanagerVersion version)
 {
-    /// <summary>By <c>Type.field</c>, or by the field alone where it is so in every type.</summary>
+    /// <summary>Alertmanager's names of fields, keyed by <c>Type.field</c>, or by the field alone if every type uses that name.</summary>
     private static readonly FrozenDictionary<string, string> Names = new Dictionary<string, string>(StringComparer.Ordinal)
     {
         ["DiscordConfig.apiURL"] = "webhook_url",

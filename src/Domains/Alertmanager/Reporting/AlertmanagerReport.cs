@@ -56,7 +56,7 @@ public static class AlertmanagerReport
     public static ImmutableArray<DriftEntry> ExplainDrift(AlertmanagerDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "nothing while spec.paused is true" : null);
 
-    /// <summary>Of each AlertmanagerConfig whether it is in, where it comes from, and why: one line each.</summary>
+    /// <summary>Returns one line for each AlertmanagerConfig: whether it is selected, where it comes from, and why.</summary>
     public static IEnumerable<string> Selection(RenderedConfiguration rendered) =>
         [
             .. rendered.Selection.Select(item =>

@@ -16,7 +16,7 @@ internal static class CertificateSecret
     public const string PrivateKey = "tls.key";
     public const string TrustKey = "ca.crt";
 
-    /// <summary>Of the authority before, while not all members trust its successor.</summary>
+    /// <summary>The key of the former authority's certificate, kept until all members trust its successor.</summary>
     private const string FormerCertificateKey = "former.crt";
     private const string FormerPrivateKey = "former.key";
 

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Domains.Etcd.Cli;
 /// </summary>
 internal static class ProveSnapshotCommand
 {
-    /// <summary>Where a container leaves its last words (Kubernetes, "Customizing the termination message").</summary>
+    /// <summary>The file of a container's termination message (Kubernetes, "Customizing the termination message").</summary>
     private const string LastWords = "/dev/termination-log";
 
     /// <summary>etcd reads all that it has stored before it answers: about a minute for the largest that it supports, of 8 GiB.</summary>

@@ -24,7 +24,9 @@ internal sealed class FaultChecks(TimeProvider time)
     /// </summary>
     internal static readonly TimeSpan MaxTime = TimeSpan.FromSeconds(20);
 
-    /// <summary>Of a minute, for all plans together: a review of very many clusters that are not alike is not kept waiting.</summary>
+    /// <summary>
+    /// The time that all plans together may spend in one minute, so that a review of very many different clusters does not wait.
+    /// </summary>
     internal static readonly TimeSpan MaxTimeInMinute = TimeSpan.FromSeconds(5);
 
     private const int MaxKept = 500;

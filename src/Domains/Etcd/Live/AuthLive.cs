@@ -8,6 +8,6 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <param name="Granted">Its users and roles, without root.</param>
 public sealed record AuthLive(ulong Revision, bool IsOn, EtcdAuth Granted)
 {
-    /// <summary>Of a cluster that nobody has given any users.</summary>
+    /// <summary>The state of a cluster that has never had any users.</summary>
     public static readonly AuthLive Untouched = new(1, IsOn: false, new([], []));
 }

@@ -84,7 +84,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         };
     }
 
-    /// <summary>With what this operator connects to members; null where it has nothing.</summary>
+    /// <summary>Returns the identity with which this operator connects to members. Null if it has none.</summary>
     public EtcdIdentity? Identity() =>
         Find(names.OperatorCertificate) is { } secret
         && CertificateSecret.PairIn(secret) is { } pair

@@ -173,8 +173,8 @@ public sealed record EtcdLive
     public bool HasHistory { get; init; }
 
     /// <summary>
-    /// Where most keys are; asked only while etcd has no space and dropping old values gives none. Null at any other time, and where nobody
-    /// says.
+    /// The prefix with most keys. It is requested only while etcd has no space and compacting frees none; otherwise, or without an answer,
+    /// it is null.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MostKeys { get; init; }

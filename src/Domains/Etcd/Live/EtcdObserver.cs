@@ -233,7 +233,7 @@ public sealed class EtcdObserver(
     /// <summary>The serial number of the certificate that a member showed when it was connected to.</summary>
     private static string? Shown(EndpointLive? answer) => (answer as EndpointLive.Reachable)?.Status.Certificate;
 
-    /// <summary>Of one that ought to have a pod it matters why none is made.</summary>
+    /// <summary>Adds why Kubernetes creates no pod, if the member should have one.</summary>
     private async Task<MemberLive> WithRefusalAsync(
         ClusterKey cluster,
         MemberLive member,
@@ -248,7 +248,7 @@ public sealed class EtcdObserver(
             : member;
 
     /// <summary>
-    /// Of a member that is silent it matters whether anybody could be running it; null where it is on no node, or answers.
+    /// Returns the state of a silent member's node, which shows whether it could still run. Null if it answers or is on no node.
     /// </summary>
     private async Task<NodeState?> NodeAsync(PodLive? pod, bool answers, CancellationToken cancellationToken) =>
         !answers && pod is { Node: { } node } ? await nodes.ReadAsync(node, cancellationToken) : null;

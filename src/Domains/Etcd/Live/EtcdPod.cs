@@ -132,8 +132,8 @@ internal static class EtcdPod
         };
 
     /// <summary>
-    /// In the kubelet's words. While it pauses between two attempts to pull an image it gives another reason and no cause: the same is said
-    /// in both cases, or a status would change with each attempt.
+    /// Returns the kubelet's reason for a waiting container. Between two attempts to pull an image the kubelet gives another reason and no
+    /// cause. Both get the same text, or the status would change with each attempt.
     /// </summary>
     private static string Words(V1ContainerStateWaiting waiting, string? image) =>
         waiting.Reason is "ErrImagePull" or "ImagePullBackOff" ? $"ErrImagePull: image {image} cannot be pulled"
@@ -145,8 +145,8 @@ internal static class EtcdPod
         container?.State?.Waiting is { Reason: { } reason } && FaultsOfStart.Contains(reason);
 
     /// <summary>
-    /// Of a pod whose programs run one after the other, and the last ones together: why one whose turn it is does not start. Null while all
-    /// of them run, or are done.
+    /// Returns why the container whose turn it is does not start, in a pod whose init containers run in order. Null while all of them run
+    /// or are done.
     /// </summary>
     public static string? NotStarted(V1Pod pod)
     {

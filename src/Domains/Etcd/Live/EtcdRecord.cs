@@ -211,7 +211,7 @@ public sealed record SuccessorCluster(string Incarnation, int Seed, string Appro
 /// <param name="Index">raft's commit index.</param>
 public sealed record LogPosition(ulong Term, ulong Index)
 {
-    /// <summary>Of the leader whose list is believed; null where none is seen.</summary>
+    /// <summary>Returns the position of the leader whose member list is trusted. Null if no leader is seen.</summary>
     public static LogPosition? Of(EtcdLive live) =>
         live
             .Voters.Where(member => live.OtherLists.All(other => other.Index != member.Index))
@@ -244,7 +244,7 @@ public sealed record HeldChange(EtcdSpec Spec, ReviewedPlan Reviewed)
     public string? Commit { get; init; }
 }
 
-/// <summary>Where an accepted spec came from. <paramref name="Commit"/> is the last commit that changed the document.</summary>
+/// <summary>An accepted spec and its origin. <paramref name="Commit"/> is the last commit that changed the document.</summary>
 public sealed record AcceptedSpec(string Commit, string Path, int Line, string BlobId, EtcdSpec Spec)
 {
     /// <summary>Returns the document as far as it is accepted. Unless that is all of it, git has it under no blob's id.</summary>

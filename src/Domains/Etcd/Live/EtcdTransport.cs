@@ -106,8 +106,8 @@ public sealed record EtcdTransport
             .ToImmutableDictionary(address => address.Index, address => address.IsEncrypted!.Value);
 
     /// <summary>
-    /// By etcd's list, be it that of one member; where that is not known, by what the member is told of itself at its start, or was when it
-    /// was stopped. Null where nothing says it.
+    /// Returns whether the member's address is encrypted. It uses etcd's member list, even that of a single member, and otherwise the
+    /// address that the member gets at its start or had when it was stopped. Null if none is known.
     /// </summary>
     private static bool? IsAddressEncrypted(EtcdLive live, MemberLive member)
     {

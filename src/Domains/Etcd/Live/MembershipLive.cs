@@ -18,7 +18,7 @@ public sealed record MemberEntry(ulong Id, string Name, string PeerUrl, bool IsL
 {
     public bool Started => Name.Length > 0;
 
-    /// <summary>Where it says that clients reach it, separated by commas; asked of members of others alone.</summary>
+    /// <summary>The member's client URLs, separated by commas. Requested for foreign members only.</summary>
     [JsonIgnore]
     public string ClientUrls { get; init; } = "";
 }

@@ -23,9 +23,7 @@ public sealed record KeptSnapshot(string File, EtcdVersion Of)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Object { get; init; }
 
-    /// <summary>
-    /// Where that object is, without the authorities that the store is trusted by; null where it is the store that the document names.
-    /// </summary>
+    /// <summary>The store of that object, without its trusted authorities. Null if it is the store that the document names.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 

@@ -14,7 +14,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
     private const string OptionAllowed = "give a flag of etcd with its value, such as --snapshot-count=10000";
     private const string TlsAllowed = "give {provider: auto}";
 
-    /// <summary>Of a certificate that that operator makes itself.</summary>
+    /// <summary>The default lifetime of a certificate that etcd-io's operator issues itself.</summary>
     private const string DefaultDuration = "365d";
 
     public override string ApiGroup => "operator.etcd.io";

@@ -17,7 +17,7 @@ internal sealed class TranslatedSpec(Fields theirs)
 
     private readonly YamlMapping _spec = Mapping(theirs.Location);
 
-    /// <summary>By the path of a field here, the path that it has in the document.</summary>
+    /// <summary>The path of each field in the original document, keyed by its translated path.</summary>
     private readonly Dictionary<string, string> _origins = new(StringComparer.Ordinal);
 
     /// <summary>Takes over a field whose value means the same here; one that is absent or null says nothing, as in Go.</summary>

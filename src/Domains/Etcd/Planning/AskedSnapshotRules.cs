@@ -57,7 +57,9 @@ internal static class AskedSnapshotRules
             ? new(new EtcdStep.EndSnapshot(uid))
             : null;
 
-    /// <summary>Where the last backup failed, whoever approves another claim does not wait for the next one to fail as well.</summary>
+    /// <summary>
+    /// Replaces the claim after a failed backup, so that an approval of another claim does not wait for the next backup to fail as well.
+    /// </summary>
     private static Act? ReplaceClaim(EtcdPlanningContext context) =>
         context is { Record.Scheduled.Fault: not null, Live: { Snapshot: null, SnapshotClaim.Terminating: false } }
             ? KeptSnapshots.ReplaceClaim(context)

@@ -21,8 +21,8 @@ internal static class AuthenticationRules
     public static bool IsToBeOff(EtcdPlanningContext context) => context.Accepted.Spec.Auth is null && context.Record.HasAuth;
 
     /// <summary>
-    /// Where this operator has switched it on and git asks for it no more. It comes before members change: one that takes plain text can
-    /// know nobody by a certificate.
+    /// Disables authentication that this operator has enabled and git no longer asks for. It precedes changes of members: a member that
+    /// accepts plain text cannot identify clients by certificate.
     /// </summary>
     public static Decision<EtcdStep>? NoLongerAsked(EtcdPlanningContext context) =>
         !IsToBeOff(context) ? null

@@ -84,7 +84,9 @@ internal static class DepartureRules
             );
     }
 
-    /// <summary>Where those that answer have less than was there before, the others are not gone: it is they that are wrong.</summary>
+    /// <summary>
+    /// Returns whether the members that answer have less data than was seen before. Then they are wrong, and the others have not left.
+    /// </summary>
     private static bool IsBehind(EtcdPlanningContext s) =>
         s.Record.Reached is { } reached && Furthest(s) is { } furthest && furthest.IsBehind(reached);
 

@@ -135,7 +135,7 @@ public static class EtcdPlanner
     public static (Decision<EtcdStep> Decision, string Rule) Decide(EtcdDesired desired, EtcdLive live, EtcdHashes hashes) =>
         Decide(desired, live, hashes, QuorumGateChecks.Check);
 
-    /// <summary>With a gate of the caller's choice: the proofs open it, to see that their properties notice.</summary>
+    /// <summary>Decides with the caller's quorum gate. The proofs open the gate, to check that their properties notice.</summary>
     internal static (Decision<EtcdStep> Decision, string Rule) Decide(
         EtcdDesired desired,
         EtcdLive live,

@@ -23,8 +23,8 @@ internal sealed record EtcdPlanningContext(
     private (bool Known, string? Worse) _reviewed;
 
     /// <summary>
-    /// In what the plan for a change that was reviewed is worse than what was shown; null where it is not, or was not reviewed. Several
-    /// rules ask, and the answer takes a whole forecast.
+    /// The way in which the plan is worse than the reviewed one. Null if it is not, or was not reviewed. It is cached: several rules ask,
+    /// and the answer takes a whole forecast.
     /// </summary>
     public string? WorseThanReviewed => (_reviewed = _reviewed.Known ? _reviewed : (true, Review(this))).Worse;
 

@@ -60,7 +60,9 @@ internal static class HinderedMember
             + $"or correct the document, and what does not run is restarted with that; if that cannot be, {Approve(s, held)}";
     }
 
-    /// <summary>Of a node that is known to be lost, one approval holds for all that was on it, of whatever cluster.</summary>
+    /// <summary>
+    /// Returns the remedy that approves replacing the members. One approval of a lost node covers everything on it, in all clusters.
+    /// </summary>
     private static Remedy Approve(EtcdPlanningContext s, ImmutableArray<MemberLive> held)
     {
         ImmutableArray<string> names = [.. held.Select(member => s.Name(member.Index))];

@@ -75,7 +75,7 @@ internal static class MemberCircumstances
         return line is { Length: > Longest } ? line[..Longest] + "…" : line;
     }
 
-    /// <summary>In JSON, or with <c>log-format: console</c>.</summary>
+    /// <summary>Recognises a fatal log line, in JSON or with <c>log-format: console</c>.</summary>
     private static bool IsFatal(string line) =>
         line.Contains("\"fatal\"", StringComparison.Ordinal) || line.Contains("\tfatal\t", StringComparison.Ordinal);
 

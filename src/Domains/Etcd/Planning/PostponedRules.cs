@@ -61,7 +61,10 @@ internal static class PostponedRules
     /// <summary>A member that joins, leaves or is restarted comes before anything else.</summary>
     private static bool IsUnderWay(EtcdPlanningContext context) => context.Intent is not null || context.Record.Successor is not null;
 
-    /// <summary>Where a newcomer has failed to join, the next one would be in the way of the restarts once their time has come.</summary>
+    /// <summary>
+    /// Returns whether a rule may act while a step is postponed. After a failed join, the next new member would delay the restarts once
+    /// their time has come.
+    /// </summary>
     private static bool IsIndependent(EtcdPlanningContext context, string rule) =>
         Independent.Contains(rule) && (rule != Growth || context.Record.FailedJoins == 0);
 }

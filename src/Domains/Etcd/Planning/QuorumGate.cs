@@ -155,8 +155,9 @@ internal static class QuorumGateChecks
         : Waits(EtcdBlockers.Settled, "membership, leader or health changed a moment ago");
 
     /// <summary>
-    /// In a rolling change the clock is asked twice: before the first member, and while that one proves what it was given, since what
-    /// crashes does so within seconds. After that facts are enough. etcd itself looks back in time only where membership changes.
+    /// Returns whether a rolling change continues without waiting. It waits twice: before the first member, and while that member proves
+    /// its new template, since crashes come within seconds. After that, observed facts are enough. etcd itself considers the past only for
+    /// changes of membership.
     /// </summary>
     private static bool IsRollingOn(EtcdPlanningContext s, IGatedStep step) =>
         step.Effect is GatedEffect.Restarts or GatedEffect.MovesLeader

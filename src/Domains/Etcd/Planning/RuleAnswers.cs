@@ -45,8 +45,8 @@ internal static class RuleAnswers
         );
 
     /// <summary>
-    /// With the record goes how far the cluster has come, never back, that git does not suspend it, which addresses are encrypted, whether
-    /// a change that has begun is through, and which members wait for what is accepted.
+    /// Returns the step that writes the record. It also stores the cluster's log position, which never goes back, that git does not suspend
+    /// it, which addresses are encrypted, whether a change that has begun is complete, and which members wait for the accepted document.
     /// </summary>
     public static Decision<EtcdStep> Write(EtcdPlanningContext s, EtcdRecord record, string why)
     {

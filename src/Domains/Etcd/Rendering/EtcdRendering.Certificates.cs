@@ -168,7 +168,7 @@ public static partial class EtcdRendering
             },
         };
 
-    /// <summary>With them <c>kubectl exec POD -- etcdctl …</c> asks the member as it always did.</summary>
+    /// <summary>The variables that let <c>kubectl exec POD -- etcdctl …</c> reach an encrypted member without further flags.</summary>
     private static readonly V1EnvVar[] ToolVariables =
     [
         new() { Name = "ETCDCTL_ENDPOINTS", Value = $"https://localhost:{EtcdNames.ClientPort}" },

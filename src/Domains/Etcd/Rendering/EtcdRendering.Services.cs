@@ -11,7 +11,7 @@ public static partial class EtcdRendering
     /// <summary>Gives every member its DNS name, ready or not: a member must be found by its peers before it can become ready.</summary>
     public static V1Service PeerService(EtcdDesired desired) => WithHash(BarePeerService(desired));
 
-    /// <summary>Where clients connect: voters only, since a learner refuses them.</summary>
+    /// <summary>Renders the Service for clients. It selects voters only, since a learner refuses clients.</summary>
     public static V1Service ClientService(EtcdDesired desired)
     {
         var rendered = BareClientService(desired);

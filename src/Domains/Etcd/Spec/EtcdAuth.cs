@@ -17,7 +17,7 @@ public sealed record EtcdAuth(ImmutableArray<EtcdUser> Users, ImmutableArray<Etc
     /// <summary>Whoever connects with the certificate that every cluster with TLS has for its applications.</summary>
     public const string Client = "client";
 
-    /// <summary>In the order by which two that say the same are equal.</summary>
+    /// <summary>Sorts users and roles, so that two values with the same meaning are equal.</summary>
     public static EtcdAuth Of(IEnumerable<EtcdUser> users, IEnumerable<EtcdRole> roles) =>
         new([.. users.OrderBy(user => user.Name, StringComparer.Ordinal)], [.. roles.OrderBy(role => role.Name, StringComparer.Ordinal)]);
 

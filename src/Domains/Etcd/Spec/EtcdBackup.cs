@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// <param name="Keep">So many are kept, the newest.</param>
 public sealed record EtcdBackup(EtcdSchedule Schedule, int Keep)
 {
-    /// <summary>Where each snapshot is stored as well; null where the claim beside the cluster is all.</summary>
+    /// <summary>The object store that gets a copy of each snapshot. Null if snapshots are only on the claim beside the cluster.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 

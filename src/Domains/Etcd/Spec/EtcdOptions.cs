@@ -56,10 +56,10 @@ public sealed record EtcdOptions
     /// <summary>Committed entries between two snapshots of raft to disk.</summary>
     public long? SnapshotCount { get; init; }
 
-    /// <summary>In milliseconds.</summary>
+    /// <summary>The time between heartbeats, in milliseconds.</summary>
     public int? HeartbeatInterval { get; init; }
 
-    /// <summary>In milliseconds, at least five heartbeats.</summary>
+    /// <summary>The election timeout in milliseconds, at least five heartbeats.</summary>
     public int? ElectionTimeout { get; init; }
 
     /// <summary>Flags by their names without dashes in front.</summary>

@@ -164,7 +164,10 @@ internal static partial class EtcdOptionsReader
         : EtcdOwnedFlags.Instead(flag) is { } instead ? instead
         : $"a flag of etcd is extraFlags: {{{flag}: …}}";
 
-    /// <summary>Of a flag as a command line has it (<c>--snapshot-count</c>), or the environment (<c>ETCD_SNAPSHOT_COUNT</c>).</summary>
+    /// <summary>
+    /// Returns the flag that a field names in the form of a command line (<c>--snapshot-count</c>) or a variable
+    /// (<c>ETCD_SNAPSHOT_COUNT</c>).
+    /// </summary>
     private static string FlagOf(string field)
     {
         const string Prefix = "ETCD_";

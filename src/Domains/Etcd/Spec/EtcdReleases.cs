@@ -16,8 +16,8 @@ public sealed record EtcdRelease(int Major, int Minor, EtcdVersion Latest, EtcdV
     public EtcdVersion? FirstWithAuth { get; init; }
 
     /// <summary>
-    /// Where etcd says how a cluster of it goes back to the minor before; null where its data cannot be made ready for that. A member goes
-    /// back to <see cref="Floor"/> or later, so that the way here stays open.
+    /// The address of etcd's guide for a downgrade to the previous minor. Null if its data cannot be prepared for that. A member goes back
+    /// to <see cref="Floor"/> or later, so that it can be upgraded again.
     /// </summary>
     public string? Downgrade { get; init; }
 

@@ -30,7 +30,7 @@ public sealed record EtcdSpec
 
     public EtcdOptions Options { get; init; } = EtcdOptions.None;
 
-    /// <summary>Where the members' pods run, and what else is said of them.</summary>
+    /// <summary>The placement and other settings of the members' pods.</summary>
     public EtcdPodSettings Pods { get; init; } = EtcdPodSettings.None;
 
     /// <summary>The Service that clients connect to; null where it is as the operator makes it.</summary>
@@ -91,7 +91,7 @@ public sealed record EtcdSpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayBeDeleted { get; init; }
 
-    /// <summary>With the cluster its volumes are deleted, too; else they are kept.</summary>
+    /// <summary>Whether the volumes are deleted with the cluster. By default they are kept.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool DeleteVolumes { get; init; }
 
@@ -100,7 +100,7 @@ public sealed record EtcdSpec
     public RolloutPolicy RolloutPolicy { get; init; }
 }
 
-/// <summary>Where a member keeps its data.</summary>
+/// <summary>The storage of a member's data.</summary>
 [JsonDerivedType(typeof(Persistent), "persistent")]
 [JsonDerivedType(typeof(Ephemeral), "ephemeral")]
 public abstract record EtcdStorage

@@ -13,7 +13,7 @@ public sealed record EtcdTls
     /// <summary>Between members.</summary>
     public TlsMode Peers { get; init; } = TlsMode.Required;
 
-    /// <summary>Of clients.</summary>
+    /// <summary>The TLS mode for clients.</summary>
     public TlsMode Clients { get; init; } = TlsMode.Required;
 
     /// <summary>Secret with an authority of one's own; null where the operator makes one.</summary>

@@ -69,7 +69,7 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        /// <summary>With the last member: nobody is left who has any use for a key.</summary>
+        /// <summary>Deletes the certificates after the last member, when nothing needs their keys any more.</summary>
         private static async Task DeleteCertificatesAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             if (execution.Live.Certificates is not { } certificates)

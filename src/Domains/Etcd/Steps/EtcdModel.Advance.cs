@@ -236,7 +236,7 @@ public sealed partial record EtcdModel
         return live.Record?.Intent is EtcdIntent.Update { Pod: { } gone } && gone == uid ? $"{uid}-again" : uid;
     }
 
-    /// <summary>Of the image that git names, what git says that it holds; of another one, what its tag says, if it says anything.</summary>
+    /// <summary>Returns an image's version: from the document if it names this image, otherwise from the tag.</summary>
     private EtcdVersion VersionIn(EtcdLive live, string? image)
     {
         var spec = Accepted(live).Spec;

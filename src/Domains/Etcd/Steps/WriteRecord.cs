@@ -118,7 +118,8 @@ public abstract partial record EtcdStep
         }
 
         /// <summary>
-        /// Of the members of another life of the cluster nobody lists any, nor is anybody asked where a cluster was given back.
+        /// Returns the state without answers of etcd: nobody lists the members of an earlier incarnation, and a cluster that was given back
+        /// is not asked.
         /// </summary>
         private EtcdLive Unasked(EtcdLive live) =>
             live.Record is null

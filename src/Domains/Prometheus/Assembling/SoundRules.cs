@@ -25,7 +25,7 @@ internal sealed record SoundRules(
     /// <summary>What was left out of rules for an older release.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];
 
-    /// <summary>Of one PrometheusRule, with room for the file's name and the marker beside it.</summary>
+    /// <summary>The size limit of one PrometheusRule. It leaves room for the file's name and the marker.</summary>
     private const int MaxBytes = PrometheusLimits.MaxRuleMapBytes - (4 << 10);
 
     /// <param name="selected">Of any kind.</param>

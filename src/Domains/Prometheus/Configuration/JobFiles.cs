@@ -16,7 +16,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// </summary>
 public static class JobFiles
 {
-    /// <summary>Where pods have them.</summary>
+    /// <summary>The folder of these files in a pod.</summary>
     public const string Folder = "/etc/prometheus/jobs";
 
     /// <summary>What each file was made of.</summary>

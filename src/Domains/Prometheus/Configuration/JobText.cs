@@ -22,7 +22,7 @@ internal sealed class JobText
         Place = JobFiles.HashOf(NameOf(job));
     }
 
-    /// <summary>With placeholders for what differs between shards.</summary>
+    /// <summary>The job's text, with placeholders for what differs between shards.</summary>
     public string Text { get; }
 
     public int Bytes { get; }

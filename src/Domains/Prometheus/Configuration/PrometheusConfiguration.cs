@@ -11,8 +11,8 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 public static class PrometheusConfiguration
 {
     /// <summary>
-    /// With upstream's placeholders for what differs between pods: <c>$(SHARD)</c> and <c>$(POD_NAME)</c>.
-    /// <see cref="ShardConfiguration"/> makes of it what a shard's Prometheus reads.
+    /// Renders the configuration with upstream's placeholders for what differs between pods: <c>$(SHARD)</c> and <c>$(POD_NAME)</c>.
+    /// <see cref="ShardConfiguration"/> turns it into the file of one shard.
     /// </summary>
     public static RenderingResult Render(RenderingInput input)
     {

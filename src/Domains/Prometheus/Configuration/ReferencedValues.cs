@@ -65,7 +65,7 @@ public readonly record struct ValueReference(bool IsSecret, string Namespace, st
     public override string ToString() => $"{(IsSecret ? "Secret" : "ConfigMap")} {Namespace}/{Name}, key {Key}";
 }
 
-/// <summary>Where a value is needed, be it there or not.</summary>
+/// <summary>One use of a value by a job, whether or not the value exists.</summary>
 /// <param name="Job">The job or section that needs it.</param>
 /// <param name="File">File beside the configuration that is to hold it; null where it stands in the configuration.</param>
 public sealed record ValueUse(string Job, ValueReference Reference, string? File);

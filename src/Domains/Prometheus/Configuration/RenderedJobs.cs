@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// </summary>
 internal sealed class RenderedJobs
 {
-    /// <summary>Of so many Prometheus at once. With more they are rendered again, which takes longer and changes nothing.</summary>
+    /// <summary>The number of Prometheus whose jobs are cached. Jobs of further ones are rendered again, which only takes longer.</summary>
     private const int Most = 32;
 
     private static readonly Lock Change = new();

@@ -15,7 +15,7 @@ public static class RuleFile
     /// <summary>Bears the digest of the others beside it.</summary>
     public const string MarkerFile = PrometheusMarkers.RuleFile;
 
-    /// <summary>By what is left out and enforced.</summary>
+    /// <summary>The rendered texts of each document, keyed by what is left out and enforced.</summary>
     private static readonly ConditionalWeakTable<MonitoringDocument, ConcurrentDictionary<string, string>> Texts = [];
 
     /// <summary>Fields of a group that only Thanos knows.</summary>

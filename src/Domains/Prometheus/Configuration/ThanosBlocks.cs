@@ -22,7 +22,7 @@ internal enum Compaction
 /// </summary>
 internal static class ThanosBlocks
 {
-    /// <summary>In the folder of the data: which blocks the sidecar has uploaded.</summary>
+    /// <summary>The file in the data folder that lists the blocks which the sidecar has uploaded.</summary>
     public const string UploadsFile = "thanos.shipper.json";
 
     /// <summary>Upstream's default. Thanos numbers its releases as Prometheus does.</summary>

@@ -8,10 +8,10 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// <param name="Files">May name files of the pod (<c>caFile</c>); elsewhere only Secrets and ConfigMaps are read.</param>
 internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, bool Files)
 {
-    /// <summary>Where certificates and keys are mounted: the folder of upstream.</summary>
+    /// <summary>The folder in which certificates and keys are mounted, the same as upstream's.</summary>
     public const string AssetFolder = "/etc/prometheus/certs";
 
-    /// <summary>Of a field whose certificates come from Secrets and ConfigMaps alone.</summary>
+    /// <summary>Reads TLS settings whose certificates come only from Secrets and ConfigMaps.</summary>
     public static TlsSettings FromSecrets(SpecNode tls) => new(tls, default, Files: false);
 
     public static TlsSettings WithFiles(SpecNode tls) => new(tls, default, Files: true);

@@ -5,7 +5,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Kubelets;
 
-/// <summary>Where a node's kubelet is scraped.</summary>
+/// <summary>The address at which a node's kubelet is scraped.</summary>
 /// <param name="NodeUid">Of the node's object.</param>
 public sealed record KubeletAddress(string Ip, string Node, string NodeUid)
 {

@@ -13,7 +13,7 @@ public sealed record PublishedFiles(
     DateTime? WrittenAt
 )
 {
-    /// <summary>Of jobs beside the configuration.</summary>
+    /// <summary>The marks of the job files beside the configuration.</summary>
     public ImmutableSortedSet<string> JobMarks { get; init; } = [];
 }
 

@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// By which version and retention history was last kept. It is written down, since volumes outlive every pod and StatefulSet that could be
-/// asked.
+/// The version and retention with which history was last kept. They are stored, since volumes outlive every pod and StatefulSet that could
+/// be asked.
 /// </summary>
 public sealed record KeptHistory(PrometheusVersion Version, Retention Retention)
 {

@@ -79,7 +79,7 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
             };
     }
 
-    /// <summary>Of everything together.</summary>
+    /// <summary>The digest of all files together.</summary>
     public override string Digest => Combine(Shards.Select(shard => shard.Digest), Rules.Select(rules => rules.Digest));
 
     public static string Combine(IEnumerable<string> shards, IEnumerable<string> rules) => Digests.Of(shards.Append("rules").Concat(rules));

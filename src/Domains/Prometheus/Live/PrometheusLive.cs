@@ -19,7 +19,7 @@ public sealed record PrometheusLive : ServersLive
     /// <summary>Digests that the rule ConfigMaps were written with, by index; null if one does not exist.</summary>
     public ImmutableArray<string?> RuleDigests { get; init; } = [];
 
-    /// <summary>In which generation each of them was written; null for the first.</summary>
+    /// <summary>The generation in which each rule file was written. Null for the first.</summary>
     public ImmutableArray<string?> RuleGenerations { get; init; } = [];
 
     /// <summary>What a process bears that has read the rule ConfigMaps as they were written.</summary>

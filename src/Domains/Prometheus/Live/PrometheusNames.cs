@@ -18,7 +18,7 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     private const string ShortRuleVolume = "rulefiles-";
     private const string ApartSuffix = "-configuration";
 
-    /// <summary>Where a container has its history.</summary>
+    /// <summary>The folder of the time series in a container.</summary>
     public const string DataFolder = "/prometheus";
 
     public PrometheusMode Mode => PrometheusMode.Of(Cluster);

@@ -33,7 +33,7 @@ public sealed record PrometheusProcess(
     /// <summary>Digest of all that it shows of its configuration and rules; null where it was not asked.</summary>
     public string? Shown { get; init; }
 
-    /// <summary>In force; null where it does not say.</summary>
+    /// <summary>The retention in force. Null if the process does not report it.</summary>
     public Retention? Retention { get; init; }
 
     /// <summary>Among how many shards its configuration divides the targets; 0 where it has none.</summary>

@@ -21,7 +21,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     /// <inheritdoc cref="TimeText"/>
     public string? SizeText => Bytes is null ? null : Text.Split(Or)[^1];
 
-    /// <summary>Of what keeps no history, so that none can be lost.</summary>
+    /// <summary>The retention of a process that keeps no history, and so can lose none.</summary>
     public static readonly Retention None = new(null, null, "");
 
     public static Retention Desired(SpecNode spec)
@@ -30,7 +30,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
         return Of(time ?? (size is null ? DefaultTime : null), size);
     }
 
-    /// <summary>By the flags of a process; null where they say nothing of it.</summary>
+    /// <summary>Reads the retention from a process's flags. Null if they do not set it.</summary>
     public static Retention? OfArguments(IEnumerable<string> arguments)
     {
         var given = arguments.ToArray();
@@ -43,9 +43,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
                 ?.Split('=', 2)[1];
     }
 
-    /// <summary>
-    /// By <c>storageRetention</c> of a process' own <c>/api/v1/status/runtimeinfo</c>; null where that is empty or not understood.
-    /// </summary>
+    /// <summary>Reads <c>storageRetention</c> of <c>/api/v1/status/runtimeinfo</c>. Null if it is empty or not understood.</summary>
     public static Retention? OfRuntime(string? said)
     {
         var parts = (said ?? "").Split(Or);

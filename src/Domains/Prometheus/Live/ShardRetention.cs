@@ -33,7 +33,7 @@ public sealed record ShardRetention(TimeSpan? Period)
         };
     }
 
-    /// <summary>By the index of the shard.</summary>
+    /// <summary>Reads the times from the annotation, keyed by the index of the shard.</summary>
     public static ImmutableSortedDictionary<int, DateTimeOffset> Read(string? annotation) =>
         (annotation ?? "")
             .Split(' ')

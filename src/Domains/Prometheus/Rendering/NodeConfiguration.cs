@@ -12,13 +12,13 @@ namespace GitOpsOperator.Domains.Prometheus.Rendering;
 /// </summary>
 internal static class NodeConfiguration
 {
-    /// <summary>Where Prometheus reads it; prometheus-operator's folder.</summary>
+    /// <summary>The folder from which Prometheus reads the configuration, the same as prometheus-operator's.</summary>
     public const string Folder = "/etc/prometheus/config_out";
 
     private const string VolumeName = "config-out";
     private const string Variable = "NODE_NAME";
 
-    /// <summary>In memory, since it may hold passwords.</summary>
+    /// <summary>The volume of the configuration. It is in memory, since it may contain passwords.</summary>
     public static V1Volume Volume =>
         new()
         {

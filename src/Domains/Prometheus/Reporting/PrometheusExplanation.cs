@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Live;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
 
-/// <summary>Of each monitor and rule whether a Prometheus has it, where it comes from, and why: one line each.</summary>
+/// <summary>One line for each monitor and rule: whether a Prometheus selects it, where it comes from, and why.</summary>
 public static class PrometheusExplanation
 {
     public static ImmutableArray<string> Lines(RenderedFiles rendered) =>

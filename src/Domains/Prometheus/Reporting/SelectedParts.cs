@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
 
-/// <summary>Of each monitor and rule whether it is at work, so that whoever has merged one sees it.</summary>
+/// <summary>The state of each monitor and rule, so that its author sees whether it is loaded.</summary>
 internal static partial class SelectedParts
 {
     private const int ShownDigits = 8;

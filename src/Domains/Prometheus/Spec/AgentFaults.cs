@@ -24,7 +24,7 @@ internal static class AgentFaults
         "storage",
     ];
 
-    /// <summary>Of a field that a server has and agents do not; null of any other.</summary>
+    /// <summary>Returns the message for a field that only servers have. Null for any other field.</summary>
     public static string? WordsOfServers(string path) =>
         MonitoringFields.Table.Of("PrometheusSpec").Any(field => path == $"spec.{field.Name}")
             ? "only kind Prometheus has it: an agent keeps no history, evaluates no rules and answers no queries; remove it"

@@ -22,7 +22,7 @@ public sealed record MonitoringDocument(
     /// <summary>What runs as the sidecar where <c>spec.thanos.image</c> is absent, with the version as its tag.</summary>
     public const string DefaultThanosRepository = "quay.io/thanos/thanos";
 
-    /// <summary>Where it names a scrape class; null where it names none.</summary>
+    /// <summary>The place that names a scrape class. Null if it names none.</summary>
     public SourceLocation? NamesClassAt { get; init; }
 
     /// <summary>It runs something, a server or agents, and is no object that these select.</summary>

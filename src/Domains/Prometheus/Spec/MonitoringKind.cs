@@ -247,7 +247,9 @@ public sealed partial class MonitoringKind : DocumentKind
             _ => cluster is { } key && (name == $"{ShardNames.Of(key, 0)}-db" || IsOfRules(name, key)),
         };
 
-    /// <summary>Where the name of the Prometheus is long, they have a short one without it.</summary>
+    /// <summary>
+    /// Returns whether the name is that of a ConfigMap of rules. For a Prometheus with a long name, these have a short name without it.
+    /// </summary>
     private static bool IsOfRules(string name, ClusterKey cluster)
     {
         var start = $"{ShardNames.Of(cluster, 0)}-";

@@ -35,8 +35,8 @@ public sealed record PrometheusDocument(
     private Lazy<ImmutableSortedDictionary<string, string>>? _fields;
 
     /// <summary>
-    /// With those of all that it may select, as far as git tells. They are put together where somebody asks: it may be ten thousand
-    /// monitors, and most commits change none.
+    /// The document's fields with those of all that it may select, as far as git shows. They are collected on demand: there may be ten
+    /// thousand monitors, and most commits change none.
     /// </summary>
     public override ImmutableSortedDictionary<string, string> Fields => _fields?.Value ?? base.Fields;
 

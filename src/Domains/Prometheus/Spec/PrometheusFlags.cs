@@ -10,9 +10,9 @@ internal static class PrometheusFlags
     public static readonly ProgramFlags Prometheus = new("Prometheus", typeof(PrometheusFlags), "prometheus-flags.txt");
     public static readonly ProgramFlags Sidecar = new("Thanos", typeof(PrometheusFlags), "thanos-flags.txt");
 
-    /// <summary>With which an agent does not start: those of which <c>--help</c> says that they are for the server mode only.</summary>
+    /// <summary>Returns whether a flag is for server mode only, according to <c>--help</c>. An agent does not start with it.</summary>
     public static bool IsOfServers(string name) => OfServers.Any(start => name.StartsWith(start, StringComparison.Ordinal));
 
-    /// <summary>With which a server does not start.</summary>
+    /// <summary>Returns whether a flag is for agent mode only. A server does not start with it.</summary>
     public static bool IsOfAgents(string name) => Prometheus.TypeOf(name) == "agent";
 }

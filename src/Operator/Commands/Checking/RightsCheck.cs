@@ -21,7 +21,7 @@ internal sealed class RightsCheck(
     private const int AtOnce = 8;
 
     /// <summary>
-    /// Of what lies in no namespace, and of the objects that show clusters: without these something is missing, and no more.
+    /// Returns whether the operator works without a right: those outside namespaces, and those for the objects that show clusters.
     /// </summary>
     private static bool IsOptional(V1ResourceAttributes right) =>
         right is { Resource: "nodes" or "namespaces" } or { Group: "gitops-operator.dev" };

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>The cluster that a command is about: <c>etcd/orders</c>, <c>etcd/shop/orders</c>, or <c>etcd/orders -n shop</c>.</summary>
 internal sealed class ClusterArgument
 {
-    /// <summary>By which completion knows that names of clusters belong here.</summary>
+    /// <summary>Marks arguments that complete to cluster names.</summary>
     public const string Name = "cluster";
 
     private readonly Argument<string?> _cluster;

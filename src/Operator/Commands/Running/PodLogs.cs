@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary>What containers have written, line by line. Of several pods each line says of which it is.</summary>
 internal sealed class PodLogs(IKubernetes client, TextWriter output)
 {
-    /// <summary>By which a pod says which of its containers does its work, as for <c>kubectl logs</c>.</summary>
+    /// <summary>The annotation that names a pod's main container, as for <c>kubectl logs</c>.</summary>
     private const string DefaultContainer = "kubectl.kubernetes.io/default-container";
 
     public bool Follow { get; init; }

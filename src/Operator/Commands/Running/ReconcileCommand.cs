@@ -12,7 +12,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <summary><c>reconcile</c>: has the operator that runs poll and look now.</summary>
 internal static class ReconcileCommand
 {
-    /// <summary>By which completion knows that names of repositories and clusters belong here.</summary>
+    /// <summary>Marks arguments that complete to names of repositories and clusters.</summary>
     public const string Target = "target";
 
     /// <summary>The operator itself ends a request after 30 s.</summary>

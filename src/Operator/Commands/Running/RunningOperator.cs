@@ -28,7 +28,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     /// <summary>Between two questions of a command that waits.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Where the Lease is, if a configuration or the shards' common Lease says it.</summary>
+    /// <summary>The namespace and name of the Lease, if a configuration or the shards' common Lease gives them.</summary>
     private (string Namespace, string Name)? _leaseAt;
 
     private Kubernetes? _client;
@@ -78,7 +78,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
                 : null,
         };
 
-    /// <summary>Of the cluster in which the operator runs.</summary>
+    /// <summary>The client for the cluster in which the operator runs.</summary>
     public Kubernetes Client => _client ??= new(KubernetesAccess.Configuration(kubeconfig, context));
 
     private OperatorConnection Connection =>
@@ -91,7 +91,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
             time
         );
 
-    /// <summary>By which it is told things. Where it answers, it says itself which one that is.</summary>
+    /// <summary>Returns the ConfigMap through which the operator takes requests. An operator that answers names it itself.</summary>
     public OperatorConfigMap ConfigMapOf(WrittenStatus? status) =>
         status?.Operator?.ConfigMap?.Split('/') is [var @namespace, var name]
             ? new(Client, @namespace, name)

@@ -130,7 +130,7 @@ internal sealed partial class CustomResourceMirror
         await WriteAsync(cancellationToken);
     }
 
-    /// <summary>Of what another operator shows it matters only that it is there.</summary>
+    /// <summary>Returns what is cached of an object. Only its existence matters if another operator shows it.</summary>
     private CustomObject KeepOf(CustomObject item) =>
         item.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label ? new() { Metadata = item.Metadata } : item;
 
@@ -239,7 +239,7 @@ internal sealed partial class CustomResourceMirror
 
     private ClusterKey ClusterOf(CustomObject item) => new(_kind.Domain, item.Metadata.NamespaceProperty, item.Metadata.Name);
 
-    /// <summary>Of a cluster that was ours to show, is in no document any more, and is not there either.</summary>
+    /// <summary>Returns whether an object of ours shows a cluster that is in no document any more and does not exist either.</summary>
     private bool IsForgotten(CustomObject live) =>
         Ownership.IsOurs(live.Metadata, _owner)
         && live.GetAnnotation(ObjectLabels.RepositoryAnnotation) is { } repository

@@ -36,13 +36,13 @@ internal sealed class HttpEndpoint(
     private HttpServer? _server;
     private HttpServer? _health;
 
-    /// <summary>Where the page and metrics are, with their real port; null before they are.</summary>
+    /// <summary>The address of the page and the metrics, with the real port. Null until they are served.</summary>
     public Uri? Address => _server?.Address;
 
-    /// <summary>Where probes ask, with its real port; null before they can.</summary>
+    /// <summary>The address for probes, with the real port. Null until they are served.</summary>
     public Uri? HealthAddress => _health?.Address;
 
-    /// <summary>Where other replicas find page and webhooks; null where they cannot, or while it is not there.</summary>
+    /// <summary>The address at which other replicas reach page and webhooks. Null if they cannot, or until they are served.</summary>
     public Uri? PageAddress => Address is { } address ? options.PageAt(address) : null;
 
     public async Task StartAsync(CancellationToken cancellationToken)

@@ -4,7 +4,7 @@ using GitOpsOperator.Operator.Outputs.Viewers;
 
 namespace GitOpsOperator.Operator.Outputs.Http;
 
-/// <summary>Where the operator is seen, and what it shows there.</summary>
+/// <summary>The addresses at which the operator listens, and what it shows there.</summary>
 /// <param name="ConfigMap">Namespace and name of the one by whose annotations the operator is told things.</param>
 /// <param name="Listen">Of page and metrics; null where there is to be no endpoint at all.</param>
 /// <param name="ListenHealth">Of the probes; null where there is to be none.</param>

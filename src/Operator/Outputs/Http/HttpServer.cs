@@ -21,7 +21,7 @@ internal sealed class HttpServer : IAsyncDisposable
 
     private HttpServer(WebApplication web) => _web = web;
 
-    /// <summary>Where it listens, with its real port.</summary>
+    /// <summary>The address that it listens on, with the real port.</summary>
     public Uri Address => new(_web.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.First());
 
     /// <param name="maxConnections">At the same time; null: as many as come.</param>

@@ -68,9 +68,7 @@ public sealed record ClusterRow(ImmutableArray<ReportedCluster> Clusters)
 {
     public ClusterReport First => Clusters[0].Report;
 
-    /// <summary>
-    /// By which the row is known again when the page is asked for anew: that of its first cluster, which is in no other row.
-    /// </summary>
+    /// <summary>The key that identifies the row when the page is refreshed: that of its first cluster, which is in no other row.</summary>
     public string Key => $"{First.Cluster}";
 }
 

@@ -137,7 +137,7 @@ internal sealed class PageRoutes(
             Rollout = repository.Report.Rollout,
         });
 
-    /// <summary>Where another replica is active, it is the one that knows.</summary>
+    /// <summary>Forwards the request to the active replica if that is another one, since only it knows the state.</summary>
     private async ValueTask<object?> AskLeaderAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
     {
         var context = invocation.HttpContext;

@@ -162,7 +162,9 @@ internal sealed class WrittenReport
             ],
         };
 
-    /// <summary>With what changes by itself, and what git has in files of its own.</summary>
+    /// <summary>
+    /// Returns the report including values that change by themselves and those that the branch keeps in files of their own.
+    /// </summary>
     public static WrittenReport Complete(ClusterReport report)
     {
         var written = Of(report);

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Operator.Outputs.Reports;
 /// <summary>All that an operator knows, as it tells whoever asks: <c>GET /api/status</c>.</summary>
 internal sealed class WrittenStatus
 {
-    /// <summary>Of this form. A field that is new does not change it.</summary>
+    /// <summary>The version of this format. A new field does not change it.</summary>
     public const int CurrentVersion = 1;
 
     /// <summary>Not what is empty: most clusters have neither findings nor drift.</summary>
@@ -48,7 +48,7 @@ internal sealed class WrittenOperator
     /// <summary>When this process was started.</summary>
     public string? Started { get; set; }
 
-    /// <summary>Of several replicas, this is the active one. Another knows neither repositories nor clusters.</summary>
+    /// <summary>Whether this replica is the active one. A standby knows neither repositories nor clusters.</summary>
     public bool IsActive { get; set; }
 
     /// <summary>The replica that is active; null where none is elected, or none is known.</summary>

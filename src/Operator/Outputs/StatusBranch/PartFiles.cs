@@ -5,7 +5,7 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
-/// <summary>Of each part of a cluster, such as a monitor, whether it is at work: for whoever has merged it.</summary>
+/// <summary>The status files that tell the author of a part, such as a monitor, whether it is loaded.</summary>
 internal static class PartFiles
 {
     /// <summary>A forge shows no longer tables, and a cluster may have thousands of parts.</summary>

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Outputs.Viewers;
 /// <param name="Repositories">Names of those of which clusters, pull requests and errors are shown. Null: all.</param>
 internal sealed record Viewer(string TokenFile, ImmutableArray<string>? Repositories)
 {
-    /// <summary>Where nobody is named.</summary>
+    /// <summary>The viewer who sees everything, used when no viewers are configured.</summary>
     public static Viewer Everybody { get; } = new("", null);
 
     public bool SeesAll => Repositories is null;

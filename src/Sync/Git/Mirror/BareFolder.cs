@@ -10,7 +10,7 @@ internal sealed class BareFolder : IDisposable
 
     private const string LockFile = OwnPrefix + "lock";
 
-    /// <summary>In the repository's configuration: which repository and which refs it is a copy of.</summary>
+    /// <summary>The key in the copy's git configuration that names the repository and refs it was fetched from.</summary>
     private const string SourceKey = "gitops-operator.source";
 
     /// <summary>EWOULDBLOCK of Linux: another process has the file open.</summary>

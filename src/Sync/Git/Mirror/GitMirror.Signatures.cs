@@ -5,7 +5,8 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Where signatures are asked for, a revision counts only once this process has checked it: an earlier one may not have been asked to.
+/// Checks of signatures. If they are required, a revision counts only once this process has checked it: an earlier process may not have had
+/// to.
 /// </summary>
 public sealed partial class GitMirror
 {

@@ -251,7 +251,7 @@ public sealed partial class GitMirror : IDisposable
         }
     }
 
-    /// <summary>Where the file beside the copy is missing.</summary>
+    /// <summary>Reads the accepted revision from the copy itself, for when the file beside it is missing.</summary>
     private string? AcceptedInCopy()
     {
         try

@@ -15,7 +15,7 @@ internal sealed class LastChanges(int maxCommits)
 
     private readonly Lock _lock = new();
 
-    /// <summary>By path: a revision already walked from, the content there, and what was found.</summary>
+    /// <summary>The results by path: a revision already walked from, the content there, and what was found.</summary>
     private ImmutableDictionary<string, Known> _known = ImmutableDictionary<string, Known>.Empty;
 
     public ImmutableDictionary<string, string> Find(Repository repository, Commit start, IEnumerable<string> paths)

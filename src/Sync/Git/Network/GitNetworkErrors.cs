@@ -13,7 +13,7 @@ internal static partial class GitNetworkErrors
     /// <summary>A longer line is left out and not cut: half a token could not be told from other words.</summary>
     private const int MaxLineLength = 500;
 
-    /// <summary>In this order: the first that is found counts.</summary>
+    /// <summary>The texts that identify each kind of error. The first match counts.</summary>
     private static readonly (string Text, SyncErrorKind Kind)[] Kinds =
     [
         ("couldn't find remote ref", SyncErrorKind.RefMissing),

@@ -20,7 +20,7 @@ internal sealed partial class GitProgram(string file)
 
     private const int MaxOutputBytes = 64 * 1024;
 
-    /// <summary>Of what it says only the end is kept: the reason for a failure comes last.</summary>
+    /// <summary>The length of git's error output that is kept, from its end: the reason for a failure comes last.</summary>
     private const int MaxErrorLength = 16 * 1024;
 
     private bool _isVersionChecked;

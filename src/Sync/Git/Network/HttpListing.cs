@@ -20,7 +20,7 @@ internal sealed class HttpListing : IDisposable
 
     private readonly ConcurrentDictionary<(string? CaFile, string? Proxy), HttpClient> _clients = [];
 
-    /// <summary>Where repositories really are, by the URL that the configuration has: one that was renamed is redirected.</summary>
+    /// <summary>The real locations of repositories, keyed by the configured URL. A renamed repository is redirected.</summary>
     private readonly ConcurrentDictionary<string, HttpPlace> _places = [];
 
     /// <summary>Returns what is known of a repository since it was last asked for something; null where that has failed.</summary>

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 /// <param name="openPgpFile">Armored public keys; null: no OpenPGP key counts.</param>
 internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProvider time)
 {
-    /// <summary>Of what is no signature, or one of something else.</summary>
+    /// <summary>The message for something that is no signature, or the signature of something else.</summary>
     public const string Bad = "its signature is not of this commit";
 
     /// <returns>Why a commit or tag with this signature is not to be followed; null where it is.</returns>

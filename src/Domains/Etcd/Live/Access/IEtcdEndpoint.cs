@@ -26,7 +26,7 @@ public interface IEtcdEndpoint : IDisposable
     /// <summary>Whether values are kept that were written over since; compaction drops them.</summary>
     Task<bool> HasHistoryAsync(CancellationToken cancellationToken);
 
-    /// <summary>Where most keys are, as in <c>70 % are /registry/events/*</c>; null where that cannot be told.</summary>
+    /// <summary>Returns the prefix with most keys, as in <c>70 % are /registry/events/*</c>. Null if it cannot be determined.</summary>
     Task<string?> MostKeysAsync(CancellationToken cancellationToken);
 
     /// <summary>Drops all values that were written over, and returns once their room is free for others.</summary>

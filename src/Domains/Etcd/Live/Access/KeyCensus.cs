@@ -7,8 +7,8 @@ using Grpc.Core;
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>
-/// Where most keys of an etcd are. Groups are found by jumping from one to the next, and etcd counts each by its index alone, so that no
-/// value is read, however many there are.
+/// Finds the prefixes that most keys of an etcd have. Groups are found by jumping from one to the next, and etcd counts each by its index
+/// alone, so that no value is read, however many there are.
 /// </summary>
 internal sealed class KeyCensus(EtcdEndpoint endpoint, KV.KVClient keys)
 {

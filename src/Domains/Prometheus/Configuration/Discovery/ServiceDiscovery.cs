@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 /// <param name="Key">In the configuration.</param>
 internal sealed record ServiceDiscovery(string Field, string Key, params ImmutableArray<DiscoveryPart> Parts)
 {
-    /// <summary>In the order in which they stand in a job.</summary>
+    /// <summary>All service discoveries, in the order in which a job lists them.</summary>
     public static readonly ImmutableArray<ServiceDiscovery> All =
     [
         new("staticConfigs", "static_configs", Required("targets", "targets"), entry => entry.Rendered.Add("labels", Labels(entry))),

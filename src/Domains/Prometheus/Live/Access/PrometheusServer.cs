@@ -11,7 +11,7 @@ internal static class PrometheusServer
     /// <summary>One that answers inside its pod alone.</summary>
     public static readonly LocalServer Local = new(PrometheusNames.WebPort);
 
-    /// <summary>Where the web server's configuration lies with the files that it names, as with prometheus-operator.</summary>
+    /// <summary>The folder of the web server's configuration and the files that it names, the same as prometheus-operator's.</summary>
     public const string WebFolder = "/etc/prometheus/web_config";
 
     /// <summary>Null where the document says nothing of it.</summary>

@@ -13,7 +13,7 @@ internal sealed class FigureHistory
     /// <summary>One each <see cref="Interval"/>.</summary>
     public const int MaxPoints = 360;
 
-    /// <summary>Of more clusters, those that are known first have a history.</summary>
+    /// <summary>The number of clusters that have a history. Those that were known first get one.</summary>
     public const int MaxClusters = 2000;
 
     private const int MaxFigures = 6;
@@ -80,7 +80,9 @@ internal sealed class FigureHistory
         }
     }
 
-    /// <summary>Of members, the one with the most: it is the first to reach a limit, and the last to catch up.</summary>
+    /// <summary>
+    /// Returns a cluster's figures. The member with the highest value counts: it is the first to reach a limit, and the last to catch up.
+    /// </summary>
     private static IEnumerable<Figure> Figures(ClusterReport report) =>
         report
             .Members.SelectMany(member => member.Figures)
