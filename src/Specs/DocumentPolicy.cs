@@ -69,7 +69,7 @@ public sealed record DocumentPolicy
     {
         if (!Matches(Kinds, kind.Name))
         {
-            yield return Of(
+            yield return CreateFinding(
                 document,
                 "kind",
                 $"{kind.Name} may not be defined by this repository, only {Allowed(Kinds)}",
@@ -79,7 +79,7 @@ public sealed record DocumentPolicy
 
         if (!Matches(Namespaces, document.Key.Namespace))
         {
-            yield return Of(
+            yield return CreateFinding(
                 document,
                 "metadata.namespace",
                 $"{Shown.Quoted(document.Key.Namespace)} may not be used by this repository, only {Allowed(Namespaces)}",
@@ -89,7 +89,7 @@ public sealed record DocumentPolicy
 
         if (!Sees(document.Key.Namespace))
         {
-            yield return Of(
+            yield return CreateFinding(
                 document,
                 "metadata.namespace",
                 $"{Shown.Quoted(document.Key.Namespace)} is not seen by this operator, only {Allowed(VisibleNamespaces)}",
@@ -100,7 +100,7 @@ public sealed record DocumentPolicy
 
         if (document.DeletesVolumes && !VolumeDeletion)
         {
-            yield return Of(
+            yield return CreateFinding(
                 document,
                 "spec.deleteVolumes",
                 "volumes may not be deleted by this repository",
@@ -121,7 +121,7 @@ public sealed record DocumentPolicy
                     DocumentRules.PrivilegeNotAllowed.Id,
                     document.Key
                 )
-                : Of(
+                : CreateFinding(
                     document,
                     privilege.Field,
                     $"{Shown.Quoted(privilege.Value)} is {PodPrivileges.Names[privilege.Name]}, which this repository may not have",
@@ -133,7 +133,7 @@ public sealed record DocumentPolicy
 
         if (document.ServiceAccount is var (named, account) && !Matches(ServiceAccounts, account))
         {
-            yield return Of(
+            yield return CreateFinding(
                 document,
                 named,
                 $"pods of this repository may not run as service account {Shown.Quoted(account)}, only as {Allowed(ServiceAccounts)}",
@@ -143,7 +143,7 @@ public sealed record DocumentPolicy
 
         if (document.ImportedServer is var (importing, url) && !MayCall(url, isMerged: true))
         {
-            yield return Of(
+            yield return CreateFinding(
                 document,
                 importing,
                 $"{Shown.Quoted(url)} may not be taken over by this repository, "
@@ -156,7 +156,7 @@ public sealed record DocumentPolicy
 
         if (document.OpenService is var (opening, type) && !Matches(OpenServices, type))
         {
-            yield return Of(
+            yield return CreateFinding(
                 document,
                 opening,
                 $"clusters of this repository may not be reached by a Service of type {type}",
@@ -168,7 +168,7 @@ public sealed record DocumentPolicy
 
         foreach (var (field, image) in document.Images.Where(entry => !IsAllowed(entry.Image)))
         {
-            yield return Of(
+            yield return CreateFinding(
                 document,
                 field,
                 $"{Shown.Quoted(image)} may not be run by this repository, only images of {Allowed(Images)}",
@@ -177,7 +177,7 @@ public sealed record DocumentPolicy
         }
     }
 
-    private static Finding Of(
+    private static Finding CreateFinding(
         ClusterDocument document,
         string field,
         string message,

@@ -28,7 +28,7 @@ public sealed record Finding(
 
     /// <summary>As a line of a log.</summary>
     public override string ToString() =>
-        LogLine.Of(
+        LogLine.Sanitize(
             $"{Location}: {(Severity == FindingSeverity.Error ? "error" : "warning")}: "
                 + $"{(Field.Length == 0 ? "" : Field + ": ")}{Message} [{Rule}]"
         );

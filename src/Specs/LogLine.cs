@@ -9,7 +9,7 @@ namespace GitOpsOperator.Specs;
 public static partial class LogLine
 {
     /// <summary>The same to the eye: a zero-width space stands within what would begin a command.</summary>
-    public static string Of(string line) => Command().Replace(line, "$0\u200b");
+    public static string Sanitize(string line) => Command().Replace(line, "$0\u200b");
 
     [GeneratedRegex(@"(?<=^\s*):(?=:)|#(?=#[A-Za-z]*\[)", RegexOptions.CultureInvariant)]
     private static partial Regex Command();

@@ -22,7 +22,7 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
     /// <summary>Returns whether a document that is missing now may be in one of them.</summary>
     /// <param name="path">The file that it was in; null where nobody knows, empty where it was in none.</param>
     /// <param name="before">The files that such documents were in.</param>
-    public bool MayHold(string? path, IReadOnlySet<string> before)
+    public bool MayContain(string? path, IReadOnlySet<string> before)
     {
         if (IsEmpty || path is "")
         {
@@ -45,7 +45,7 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
         }
 
         var (there, files) = (now.Select(one => one.Key).ToHashSet(), before.Select(one => one.Location.Path).ToHashSet());
-        var kept = before.Where(one => !there.Contains(one.Key) && (broken.Contains(one.Key) || MayHold(one.Location.Path, files)));
+        var kept = before.Where(one => !there.Contains(one.Key) && (broken.Contains(one.Key) || MayContain(one.Location.Path, files)));
         return [.. now.Concat(kept).OrderBy(one => one.Key)];
     }
 

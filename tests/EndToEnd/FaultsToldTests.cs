@@ -208,8 +208,8 @@ public sealed class FaultsToldTests
         Says(seen, "plan", $"Waits [{rule}]: ", "(since 20", "Plan: waits, nothing is changed.");
         Assert.Matches($@"Blocked \d+[ms].* {rule} \d+[ms]", seen["page"]);
         Says(seen, "kubectl get", "phase: Blocked", $"rule: {rule} since: \"20", $"summary: {summary}");
-        Says(seen, "kubectl describe", "Events: ", $" Warning {ConditionReason.Of(rule)} ");
-        Says(seen, "Events", $" Warning {ConditionReason.Of(rule)} ");
+        Says(seen, "kubectl describe", "Events: ", $" Warning {ConditionReason.FromRule(rule)} ");
+        Says(seen, "Events", $" Warning {ConditionReason.FromRule(rule)} ");
         Says(seen, "status branch", "phase: Blocked since: 20", $"summary: {summary}");
         Says(seen, "commits", $"{summary}; {rule}: ");
         Says(seen, "metrics", $"rule=\"{rule}\"}} 1", "phase=\"blocked\"} 1", "gitops_operator_cluster_phase_timestamp_seconds{");

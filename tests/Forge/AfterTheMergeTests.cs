@@ -292,17 +292,17 @@ public sealed partial class AfterTheMergeTests
     public async Task What_was_reviewed_is_remembered_until_it_is_done()
     {
         await using var repository = await ReviewedAsync();
-        var reviewed = repository.ReviewedPlans.Of(Read(ReviewedRepository.Document(5)));
+        var reviewed = repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(5)));
         Assert.Equal(("pull request 7", true, 0, 0), (reviewed!.ReviewedIn, reviewed.Completes, reviewed.Replace, reviewed.Irreversible));
-        Assert.Null(repository.ReviewedPlans.Of(Read(ReviewedRepository.Document(4))));
+        Assert.Null(repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(4))));
 
         var commit = await repository.MergeAsync(7);
         await repository.PassAsync();
-        Assert.Equal(reviewed, repository.ReviewedPlans.Of(Read(ReviewedRepository.Document(5))));
+        Assert.Equal(reviewed, repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(5))));
 
         Report(repository, Follow(repository, commit), ClusterPhase.Converged, "5/5 healthy");
         await repository.PassAsync();
-        Assert.Null(repository.ReviewedPlans.Of(Read(ReviewedRepository.Document(5))));
+        Assert.Null(repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(5))));
     }
 
     [GitHubFact]
@@ -312,12 +312,12 @@ public sealed partial class AfterTheMergeTests
 
         repository.Propose(7, files: (File, ReviewedRepository.Document(4)));
         await repository.PassAsync();
-        Assert.Null(repository.ReviewedPlans.Of(Read(ReviewedRepository.Document(5))));
-        Assert.NotNull(repository.ReviewedPlans.Of(Read(ReviewedRepository.Document(4))));
+        Assert.Null(repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(5))));
+        Assert.NotNull(repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(4))));
 
         repository.Forge.Pulls[7]["state"] = "closed";
         await repository.PassAsync();
-        Assert.Null(repository.ReviewedPlans.Of(Read(ReviewedRepository.Document(4))));
+        Assert.Null(repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(4))));
     }
 
     private static ClusterDocument Read(string document) =>

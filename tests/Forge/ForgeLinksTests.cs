@@ -15,7 +15,7 @@ public sealed class ForgeLinksTests
     )]
     public void Pages_are_those_of_the_forge(string url, string? kind, string commit, string file)
     {
-        var links = ForgeLinks.Of(url, kind)!;
+        var links = ForgeLinks.FromUrl(url, kind)!;
         Assert.Equal((commit, file), (links.Commit("c"), links.File("c", "a/b c.yaml")));
     }
 
@@ -24,5 +24,5 @@ public sealed class ForgeLinksTests
     [InlineData("file:///srv/git/n.git", null)]
     [InlineData("https://git.example/o/n", null)]
     [InlineData("ssh://git@git.example:2222/o/n", "gitea")]
-    public void There_are_none_where_they_would_be_guessed(string url, string? kind) => Assert.Null(ForgeLinks.Of(url, kind));
+    public void There_are_none_where_they_would_be_guessed(string url, string? kind) => Assert.Null(ForgeLinks.FromUrl(url, kind));
 }

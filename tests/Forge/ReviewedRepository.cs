@@ -230,7 +230,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     private PullRequestPass NewPass() =>
         new(
-            new("default", "clusters", "main", [.. Trusted]) { Links = ForgeLinks.Of("https://github.com/acme/clusters.git", kind: null) },
+            new("default", "clusters", "main", [.. Trusted]) { Links = ForgeLinks.FromUrl("https://github.com/acme/clusters.git", kind: null) },
             NewForge(),
             _mirror,
             new(_mirror, Modules.AllKinds, DocumentPolicy.Everything),

@@ -15,7 +15,7 @@ public sealed class ApplyPatchTests
     {
         var map = new V1ConfigMap { Data = new Dictionary<string, string> { ["a"] = text } };
 
-        var body = (string)ApplyPatch.Of(map).Content;
+        var body = (string)ApplyPatch.Create(map).Content;
 
         Assert.Equal(text, KubernetesJson.Deserialize<V1ConfigMap>(body).Data["a"]);
         Assert.Equal(text.Contains("\U0001F525", StringComparison.Ordinal), body.Contains("\U0001F525", StringComparison.Ordinal));

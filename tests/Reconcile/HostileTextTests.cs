@@ -40,7 +40,7 @@ public sealed class HostileTextTests
 
     private static readonly Dictionary<string, Action<string>> Readers = new()
     {
-        ["the last words of a process"] = text => Assert.InRange(PodWords.ErrorIn(text).Length, 0, 400),
+        ["the last words of a process"] = text => Assert.InRange(PodMessages.ErrorIn(text).Length, 0, 400),
         ["what a tool says"] = text =>
             Assert.DoesNotContain("hunter2", SecretMask.Hide(SecretMask.Shorten(text, 1000), ["hunter2"]), StringComparison.Ordinal),
         ["a comment"] = text => MarkdownText.Escape(text),

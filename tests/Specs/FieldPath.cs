@@ -15,7 +15,7 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
 
     private static IEnumerable<FieldPath> Below(FieldTable table, ImmutableArray<FieldDefinition> above, string type) =>
         table
-            .Of(type)
+            .GetFields(type)
             .SelectMany(field =>
             {
                 var path = above.Add(field);
@@ -87,7 +87,7 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
     private JsonObject Minimal(string type) =>
         new(
             Table
-                .Of(type)
+                .GetFields(type)
                 .Where(field => field.IsRequired || field.Name == Compared)
                 .Select(field => KeyValuePair.Create(field.Name, Several(field).First()?.DeepClone()))
         );

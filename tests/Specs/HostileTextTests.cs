@@ -64,13 +64,13 @@ public sealed class HostileTextTests
 
     private static readonly Dictionary<string, Action<string>> ReadersOfValues = new()
     {
-        ["a line of a log"] = text => Assert.False(LogLine.Of(text).StartsWith("::", StringComparison.Ordinal)),
+        ["a line of a log"] = text => Assert.False(LogLine.Sanitize(text).StartsWith("::", StringComparison.Ordinal)),
         ["a duration"] = text => Duration.TryParse(text, out _),
         ["a quantity"] = text => Quantity.TryParse(text, out _),
         ["a host"] = text => HostName.Normalize(text),
         ["a name"] = text => MetadataStyle.Object.IsName(text),
         ["a label"] = text => KubernetesText.IsLabelValue(text),
-        ["a message"] = text => Assert.InRange(Shown.Of(text).Length, 0, 100),
+        ["a message"] = text => Assert.InRange(Shown.Shorten(text).Length, 0, 100),
     };
 
     public static TheoryData<string> OfDocuments => [.. Readers.Keys];

@@ -20,5 +20,5 @@ public sealed class LogLineTests
     [Theory]
     [InlineData("clusters/orders.yaml:3:5: error: C::D ## [x]")]
     [InlineData("## A title")]
-    public void Other_lines_stay_as_they_are(string line) => Assert.Equal(line, LogLine.Of(line));
+    public void Other_lines_stay_as_they_are(string line) => Assert.Equal(line, LogLine.Sanitize(line));
 }

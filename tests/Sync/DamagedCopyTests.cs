@@ -166,7 +166,7 @@ public sealed class DamagedCopyTests : IDisposable
     [InlineData("no error")]
     public void A_full_disk_is_no_damage(string said)
     {
-        Assert.IsType<IOException>(DamagedCopyException.Of("/state/mirror", new(said)));
+        Assert.IsType<IOException>(DamagedCopyException.FromError("/state/mirror", new(said)));
         Assert.Equal(SyncErrorKind.Local, GitNetworkErrors.From(said, isSsh: false, new()).Error);
         Assert.False(GitNetworkErrors.MayBeDamage(said));
     }

@@ -148,7 +148,7 @@ public sealed class SignatureTests : IDisposable
             "Two lines\n\nof text\n-----BEGIN SSH SIGNATURE-----\nAAAA\n-----END SSH SIGNATURE-----\n"
         );
 
-        var signature = GitSignature.Of(tag.Annotation)!;
+        var signature = GitSignature.FromTag(tag.Annotation)!;
 
         Assert.StartsWith("-----BEGIN SSH", signature.Text, StringComparison.Ordinal);
         Assert.Equal(_repository.Git(_repository.Work, "cat-file", "tag", "v1"), (signature.Signed + signature.Text).TrimEnd());

@@ -182,7 +182,7 @@ public sealed class SshTests : IDisposable
     [InlineData("ssh://git@host/~ana/x.git", "'~ana/x.git'")]
     [InlineData("git@host:team/x.git", "'/team/x.git'")]
     public void A_path_in_a_home_folder_reaches_the_server_without_a_slash_before_it(string url, string path) =>
-        Assert.Equal(path, SshCommand.Of(new() { Url = RepositoryUrl.Normalize(url) })[^1]);
+        Assert.Equal(path, SshCommand.Arguments(new() { Url = RepositoryUrl.Normalize(url) })[^1]);
 
     private Task<SshServer> StartAsync() => SshServer.StartAsync(_repository.Folder("sshd"), Token);
 

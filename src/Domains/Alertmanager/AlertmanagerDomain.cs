@@ -50,7 +50,7 @@ public sealed class AlertmanagerDomain : ClusterDomain<AlertmanagerDesired, Aler
         _observer = new(
             View,
             _endpoints,
-            ServerCertificates.Of(referenced),
+            ServerCertificates.FromReferences(referenced),
             new(services.Kubernetes, services.Time),
             new(services.Kubernetes),
             new(services.Kubernetes, View),
@@ -142,18 +142,18 @@ public sealed class AlertmanagerDomain : ClusterDomain<AlertmanagerDesired, Aler
         };
 
     /// <summary>As long as it is controlled, what it selects from in the cluster is watched.</summary>
-    protected override IDisposable Hold(AlertmanagerDesired desired) => _objects.Hold(takesFromCluster: null);
+    protected override IDisposable WatchReferences(AlertmanagerDesired desired) => _objects.Watch(takesFromCluster: null);
 
     /// <inheritdoc/>
     protected override async Task<AlertmanagerLive> ObserveAsync(AlertmanagerDesired desired, CancellationToken cancellationToken)
     {
-        using var hold = _objects.Hold(takesFromCluster: null);
+        using var hold = _objects.Watch(takesFromCluster: null);
         var live = await _observer.ObserveAsync(desired, cancellationToken);
         live = live with { Shards = live.WithRestarts(desired, Services.Restarts) };
         desired = desired.For(live);
         await _objects.WaitFreshAsync(takesFromCluster: null, cancellationToken);
         var rendered = live with { Rendered = await _assembly.RenderAsync(desired.Document, live, cancellationToken) };
-        rendered = ProcessWords.Mask(rendered, View.Secrets?.Find(desired.Cluster.Namespace, desired.Names.Configuration));
+        rendered = ProcessOutput.Mask(rendered, View.Secrets?.Find(desired.Cluster.Namespace, desired.Names.Configuration));
         return rendered with { Drifts = _detection.Look(desired, rendered) };
     }
 
@@ -200,7 +200,7 @@ public sealed class AlertmanagerDomain : ClusterDomain<AlertmanagerDesired, Aler
         AlertmanagerLive live,
         Decision<ServerStep> decision,
         string? note
-    ) => AlertmanagerReport.Of(desired.For(live), live, decision, note);
+    ) => AlertmanagerReport.Create(desired.For(live), live, decision, note);
 
     /// <inheritdoc/>
     protected override ImmutableArray<DriftEntry> ExplainDrift(AlertmanagerDesired desired, ImmutableArray<DriftEntry> entries) =>
@@ -212,5 +212,5 @@ public sealed class AlertmanagerDomain : ClusterDomain<AlertmanagerDesired, Aler
 
     /// <inheritdoc/>
     protected override object Facts(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>
-        AlertmanagerFacts.Of(desired.For(live), live);
+        AlertmanagerFacts.Capture(desired.For(live), live);
 }

@@ -213,7 +213,7 @@ public sealed class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
             )
             {
                 Reset(cluster);
-                return EtcdReport.Of(desired, live, decision, note: null).Certificates;
+                return EtcdReport.Create(desired, live, decision, note: null).Certificates;
             }
         }
     }
@@ -338,7 +338,7 @@ public sealed class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
 
     /// <inheritdoc/>
     protected override ClusterReport Report(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision, string? note) =>
-        EtcdReport.Of(desired, live, decision, note);
+        EtcdReport.Create(desired, live, decision, note);
 
     /// <inheritdoc/>
     protected override ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
@@ -361,7 +361,7 @@ public sealed class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
     {
         if (loss == Loss.Member)
         {
-            return LossForecast.Of(desired, live, places: null, EtcdHashes.Rendered.Remembering());
+            return LossForecast.Unfold(desired, live, places: null, EtcdHashes.Rendered.Remembering());
         }
 
         var places = new Dictionary<int, string>();
@@ -371,7 +371,7 @@ public sealed class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
             places[member.Index] = loss == Loss.Node ? $"node {node}" : $"zone {await ZoneAsync(node, cancellationToken)}";
         }
 
-        return LossForecast.Of(desired, live, places, EtcdHashes.Rendered.Remembering());
+        return LossForecast.Unfold(desired, live, places, EtcdHashes.Rendered.Remembering());
     }
 
     private async Task<string> ZoneAsync(string node, CancellationToken cancellationToken) =>

@@ -63,7 +63,7 @@ public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, Promethe
         var observer = new PrometheusObserver(
             View,
             _endpoints,
-            ServerCertificates.Of(referenced),
+            ServerCertificates.FromReferences(referenced),
             new(services.Kubernetes, services.Time),
             new(services.Kubernetes),
             new(services.Kubernetes, View),
@@ -171,7 +171,7 @@ public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, Promethe
     }
 
     /// <summary>As long as it is controlled, what it selects from in the cluster is watched.</summary>
-    protected override IDisposable Hold(PrometheusDesired desired) => _observation.Hold(desired.Document);
+    protected override IDisposable WatchReferences(PrometheusDesired desired) => _observation.WatchReferences(desired.Document);
 
     /// <inheritdoc/>
     protected override async Task<PrometheusLive> ObserveAsync(PrometheusDesired desired, CancellationToken cancellationToken)
@@ -225,7 +225,7 @@ public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, Promethe
             _bindings.Offer(desired.Cluster, live.Rendered.Selection);
         }
 
-        return PrometheusReport.Of(desired.For(live), live, decision, note);
+        return PrometheusReport.Create(desired.For(live), live, decision, note);
     }
 
     /// <inheritdoc/>
@@ -238,5 +238,5 @@ public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, Promethe
 
     /// <summary>Documents and configurations are left out: they are large, and may hold secrets.</summary>
     protected override object Facts(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
-        PrometheusFacts.Of(desired.For(live), live, decision, PrometheusHashes.Rendered);
+        PrometheusFacts.Capture(desired.For(live), live, decision, PrometheusHashes.Rendered);
 }

@@ -17,11 +17,11 @@ internal sealed class PrometheusObservation(
 )
 {
     /// <summary>Has watched what a document may select from, so that a change there is noticed, until the hold is disposed of.</summary>
-    public IDisposable Hold(PrometheusDocument document) => objects.Hold(document.TakesFromCluster);
+    public IDisposable WatchReferences(PrometheusDocument document) => objects.Watch(document.TakesFromCluster);
 
     public async Task<PrometheusLive> ObserveAsync(PrometheusDesired desired, CancellationToken cancellationToken)
     {
-        using var hold = objects.Hold(desired.Document.TakesFromCluster);
+        using var hold = objects.Watch(desired.Document.TakesFromCluster);
         var live = await observer.ObserveAsync(desired, cancellationToken);
         desired = desired.For(live);
         await objects.WaitFreshAsync(desired.Document.TakesFromCluster, cancellationToken);
@@ -29,7 +29,7 @@ internal sealed class PrometheusObservation(
         // Shards that were removed are kept, and need a configuration that lets them scrape nothing.
         var shards = Math.Max(desired.Shards, live.Shards.Select(shard => shard.Index + 1).DefaultIfEmpty(0).Max());
         var rendered = live with { Rendered = await assembly.RenderAsync(desired.Document, shards, live, cancellationToken) };
-        rendered = ProcessWords.Mask(rendered, view, desired);
+        rendered = ProcessOutput.Mask(rendered, view, desired);
         return rendered with { Drifts = detection.Look(desired, rendered) };
     }
 }

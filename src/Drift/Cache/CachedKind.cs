@@ -53,7 +53,7 @@ public sealed class CachedKind<T> : ICachedKind
     public T? Find(string @namespace, string name) => _objects.GetValueOrDefault(new(@namespace, name));
 
     /// <summary>Keeps the kind watched until the result is disposed of.</summary>
-    public IDisposable Hold()
+    public IDisposable Watch()
     {
         Count(1);
         return new Usage(this);
@@ -213,7 +213,7 @@ public sealed class CachedKind<T> : ICachedKind
             subscriber(item);
         }
 
-        ChangesOf(ObjectKey.Of(item)).Notify();
+        ChangesOf(ObjectKey.From(item)).Notify();
     }
 
     private ChangeSignal ChangesOf(ObjectKey key) => _changed[(int)((uint)key.GetHashCode() % (uint)_changed.Length)];

@@ -15,7 +15,7 @@ public sealed class CollectionSource<T> : IObjectSource
             keep,
             item =>
             {
-                var key = ObjectKey.Of(item);
+                var key = ObjectKey.From(item);
                 show(key, _reflector!.Now.Objects.GetValueOrDefault(key), item);
             }
         );

@@ -24,9 +24,9 @@ public sealed class JoinedSource<T> : IObjectSource
     public JoinedSource(ReflectorFactory reflectors, ApiCollection all, OwnerId owner, CacheContent content, Action<ObjectKey, T?, T> show)
     {
         (_ownerLabel, _content, _show) = (owner.Label, content, show);
-        _names = reflectors.Create<T>(all with { MetadataOnly = true }, Pruning.Name, item => Decide(ObjectKey.Of(item), item));
+        _names = reflectors.Create<T>(all with { MetadataOnly = true }, Pruning.Name, item => Decide(ObjectKey.From(item), item));
         _owned = content.OwnedObjects
-            ? reflectors.Create<T>(all.OwnedBy(owner), Pruning.Whole, item => Decide(ObjectKey.Of(item), item))
+            ? reflectors.Create<T>(all.OwnedBy(owner), Pruning.Whole, item => Decide(ObjectKey.From(item), item))
             : null;
         _bodies = new(reflectors, all.Resource, (key, item) => Decide(key, item));
         Synced = SyncedAsync();

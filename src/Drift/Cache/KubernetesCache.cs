@@ -123,7 +123,7 @@ public sealed class KubernetesCache
             if (isAlwaysWatched)
             {
                 // This is never disposed of: the kind is watched as long as the cache runs.
-                added.Hold();
+                added.Watch();
             }
 
             _kinds.Add(resource.Kind, known = added);

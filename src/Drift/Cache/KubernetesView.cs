@@ -160,7 +160,7 @@ public sealed class KubernetesView
 
     private void NoteUnreadable(IKubernetesObject<V1ObjectMeta> item)
     {
-        var id = (item.GetType(), ObjectKey.Of(item));
+        var id = (item.GetType(), ObjectKey.From(item));
         if (ObjectReading.FaultOf(item) is not null && IsThere(item))
         {
             _unreadable[id] = item;

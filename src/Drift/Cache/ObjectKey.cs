@@ -6,7 +6,7 @@ namespace GitOpsOperator.Drift.Cache;
 /// <summary>Namespace and name of an object.</summary>
 public readonly record struct ObjectKey(string Namespace, string Name)
 {
-    public static ObjectKey Of(IKubernetesObject<V1ObjectMeta> item) => new(item.Metadata.NamespaceProperty ?? "", item.Metadata.Name);
+    public static ObjectKey From(IKubernetesObject<V1ObjectMeta> item) => new(item.Metadata.NamespaceProperty ?? "", item.Metadata.Name);
 
     public override string ToString() => $"{Namespace}/{Name}";
 }

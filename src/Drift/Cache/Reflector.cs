@@ -156,7 +156,7 @@ public sealed partial class Reflector<T>(
             var page = await reader.ListAsync<T>(collection, next, cancellationToken);
             foreach (var item in page.Items)
             {
-                found[ObjectKey.Of(item)] = keep(item);
+                found[ObjectKey.From(item)] = keep(item);
             }
 
             (version, next) = (page.Version, page.Continue);
@@ -234,7 +234,7 @@ public sealed partial class Reflector<T>(
             return;
         }
 
-        var (key, kept) = (ObjectKey.Of(line.Item), keep(line.Item));
+        var (key, kept) = (ObjectKey.From(line.Item), keep(line.Item));
         var objects = _copy.Objects;
         _copy = new(line.Type == WatchEventType.Deleted ? objects.Remove(key) : objects.SetItem(key, kept), _resumeAt);
         changed(kept);

@@ -26,7 +26,7 @@ public sealed class WatchedConfigMap
     }
 
     /// <summary>Watches a ConfigMap without a cache.</summary>
-    public static WatchedConfigMap Of(
+    public static WatchedConfigMap Create(
         ApiConnection connection,
         string @namespace,
         string name,

@@ -47,7 +47,7 @@ internal sealed class BulkChangeLimit(int limit)
         : $"{changed} clusters are changed and {left} no longer defined";
 
     private static string Digest(IEnumerable<ClusterDocument> changed, IEnumerable<ClusterKey> left) =>
-        ContentDigest.Of(
+        ContentDigest.Compute(
             changed
                 .OrderBy(document => document.Key)
                 .SelectMany(document =>

@@ -31,7 +31,7 @@ internal sealed class ClusterOwners(
             return null;
         }
 
-        return scopes.Of(origin, cluster) switch
+        return scopes.Find(origin, cluster) switch
         {
             null =>
                 $"{cluster} was made from {origin.Repository}, which this operator does not follow; if that is where this repository was "
@@ -55,7 +55,7 @@ internal sealed class ClusterOwners(
     /// <summary>Returns whether the cluster's objects name another URL, or a folder that another entry of the configuration has.</summary>
     /// <param name="repository">By its name.</param>
     public bool IsMadeElsewhere(ClusterKey cluster, string repository, string url) =>
-        made.TryGetValue(cluster, out var origin) && (origin.Repository != url || scopes.Of(origin)?.Name != repository);
+        made.TryGetValue(cluster, out var origin) && (origin.Repository != url || scopes.Find(origin)?.Name != repository);
 
     private static string BelongsTo(ClusterKey cluster, string owner) =>
         $"{cluster} belongs to the repository '{owner}'; to hand it over, remove its document there, and this one is taken as soon as "

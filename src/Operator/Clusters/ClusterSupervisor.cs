@@ -34,7 +34,7 @@ internal sealed class ClusterSupervisor(
     {
         get
         {
-            var made = _domains.Values.SelectMany(domain => domain.Made).ToDictionary();
+            var made = _domains.Values.SelectMany(domain => domain.KnownOrigins).ToDictionary();
             lock (_lock)
             {
                 return new(scopes, _clusters.ToDictionary(entry => entry.Key, entry => entry.Value.Repository), made, known);
@@ -77,7 +77,7 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>The clusters that a repository has, with the file in which each was last defined; null where it was in none yet.</summary>
-    public IReadOnlyDictionary<ClusterKey, string?> Of(string repository)
+    public IReadOnlyDictionary<ClusterKey, string?> ListByRepository(string repository)
     {
         lock (_lock)
         {
@@ -90,8 +90,8 @@ internal sealed class ClusterSupervisor(
     /// <summary>What runs of a repository's clusters, whether it defines them or not.</summary>
     public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> RunningFrom(string repository) =>
         _domains
-            .Values.SelectMany(domain => domain.Running)
-            .Where(running => scopes.Of(running.Value, running.Key)?.Name == repository && _shard.Has(running.Key));
+            .Values.SelectMany(domain => domain.ManagedClusters)
+            .Where(running => scopes.Find(running.Value, running.Key)?.Name == repository && _shard.Has(running.Key));
 
     /// <summary>Another operator of the same id manages it.</summary>
     public bool IsOfAnotherShard(ClusterKey cluster) => !_shard.Has(cluster);

@@ -16,5 +16,5 @@ internal sealed record RepositoryScope(string Name, string Url, string Path, Imm
     public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
 
     /// <summary>Whether a file, given from the repository's root, is within the folder.</summary>
-    public bool Holds(string file) => Path.Length == 0 || file == Path || file.StartsWith($"{Path}/", StringComparison.Ordinal);
+    public bool Contains(string file) => Path.Length == 0 || file == Path || file.StartsWith($"{Path}/", StringComparison.Ordinal);
 }

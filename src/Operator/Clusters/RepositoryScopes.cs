@@ -20,10 +20,10 @@ internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scope
     /// now. Null where nothing of that repository is followed.
     /// </summary>
     /// <param name="cluster">An origin names no branch, so two branches are told apart by the namespaces that they allow.</param>
-    public RepositoryScope? Of(ClusterOrigin origin, ClusterKey? cluster = null)
+    public RepositoryScope? Find(ClusterOrigin origin, ClusterKey? cluster = null)
     {
         var ofRepository = _byUrl.GetOrAdd(origin.Repository, Following);
-        return ofRepository.Where(scope => scope.Holds(origin.Path)).MaxBy(scope => (scope.Path.Length, Reaches(scope)))
+        return ofRepository.Where(scope => scope.Contains(origin.Path)).MaxBy(scope => (scope.Path.Length, Reaches(scope)))
             ?? ofRepository.FirstOrDefault();
 
         bool Reaches(RepositoryScope scope) => cluster is { } key && scope.Policy.Reaches(key.Namespace);

@@ -16,9 +16,9 @@ internal sealed class UnreadDomain(string domain, string why) : IClusterDomain
 
     public ViewAge? Stale => null;
 
-    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> Running => FrozenDictionary<ClusterKey, ClusterOrigin>.Empty;
+    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters => FrozenDictionary<ClusterKey, ClusterOrigin>.Empty;
 
-    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> Made => Running;
+    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins => ManagedClusters;
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

@@ -22,8 +22,8 @@ internal sealed record ClusterAnswers(IReadOnlyCollection<CommandAnswer> Answers
 
     public ExitCode Code =>
         ExitRule.Worst([
-            ExitRule.Of(Findings),
-            .. Answers.Select(ExitRule.Of),
+            ExitRule.CodeFor(Findings),
+            .. Answers.Select(ExitRule.CodeFor),
             Unknown.IsEmpty ? ExitCode.Success : ExitCode.Error,
             LeftOut.IsEmpty ? ExitCode.Success : ExitCode.Blocked,
             Waiting.IsEmpty ? ExitCode.Success : ExitCode.Progressing,

@@ -24,7 +24,7 @@ internal static class CommandLine
         }
 
         var parsed = root.Parse(arguments);
-        if (UsageError.Of(parsed) is { } error)
+        if (UsageError.Find(parsed) is { } error)
         {
             await invocation.Error.WriteLineAsync(error);
             return (int)ExitCode.Error;

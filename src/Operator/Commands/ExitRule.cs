@@ -29,10 +29,10 @@ internal static class ExitRule
         return all.Overlaps(ByWeight) ? ByWeight.First(all.Contains) : ExitCode.Success;
     }
 
-    public static ExitCode Of(IEnumerable<Finding> findings) =>
+    public static ExitCode CodeFor(IEnumerable<Finding> findings) =>
         findings.Any(finding => finding.Severity == FindingSeverity.Error) ? ExitCode.Blocked : ExitCode.Success;
 
-    public static ExitCode Of(CommandAnswer answer) =>
+    public static ExitCode CodeFor(CommandAnswer answer) =>
         answer switch
         {
             { IsUnmanaged: true } => ExitCode.Unmanaged,
@@ -43,7 +43,7 @@ internal static class ExitRule
         };
 
     /// <summary>Returns whether a cluster is as git says. One that may not be changed is not known to be.</summary>
-    public static ExitCode Of(ClusterReport report) =>
+    public static ExitCode CodeFor(ClusterReport report) =>
         report.Phase switch
         {
             ClusterPhase.Converged when report.LeftOut.IsEmpty => ExitCode.Success,

@@ -59,7 +59,7 @@ internal static class ExplainCommand
                     return await ExplainDocumentsAsync(explained, named, documents, isJson, parsed, cancellationToken);
                 }
 
-                if (ClusterSelection.Of(named, @namespace: null).Cluster is not { } key)
+                if (ClusterSelection.Parse(named, @namespace: null).Cluster is not { } key)
                 {
                     throw new CommandException($"'{named}' names no cluster; one is named as in etcd/orders");
                 }
@@ -144,11 +144,11 @@ internal static class ExplainCommand
             var status = await one.ReadAsync(cancellationToken);
             if (status.Reports.FirstOrDefault(report => report.Cluster == cluster) is { } report)
             {
-                return $"{StatusText.Of(report, status.At, colors)}\n{await one.ExplainAsync(cluster, cancellationToken)}";
+                return $"{StatusText.Format(report, status.At, colors)}\n{await one.ExplainAsync(cluster, cancellationToken)}";
             }
 
             // Says which clusters the operator knows.
-            return canLook ? null : new ClusterSelection(cluster, null).Of(status).Single().Cluster;
+            return canLook ? null : new ClusterSelection(cluster, null).Select(status).Single().Cluster;
         }
         catch (CommandException unanswered) when (canLook)
         {

@@ -62,7 +62,7 @@ internal sealed class FolderPlace
     public RepositoryConfiguration? FindRepository(string file)
     {
         var inRepository = _isFile ? _path : $"{_path}/{file}".TrimStart('/');
-        return _repositories.FirstOrDefault(repository => repository.Scope.Holds(inRepository));
+        return _repositories.FirstOrDefault(repository => repository.Scope.Contains(inRepository));
     }
 
     /// <summary>Returns whether the document that defines a live cluster belongs into the folder.</summary>
@@ -70,6 +70,6 @@ internal sealed class FolderPlace
         cluster.Path is { } file
         && (_path.Length == 0 || file == _path || file.StartsWith($"{_path}/", StringComparison.Ordinal))
         && _repositories.Any(repository =>
-            repository.Scope.Holds(file) && (cluster.Repository is null || cluster.Repository == repository.Name)
+            repository.Scope.Contains(file) && (cluster.Repository is null || cluster.Repository == repository.Name)
         );
 }

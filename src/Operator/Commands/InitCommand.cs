@@ -34,7 +34,7 @@ internal static partial class InitCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var key = ClusterSelection.Of(parsed.GetRequiredValue(cluster), @namespace: null).Cluster!.Value;
+                var key = ClusterSelection.Parse(parsed.GetRequiredValue(cluster), @namespace: null).Cluster!.Value;
                 var template = Find(templates, key.Domain);
                 var text = Regex.Replace(
                     template.Text(),

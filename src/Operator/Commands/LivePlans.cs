@@ -81,7 +81,7 @@ internal sealed class LivePlans(LiveLook look, Loss? loss)
     }
 
     private DocumentSource WithRenaming(ClusterDocument document, DocumentSource source, HashSet<ClusterKey> defined) =>
-        RenamedClusters.FormerOf(document, defined, look.Domains[document.Key.Domain].Made) is { } former
+        RenamedClusters.FormerOf(document, defined, look.Domains[document.Key.Domain].KnownOrigins) is { } former
             ? source with
             {
                 Note = RenamedClusters.Explain(document.Key, former),
@@ -90,7 +90,7 @@ internal sealed class LivePlans(LiveLook look, Loss? loss)
 
     /// <summary>Names the file that was planned, also where the same is in force from a commit.</summary>
     private static PlanView Named(PlanView view, ClusterDocument document, DocumentSource source) =>
-        PlanView.Of(view.Forecast with { Source = $"{document.Location.Path}:{document.Location.Line}", Commit = source.Commit }, source);
+        PlanView.Create(view.Forecast with { Source = $"{document.Location.Path}:{document.Location.Line}", Commit = source.Commit }, source);
 
     private static PlanView Stopped(PlanView view, DocumentSource source, IReadOnlyDictionary<ClusterKey, ClusterReport> stopped) =>
         stopped.GetValueOrDefault(view.Cluster) is { Blocker: { } blocker } report && report.Revision == source.Commit

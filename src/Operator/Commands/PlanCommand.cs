@@ -142,7 +142,7 @@ internal static class PlanCommand
 
     private static void Write(ClusterAnswers answers, string output, TerminalColors colors)
     {
-        var text = AnswerOutput.Write(answers, output, "\n\n", answer => ColoredText.Of(answer.Verdict, answer.Text, colors));
+        var text = AnswerOutput.Write(answers, output, "\n\n", answer => ColoredText.Format(answer.Verdict, answer.Text, colors));
         Console.Write(text.Length == 0 ? "" : $"{text}\n");
     }
 }

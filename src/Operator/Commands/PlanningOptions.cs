@@ -36,7 +36,7 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         }
 
         var configuration = _configuration.ReadOver(parsed, "", [], isWhole: false);
-        return new(_operator.IsNamed(parsed) ? _operator.Find(parsed, id, configuration.Kubeconfig) : RunningOperator.Of(configuration));
+        return new(_operator.IsNamed(parsed) ? _operator.Find(parsed, id, configuration.Kubeconfig) : RunningOperator.FromConfiguration(configuration));
     }
 
     /// <summary>

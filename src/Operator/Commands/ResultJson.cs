@@ -22,7 +22,7 @@ internal static class ResultJson
 
     public static string Write(IEnumerable<Finding> findings, params IEnumerable<(string Name, JsonNode? Value)> parts)
     {
-        var result = new JsonObject { ["version"] = Version, ["findings"] = new JsonArray([.. findings.Select(Of)]) };
+        var result = new JsonObject { ["version"] = Version, ["findings"] = new JsonArray([.. findings.Select(Serialize)]) };
         foreach (var (name, value) in parts)
         {
             result[name] = value;
@@ -33,7 +33,7 @@ internal static class ResultJson
 
     public static JsonArray Texts(IEnumerable<string> texts) => new([.. texts.Select(text => JsonValue.Create(text))]);
 
-    private static JsonObject Of(Finding finding) =>
+    private static JsonObject Serialize(Finding finding) =>
         new()
         {
             ["severity"] = finding.Severity == FindingSeverity.Error ? "error" : "warning",

@@ -19,7 +19,7 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
 
     public ExitCode Code =>
         ExitRule.Worst([
-            ExitRule.Of(Review.Findings),
+            ExitRule.CodeFor(Review.Findings),
             Review.Blocker is null && Review.Held is null && Review.LeftOut.IsEmpty ? ExitCode.Success : ExitCode.Blocked,
             .. Review.Clusters.Select(CodeOf),
         ]);
@@ -43,7 +43,7 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
             {
                 "json" => ResultJson.Write(
                     Findings,
-                    ("verdict", JsonValue.Create(ReviewWords.Verdict(Review))),
+                    ("verdict", JsonValue.Create(ReviewMessages.Verdict(Review))),
                     ("clusters", new JsonArray([.. Json().Select(plan => JsonNode.Parse(plan))])),
                     ("notCompared", ResultJson.Texts(Unplanned))
                 ) + "\n",
@@ -112,7 +112,7 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
     private string Text(TerminalColors colors) =>
         string.Concat(Review.Clusters.Where(cluster => cluster.Error is null).Select(cluster => TextOf(cluster, colors) + "\n"))
         + string.Concat(Review.Waves.Select(wave => $"{wave}\n"))
-        + $"{ReviewWords.Verdict(Review)}.\n";
+        + $"{ReviewMessages.Verdict(Review)}.\n";
 
     private static string TextOf(ClusterReview cluster, TerminalColors colors)
     {
@@ -122,7 +122,7 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
         }
 
         return cluster.Plan is { } plan
-            ? ColoredText.Of(plan.Verdict, PlanText.Write(plan), colors)
+            ? ColoredText.Format(plan.Verdict, PlanText.Write(plan), colors)
             : $"{cluster.Cluster}\n{string.Concat(cluster.Fields.Select(field => $"  {Line(field)}\n"))}";
     }
 

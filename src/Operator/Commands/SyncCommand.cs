@@ -105,7 +105,7 @@ internal static class SyncCommand
             await Console.Error.WriteLineAsync($"{repository.Name}: {repository.Report.Error}");
         }
 
-        var reports = state.Repositories.All.SelectMany(repository => state.Clusters.Of(repository.Name)).ToList();
+        var reports = state.Repositories.All.SelectMany(repository => state.Clusters.ListByRepository(repository.Name)).ToList();
         foreach (var report in reports)
         {
             Console.WriteLine(
@@ -121,7 +121,7 @@ internal static class SyncCommand
 
         var clusters = services.GetRequiredService<ClusterSupervisor>();
         var unseen = state
-            .Repositories.All.SelectMany(repository => clusters.Of(repository.Name).Keys)
+            .Repositories.All.SelectMany(repository => clusters.ListByRepository(repository.Name).Keys)
             .Except(reports.Select(report => report.Cluster))
             .Order()
             .ToList();
@@ -144,9 +144,9 @@ internal static class SyncCommand
         // A cluster that its document suspends, and one without a document, are left alone as git says.
         return ExitRule.Worst([
             .. state.Repositories.All.Select(repository =>
-                repository.Report.Error is null ? ExitRule.Of(repository.Report.Findings) : ExitCode.Error
+                repository.Report.Error is null ? ExitRule.CodeFor(repository.Report.Findings) : ExitCode.Error
             ),
-            .. reports.Where(report => report.Phase is not (ClusterPhase.Suspended or ClusterPhase.Orphaned)).Select(ExitRule.Of),
+            .. reports.Where(report => report.Phase is not (ClusterPhase.Suspended or ClusterPhase.Orphaned)).Select(ExitRule.CodeFor),
             .. unseen.Select(_ => ExitCode.Progressing),
         ]);
     }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Operator.Commands;
 internal static partial class UsageError
 {
     /// <returns>Null where nothing is.</returns>
-    public static string? Of(ParseResult parsed)
+    public static string? Find(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
         var unknown = MisspeltOption(parsed) ?? (parsed.UnmatchedTokens is [var first, ..] ? first : null);
@@ -46,7 +46,7 @@ internal static partial class UsageError
             : command.Subcommands.Count > 0 ? "command"
             : "argument";
         return $"unknown {what} '{token}'"
-            + (NearestName.Of(token, [.. known]) is { Length: > 0 } nearest ? $"; did you mean {nearest}?" : "");
+            + (NearestName.Find(token, [.. known]) is { Length: > 0 } nearest ? $"; did you mean {nearest}?" : "");
     }
 
     [GeneratedRegex(@"\s+")]

@@ -108,7 +108,7 @@ internal static class ValidateCommand
         {
             foreach (var finding in findings)
             {
-                await output.WriteLineAsync(ColoredText.Of(finding, colors).AsMemory(), cancellationToken);
+                await output.WriteLineAsync(ColoredText.Format(finding, colors).AsMemory(), cancellationToken);
             }
 
             foreach (var unread in checks.Select(check => check.Unread).OfType<string>())
@@ -117,8 +117,8 @@ internal static class ValidateCommand
             }
 
             await output.WriteLineAsync(
-                $"{ReviewWords.Count(state.Documents.Length, "cluster")} in {ReviewWords.Count(read.Files.Length, "file")}: "
-                    + $"{ReviewWords.Count(errors, "error")}, {ReviewWords.Count(findings.Length - errors, "warning")}"
+                $"{ReviewMessages.Count(state.Documents.Length, "cluster")} in {ReviewMessages.Count(read.Files.Length, "file")}: "
+                    + $"{ReviewMessages.Count(errors, "error")}, {ReviewMessages.Count(findings.Length - errors, "warning")}"
             );
         }
 
@@ -134,6 +134,6 @@ internal static class ValidateCommand
             return ExitCode.Error;
         }
 
-        return ExitRule.Of(findings);
+        return ExitRule.CodeFor(findings);
     }
 }

@@ -71,7 +71,7 @@ internal sealed partial class LeaseElection(
 
     /// <summary>
     /// Renews until the Lease is found to be another's, and then returns. An API server that does not answer is no such finding:
-    /// <see cref="LeadershipState.Holds"/> ends by itself, and comes back only by a renewal of the very version that was last written.
+    /// <see cref="LeadershipState.IsLeader"/> ends by itself, and comes back only by a renewal of the very version that was last written.
     /// </summary>
     public async Task KeepAsync(CancellationToken cancellationToken)
     {
@@ -93,7 +93,7 @@ internal sealed partial class LeaseElection(
             catch (Exception error) when (LeaseCalls.IsTransient(error) && !cancellationToken.IsCancellationRequested)
             {
                 pause = terms.RenewRetryInterval;
-                LogNotRenewed(terms.Namespace, terms.Name, leadership.Holds, error.Message);
+                LogNotRenewed(terms.Namespace, terms.Name, leadership.IsLeader, error.Message);
             }
         }
     }

@@ -32,7 +32,7 @@ internal static class ClusterServices
             new KnownRepositories(
                 configuration.Repositories.Select(repository => new KnownRepository(repository.Name, repository.Url)
                 {
-                    Links = ForgeLinks.Of(repository.Url, repository.PullRequests?.Forge),
+                    Links = ForgeLinks.FromUrl(repository.Url, repository.PullRequests?.Forge),
                 })
             )
         );

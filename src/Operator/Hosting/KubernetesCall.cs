@@ -5,7 +5,7 @@ namespace GitOpsOperator.Operator.Hosting;
 /// </summary>
 internal static class KubernetesCall
 {
-    public static (string Verb, string Resource) Of(string method, Uri? uri)
+    public static (string Verb, string Resource) Classify(string method, Uri? uri)
     {
         var parts = (uri?.AbsolutePath ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
         var rest = parts switch

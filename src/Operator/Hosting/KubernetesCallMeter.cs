@@ -28,7 +28,7 @@ internal sealed class KubernetesCallMeter(TimeProvider time) : DelegatingHandler
         }
         finally
         {
-            var (verb, resource) = KubernetesCall.Of(request.Method.Method, request.RequestUri);
+            var (verb, resource) = KubernetesCall.Classify(request.Method.Method, request.RequestUri);
             Calls.Record(time.GetElapsedTime(sent).TotalSeconds, new("verb", verb), new("resource", resource), new("code", code));
         }
     }

@@ -184,7 +184,7 @@ internal static class RepositoryServices
                 [.. pulls.TrustedAuthors]
             )
             {
-                Links = ForgeLinks.Of(repository.Url, pulls.Forge),
+                Links = ForgeLinks.FromUrl(repository.Url, pulls.Forge),
                 PageUrl = configuration.Http.PageUrl is { Length: > 0 } page ? page : null,
             },
             ForgeFactory.Open(forge, provider.GetRequiredService<TimeProvider>()),

@@ -25,7 +25,7 @@ internal sealed partial class KnownPulls(string repository, TimeProvider time, I
     public async Task LookAsync(int number, string? head, Func<KnownPull, Task> look)
     {
         var known = _pulls.TryGetValue(number, out var before) ? before : _pulls[number] = new();
-        if (known.Pause is { } pause && pause.Holds(head, time.GetUtcNow()))
+        if (known.Pause is { } pause && pause.IsActive(head, time.GetUtcNow()))
         {
             return;
         }

@@ -23,7 +23,7 @@ internal sealed partial class MergeQueue(
 
     public async Task LookAsync(string target, CancellationToken cancellationToken)
     {
-        if (_pause?.Holds(null, time.GetUtcNow()) == true)
+        if (_pause?.IsActive(null, time.GetUtcNow()) == true)
         {
             return;
         }
@@ -79,7 +79,7 @@ internal sealed partial class MergeQueue(
 
         // Who has put it there may write to the branch, whoever wrote it.
         var review = await reviewer.ReviewAsync(proposal, withoutLiveState: null, cancellationToken);
-        var status = new CommitStatus(settings.StatusContext, StateOf(review), ReviewWords.Verdict(review), null)
+        var status = new CommitStatus(settings.StatusContext, StateOf(review), ReviewMessages.Verdict(review), null)
         {
             Findings = forge.ShowsFindings ? review.Findings : [],
         };

@@ -10,7 +10,7 @@ internal sealed class PlanComments(IForge forge, string start, TimeProvider time
     private static readonly TimeSpan TimeToCheck = TimeSpan.FromMinutes(10);
 
     /// <param name="write">Gives the text; its argument is the room that there is, in characters.</param>
-    public PlanComment Of(Func<int, string> write) => new(start, write(forge.MaxCommentLength - PlanComment.MaxMarkerLength));
+    public PlanComment Render(Func<int, string> write) => new(start, write(forge.MaxCommentLength - PlanComment.MaxMarkerLength));
 
     /// <returns>Null where there is none.</returns>
     public Task<ForgeComment?> FindAsync(int number, CancellationToken cancellationToken) =>

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClusters clusters, Review? review)
 {
     /// <param name="merged">What the merge has changed, with the documents as the merge commit has them.</param>
-    public MergeProgress Of(string mergeCommit, Proposal merged)
+    public MergeProgress Evaluate(string mergeCommit, Proposal merged)
     {
         if (clusters.Followed is not { } followed || !mirror.Contains(followed, mergeCommit))
         {
@@ -26,7 +26,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         var commits = mirror.LastCommitsThatChanged(followed, files);
         return new(
             mergeCommit,
-            [.. merged.Changes.Select(change => Of(change, followed, newest.GetValueOrDefault(change.Cluster), commits))]
+            [.. merged.Changes.Select(change => Evaluate(change, followed, newest.GetValueOrDefault(change.Cluster), commits))]
         )
         {
             Errors = documents.ErrorsLeft(merged, followed),
@@ -35,7 +35,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
 
     /// <param name="newest">The cluster's document at the revision that is followed. Null if that has none that can be used.</param>
     /// <param name="commits">The last commit that changed each file.</param>
-    private ClusterProgress Of(ProposedChange change, string followed, ClusterDocument? newest, ImmutableDictionary<string, string> commits)
+    private ClusterProgress Evaluate(ProposedChange change, string followed, ClusterDocument? newest, ImmutableDictionary<string, string> commits)
     {
         if (change.Document is not { } document)
         {
@@ -62,11 +62,11 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         if (AdmissionBlockers.IsOne(report.Blocker?.Rule))
         {
             // Its time has not come, as was said before the merge. Nothing is worse than it was then.
-            return new(change.Cluster, StageOfHeld(report.Blocker!), report.Summary, Remaining: report.Remaining, Blocker: report.Blocker);
+            return new(change.Cluster, StageOfPostponed(report.Blocker!), report.Summary, Remaining: report.Remaining, Blocker: report.Blocker);
         }
 
         return newest is null || report.Revision == commits.GetValueOrDefault(newest.Location.Path)
-            ? Of(change, report)
+            ? Evaluate(change, report)
             : new(change.Cluster, ProgressStage.NotYetSeen);
     }
 
@@ -80,10 +80,10 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         return clusters.Report(cluster) is null or { Phase: ClusterPhase.Orphaned } ? ProgressStage.Unmanaged : ProgressStage.NotYetSeen;
     }
 
-    private static ProgressStage StageOfHeld(Blocker blocker) =>
+    private static ProgressStage StageOfPostponed(Blocker blocker) =>
         blocker.Kind == AdmissionBlockers.WaveNotBegun ? ProgressStage.Underway : ProgressStage.Stopped;
 
-    private ClusterProgress Of(ProposedChange change, ClusterReport report)
+    private ClusterProgress Evaluate(ProposedChange change, ClusterReport report)
     {
         var leftOut = LeftOutParts.Changed(change.Fields, report.LeftOut).FirstOrDefault();
         var stage = report.Phase switch

@@ -22,7 +22,7 @@ internal static class PullOutcome
                 ReviewVerdict.Waits => CommitState.Pending,
                 _ => CommitState.ActionRequired,
             },
-            ReviewWords.Verdict(review),
+            ReviewMessages.Verdict(review),
             url
         );
 
@@ -34,7 +34,7 @@ internal static class PullOutcome
         [
             .. proposal
                 .Changes.Where(change => change.Document is not null && plans.ContainsKey(change.Cluster))
-                .Select(change => (change.Document!, PlanReview.Of(plans[change.Cluster], $"pull request {number}"))),
+                .Select(change => (change.Document!, PlanReview.Summarize(plans[change.Cluster], $"pull request {number}"))),
         ];
     }
 }

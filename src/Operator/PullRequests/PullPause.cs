@@ -15,5 +15,5 @@ internal sealed record PullPause(string? Head, int Failures, DateTimeOffset Unti
         return new(head, failures, now + Pause.After(failures));
     }
 
-    public bool Holds(string? head, DateTimeOffset now) => head == Head && now < Until;
+    public bool IsActive(string? head, DateTimeOffset now) => head == Head && now < Until;
 }

@@ -200,7 +200,7 @@ internal sealed partial class PullRequestPass(
             AsOf = settings.Distrust(pull) is null ? time.GetUtcNow() : null,
         };
         var links = new ReviewLinks(place => settings.Links?.Line(pull.Head, place.Path, place.Line), settings.PageUrl);
-        var comment = _comments.Of(room => ReviewMarkdown.Write(review, room, links));
+        var comment = _comments.Render(room => ReviewMarkdown.Write(review, room, links));
         var status = Status();
         if (comment.Digest == known.Digest && known.Status == (pull.Head, status))
         {
@@ -296,11 +296,11 @@ internal sealed partial class PullRequestPass(
             return;
         }
 
-        var progress = new Progress(mirror, proposals, clusters, known.Review).Of(commit, proposal);
+        var progress = new Progress(mirror, proposals, clusters, known.Review).Evaluate(commit, proposal);
         await _comments.SayAsync(
             number,
             known,
-            _comments.Of(room => ProgressMarkdown.Write(progress, known.Reviewed, room)),
+            _comments.Render(room => ProgressMarkdown.Write(progress, known.Reviewed, room)),
             orMakeOne: true,
             cancellationToken
         );

@@ -36,7 +36,7 @@ internal sealed partial class Reviewer(
             reviews.Add(await ReviewAsync(proposal, change, withoutLiveState is null, cancellationToken));
         }
 
-        var held = Held(proposal);
+        var held = FindBulkRefusal(proposal);
         return new()
         {
             Head = proposal.Head,
@@ -62,7 +62,7 @@ internal sealed partial class Reviewer(
     }
 
     /// <summary>More changes than may be made at once, as the merge would meet it; null where they are not.</summary>
-    private BulkRefusal? Held(Proposal proposal) =>
+    private BulkRefusal? FindBulkRefusal(Proposal proposal) =>
         limit.Check(
             waves.IsEmpty ? [.. Changed(proposal).Select(change => change.Document!)] : [],
             [.. proposal.Changes.Where(change => change.Change == DocumentChange.Removed).Select(change => change.Cluster)],

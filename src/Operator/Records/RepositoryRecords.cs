@@ -51,7 +51,7 @@ internal sealed partial class RepositoryRecords(
     /// <exception cref="IOException">The API server does not answer.</exception>
     public async Task<bool> WriteAsync(string key, string text, CancellationToken cancellationToken)
     {
-        if (isStopped() || !leadership.Holds)
+        if (isStopped() || !leadership.IsLeader)
         {
             return false;
         }

@@ -52,7 +52,7 @@ internal static class LostDefinitions
                 return MaybeDefined(cluster, file);
             }
 
-            return !scope.Holds(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
+            return !scope.Contains(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
         }
     }
 

@@ -76,7 +76,7 @@ internal sealed class RepositoryDocuments(
                     document,
                     SourceOf(document.Key, commits.GetValueOrDefault(document.Location.Path, revision), state.Approvals) with
                     {
-                        Reviewed = reviewed.Of(document),
+                        Reviewed = reviewed.Find(document),
                         Note = windows.State(document.Key)?.Reason,
                         PartCommits = document
                             .PartFiles.Distinct()
@@ -98,7 +98,7 @@ internal sealed class RepositoryDocuments(
         return new(mirror.Options.Url, commit, mode)
         {
             Policy = reader.Policy,
-            Known = statuses.Of(cluster),
+            Known = statuses.Find(cluster),
             Written = () => statuses.ReportOf(cluster),
             StatusUnread = StatusUnread,
             Approvals = approvals,

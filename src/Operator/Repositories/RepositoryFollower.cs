@@ -57,7 +57,7 @@ internal sealed partial class RepositoryFollower(
                 revision != before.Applied?.Revision
                 || documents.StatusUnread is not null
                 || handover.Rollout is not null
-                || handover.IsAnyToBeAskedAgain
+                || handover.HasUnreadClusters
             )
         )
         {

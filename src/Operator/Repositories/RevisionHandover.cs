@@ -36,7 +36,7 @@ internal sealed class RevisionHandover(
     public RolloutReport? Rollout => rollout?.Report;
 
     /// <summary>Whether another repository has let go of a cluster that this one defines, or it is another reason now.</summary>
-    public bool IsAnyToBeAskedAgain =>
+    public bool HasUnreadClusters =>
         _notTaken.Count > 0 && clusters.Owners is var owners && _notTaken.Any(entry => WhyNot(owners, entry.Key) != entry.Value);
 
     /// <param name="read">The files of the revision.</param>
@@ -58,7 +58,7 @@ internal sealed class RevisionHandover(
             .Where(entry => entry.Why is not null)
             .ToDictionary(entry => entry.Cluster, entry => entry.Why!);
         var (desired, findings) = said.Without(notTaken);
-        var managed = clusters.Of(repository);
+        var managed = clusters.ListByRepository(repository);
         findings = findings.AddRange(Lost(revision, read, said, managed, documents, findings));
 
         // What could not be read may define clusters that are not named here; none may be released because of it. A link or a submodule

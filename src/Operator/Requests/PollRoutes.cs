@@ -29,12 +29,12 @@ internal sealed class PollRoutes(FreshPolls polls, OperatorState state, ViewerFi
 
     private async Task<IResult> AnswerAsync(HttpContext context)
     {
-        if (!state.Leadership.Holds)
+        if (!state.Leadership.IsLeader)
         {
             return Text(StatusCodes.Status503ServiceUnavailable, "this replica stands by, and polls nothing");
         }
 
-        var viewer = ViewerFilter.Of(context);
+        var viewer = ViewerFilter.GetViewer(context);
         using var limit = new CancellationTokenSource(Patience, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, context.RequestAborted);
         try

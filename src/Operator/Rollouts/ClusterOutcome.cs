@@ -41,7 +41,7 @@ internal static class ClusterOutcomes
 
     /// <param name="report">Null where it was not looked at since it was changed.</param>
     /// <returns>The outcome, and since when it is that; null where that is not known.</returns>
-    public static (ClusterOutcome Outcome, DateTimeOffset? Since) Of(ClusterReport? report) =>
+    public static (ClusterOutcome Outcome, DateTimeOffset? Since) FromReport(ClusterReport? report) =>
         report switch
         {
             { Phase: ClusterPhase.Converged } when report.Members.All(member => member.Healthy) => (

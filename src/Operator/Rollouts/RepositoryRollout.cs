@@ -179,12 +179,12 @@ internal sealed class RepositoryRollout(string repository, Waves waves, Reposito
         && !LeftOutParts.Changed(FieldChange.Between(former.Fields, followed.Fields), report.LeftOut).IsEmpty;
 
     private static string Digest(ClusterDocument document) =>
-        ContentDigest.Of(
+        ContentDigest.Compute(
             document
                 .DesiredFields.Where(field => !ClusterDocument.IsSwitch(field.Key))
                 .SelectMany(field => new[] { field.Key, field.Value })
         );
 
     private (ClusterOutcome Outcome, DateTimeOffset? Since) OutcomeOf(ClusterKey cluster) =>
-        ClusterOutcomes.Of(known.IsPending(cluster) ? null : known.Find(repository, cluster));
+        ClusterOutcomes.FromReport(known.IsPending(cluster) ? null : known.Find(repository, cluster));
 }

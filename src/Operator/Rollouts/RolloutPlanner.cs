@@ -215,7 +215,7 @@ internal static class RolloutPlanner
 
     private static string Text(Blocker blocker) => $"{blocker.Reason}. {blocker.Remediation}";
 
-    private static string Healthy(TimeSpan soak) => soak > TimeSpan.Zero ? $" and be healthy for {AgeText.Of(soak)}" : "";
+    private static string Healthy(TimeSpan soak) => soak > TimeSpan.Zero ? $" and be healthy for {AgeText.Format(soak)}" : "";
 
     /// <summary>A cluster that the rollout changes, or is to change.</summary>
     private sealed class Member(RolloutCluster cluster, RolloutStart? start, TimeSpan soak, DateTimeOffset now)

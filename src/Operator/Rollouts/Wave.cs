@@ -73,7 +73,7 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
                     + (
                         index == parts.Count - 1 ? ""
                         : part.Wave.Soak > TimeSpan.Zero
-                            ? $"; the next begins when all of them have been healthy for {AgeText.Of(part.Wave.Soak)}"
+                            ? $"; the next begins when all of them have been healthy for {AgeText.Format(part.Wave.Soak)}"
                         : "; the next begins when all of them have converged"
                     )
             ),

@@ -47,7 +47,7 @@ internal sealed class KnownClusters
     /// <summary>
     /// Returns the reports, in order, of the repository's clusters and of those that were made from it and that it no longer defines.
     /// </summary>
-    public ImmutableArray<ClusterReport> Of(string repository)
+    public ImmutableArray<ClusterReport> ListByRepository(string repository)
     {
         lock (_lock)
         {

@@ -15,5 +15,5 @@ internal sealed record KnownStatuses(ImmutableDictionary<string, KnownStatus> By
     public Func<ClusterKey, ClusterReport?> ReportOf { get; init; } = _ => null;
 
     /// <summary>Null where it spoke of no life of the cluster.</summary>
-    public KnownStatus? Of(ClusterKey cluster) => ByCluster.GetValueOrDefault(cluster.ToString());
+    public KnownStatus? Find(ClusterKey cluster) => ByCluster.GetValueOrDefault(cluster.ToString());
 }

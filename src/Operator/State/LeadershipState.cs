@@ -23,19 +23,19 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     public LeadershipState? Beside { get; init; }
 
     /// <summary>From the moment before the last renewal was sent, so what the network takes is on the safe side.</summary>
-    public bool Holds => HoldsAlone && Beside is not { Holds: false };
+    public bool IsLeader => LeadsAlone && Beside is not { IsLeader: false };
 
-    private bool HoldsAlone =>
+    private bool LeadsAlone =>
         identity is null || (Interlocked.Read(ref _renewalSent) is var sent and not Never && time.GetElapsedTime(sent) < renewDeadline);
 
     /// <summary>Who was last seen to be active; null before anybody was, and where nobody is elected.</summary>
-    public string? Holder => Holds ? identity : _other;
+    public string? Holder => IsLeader ? identity : _other;
 
     /// <summary>Whether any replica, this one or another, was ever seen to be active.</summary>
     public bool WasAnySeen => (identity is null || _hasHeld || _other is not null) && Beside is not { WasAnySeen: false };
 
     /// <summary>The address of the active replica's page and webhooks, if that is another replica.</summary>
-    public Uri? HolderPage => Holds ? null : _otherPage;
+    public Uri? HolderPage => IsLeader ? null : _otherPage;
 
     /// <param name="sent">Monotonic time before the renewal that succeeded was sent.</param>
     public void Renewed(long sent)

@@ -31,7 +31,7 @@ internal sealed class ReviewedPlans
     }
 
     /// <summary>What was said of a document with these words; null where nothing was. Of several reviews the newest counts.</summary>
-    public ReviewedPlan? Of(ClusterDocument document)
+    public ReviewedPlan? Find(ClusterDocument document)
     {
         lock (_lock)
         {

@@ -53,7 +53,7 @@ internal static class StandardWebhook
             return false;
         }
 
-        var digests = await WebhookDigest.OfAsync($"{id}.{sent}.", request.Body, keys, cancellationToken);
+        var digests = await WebhookDigest.ComputeAsync($"{id}.{sent}.", request.Body, keys, cancellationToken);
         var signatures = given.Split(' ');
         return digests.Any(digest =>
             signatures.Any(signature => WebhookDigest.IsSame(Version + Convert.ToBase64String(digest), signature))

@@ -12,7 +12,7 @@ internal static class WebhookDigest
     /// <summary>Reads the body to its end, and keeps nothing of it.</summary>
     /// <param name="before">What is signed before the body.</param>
     /// <returns>One for each key.</returns>
-    public static async Task<ImmutableArray<byte[]>> OfAsync(
+    public static async Task<ImmutableArray<byte[]>> ComputeAsync(
         string before,
         Stream body,
         ImmutableArray<byte[]> keys,

@@ -112,7 +112,7 @@ internal sealed partial class WebhookRoutes(
             return TooMany();
         }
 
-        if (!leadership.Holds)
+        if (!leadership.IsLeader)
         {
             return !isOfStandby && await _standby.PassOnAsync(webhook.Repository, secrets, context.RequestAborted)
                 ? Text(StatusCodes.Status202Accepted, "the active replica polls the repository now")

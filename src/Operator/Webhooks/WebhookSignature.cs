@@ -44,7 +44,7 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
         }
 
         var keys = secrets.Select(Encoding.UTF8.GetBytes).ToImmutableArray();
-        var digests = await WebhookDigest.OfAsync("", request.Body, keys, cancellationToken);
+        var digests = await WebhookDigest.ComputeAsync("", request.Body, keys, cancellationToken);
         return digests.Any(digest => WebhookDigest.IsSame(Prefix + Convert.ToHexStringLower(digest), given));
     }
 

@@ -11,7 +11,7 @@ public static class ContentDigest
     /// <summary>
     /// Computes the digest. The length of each part is included, so that moving text from one part to the next changes the digest.
     /// </summary>
-    public static string Of(IEnumerable<string> parts)
+    public static string Compute(IEnumerable<string> parts)
     {
         var content = string.Concat(parts.Select(part => $"{part.Length}:{part}\n"));
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)))[..Length];

@@ -20,8 +20,8 @@ public static class ApprovalDigest
 {
     /// <param name="incarnation">Unique ids of the objects that hold the data.</param>
     /// <param name="used">How many approvals were used before.</param>
-    public static string Of(ClusterKey cluster, IEnumerable<string> incarnation, IEnumerable<DataEffect> effects, int used) =>
-        ContentDigest.Of([
+    public static string Compute(ClusterKey cluster, IEnumerable<string> incarnation, IEnumerable<DataEffect> effects, int used) =>
+        ContentDigest.Compute([
             cluster.ToString(),
             .. incarnation.Order(StringComparer.Ordinal),
             .. effects.OrderBy(effect => effect.Name, StringComparer.Ordinal).SelectMany(effect => new[] { effect.Before, effect.Name }),

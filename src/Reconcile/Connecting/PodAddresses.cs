@@ -77,7 +77,7 @@ internal sealed class PodAddresses(IKubernetes client)
                 cancellationToken: cancellationToken
             );
             return pods.Items.FirstOrDefault(IsReady) is { } pod
-                ? new(ObjectKey.Of(pod), TargetOf(pod, service.Spec.Ports?.FirstOrDefault(one => one.Port == port)) ?? port)
+                ? new(ObjectKey.From(pod), TargetOf(pod, service.Spec.Ports?.FirstOrDefault(one => one.Port == port)) ?? port)
                 : null;
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)

@@ -5,7 +5,7 @@ public static class DecisionText
 {
     /// <summary>Describes a decision in one line, with the reason if nothing is done.</summary>
     /// <param name="sentence">Returns the step as an imperative without a full stop.</param>
-    public static string Of<TStep>(Decision<TStep> decision, Func<TStep, string> sentence) =>
+    public static string Format<TStep>(Decision<TStep> decision, Func<TStep, string> sentence) =>
         decision switch
         {
             Decision<TStep>.Act { Step: var step } => $"step: {sentence(step)}",
@@ -15,7 +15,7 @@ public static class DecisionText
             _ => "nothing: live state matches the desired state",
         };
 
-    /// <summary>As <see cref="Of{TStep}(Decision{TStep}, Func{TStep, string})"/>, beginning with the id of the rule.</summary>
-    public static string Of<TStep>(Decision<TStep> decision, string rule, Func<TStep, string> sentence) =>
-        $"{rule}: {Of(decision, sentence)}";
+    /// <summary>As <see cref="Format{TStep}(Decision{TStep}, Func{TStep, string})"/>, beginning with the id of the rule.</summary>
+    public static string Format<TStep>(Decision<TStep> decision, string rule, Func<TStep, string> sentence) =>
+        $"{rule}: {Format(decision, sentence)}";
 }

@@ -168,7 +168,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal abstract object Facts(TDesired desired, TLive live, Decision<TStep> decision);
 
     /// <summary>Keeps what is needed to notice changes of the cluster, until it is disposed of; null where nothing is.</summary>
-    protected internal virtual IDisposable? Hold(TDesired desired) => null;
+    protected internal virtual IDisposable? WatchReferences(TDesired desired) => null;
 
     /// <inheritdoc/>
     public virtual Task WaitSyncedAsync(CancellationToken cancellationToken) => View.WaitSyncedAsync(cancellationToken);
@@ -185,10 +185,10 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected virtual string Application => Domain;
 
     /// <inheritdoc/>
-    public virtual IReadOnlyDictionary<ClusterKey, ClusterOrigin> Running => Origins.Running;
+    public virtual IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters => Origins.Running;
 
     /// <inheritdoc/>
-    public virtual IReadOnlyDictionary<ClusterKey, ClusterOrigin> Made => Origins.All;
+    public virtual IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins => Origins.All;
 
     /// <inheritdoc/>
     public virtual Task TakeOverAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken) =>
@@ -219,7 +219,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         var desired = DesiredAfterCurrent(document, source);
         var live = await ObserveForPlanAsync(desired, Seen(document.Key), cancellationToken);
         Services.Connections?.EnsureReached();
-        return PlanView.Of(PlanWithNote(desired, live), source);
+        return PlanView.Create(PlanWithNote(desired, live), source);
     }
 
     /// <inheritdoc/>
@@ -233,7 +233,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         var desired = DesiredAfterCurrent(document, source);
         var live = await ObserveForPlanAsync(desired, Seen(document.Key), cancellationToken);
         Services.Connections?.EnsureReached();
-        return [.. (await PlanAfterAsync(loss, desired, live, cancellationToken)).Select(plan => PlanView.Of(plan, source))];
+        return [.. (await PlanAfterAsync(loss, desired, live, cancellationToken)).Select(plan => PlanView.Create(plan, source))];
     }
 
     /// <summary>A plan for each part that could be lost; none where the domain cannot tell.</summary>

@@ -165,7 +165,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             plan = plan.NotNewest(newer);
         }
 
-        return PlanView.Of(plan, _applied?.Source ?? new DocumentSource("", ""));
+        return PlanView.Create(plan, _applied?.Source ?? new DocumentSource("", ""));
     }
 
     /// <inheritdoc/>
@@ -255,7 +255,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     private void Record(Pass pass, string rule) =>
         _services.Recorder?.Record(
             _cluster,
-            DecisionText.Of(pass.Decision, rule, step => step.Describe(pass.Live).Sentence),
+            DecisionText.Format(pass.Decision, rule, step => step.Describe(pass.Live).Sentence),
             _domain.Facts(pass.Target.Desired, pass.Live, pass.Decision)
         );
 
@@ -379,7 +379,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             Measure("not-yet");
-            throw new TimeoutException($"{StepKind.Of(step)} did not come to an end within {limit.TotalSeconds:0} s");
+            throw new TimeoutException($"{StepKind.GetName(step)} did not come to an end within {limit.TotalSeconds:0} s");
         }
         catch (KubernetesCallException error) when (RefusalOf(error) is not null)
         {
@@ -388,7 +388,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         }
 
         void Measure(string outcome) =>
-            ReconcileMetrics.Stepped(_cluster.Domain, StepKind.Of(step), outcome, _services.Time.GetElapsedTime(begun));
+            ReconcileMetrics.Stepped(_cluster.Domain, StepKind.GetName(step), outcome, _services.Time.GetElapsedTime(begun));
     }
 
     /// <summary>Returns why the API server refuses a write that the step needs. Null for any other error.</summary>
@@ -458,7 +458,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
                 var description = step.Describe(pass.Live);
                 if (pass.Outcome is StepOutcome.Done && !description.IsMinor)
                 {
-                    _domain.Times.Begin(_cluster, StepKind.Of(step), description.Subject);
+                    _domain.Times.Begin(_cluster, StepKind.GetName(step), description.Subject);
                 }
 
                 if (description.IsDisruptive)
@@ -573,14 +573,14 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             // The new watch begins before the old one ends, so that no change is missed in between.
             var before = _watch;
             _hasEnded |= desired is null;
-            _watch = desired is null || _hasEnded ? null : _domain.Hold(desired);
+            _watch = desired is null || _hasEnded ? null : _domain.WatchReferences(desired);
             before?.Dispose();
         }
     }
 
     private static string Postponed(Pass pass)
     {
-        var decision = DecisionText.Of(pass.Decision, step => step.Describe(pass.Live).Sentence);
+        var decision = DecisionText.Format(pass.Decision, step => step.Describe(pass.Live).Sentence);
         var remediation = pass.Decision.Blocker is { } blocker ? $"\n  what would unblock it: {blocker.Remediation}" : "";
         return $"\n\nNot now\n  {decision}{remediation}";
     }

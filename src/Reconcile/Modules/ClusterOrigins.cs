@@ -100,7 +100,7 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
 
         Task PatchAsync<T>(WritableKind<T> kind)
             where T : class, IKubernetesObject<V1ObjectMeta> =>
-            _objects.PatchAsync(kind, ObjectKey.Of(item), services.Owner, new { metadata = new { annotations } }, cancellationToken);
+            _objects.PatchAsync(kind, ObjectKey.From(item), services.Owner, new { metadata = new { annotations } }, cancellationToken);
     }
 
     [LoggerMessage(

@@ -30,10 +30,10 @@ public interface IClusterDomain
     /// <summary>
     /// The running clusters that this operator has made, with their origins, whether a document still defines them or not.
     /// </summary>
-    IReadOnlyDictionary<ClusterKey, ClusterOrigin> Running { get; }
+    IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters { get; }
 
-    /// <summary>As <see cref="Running"/>, and the clusters of which only some objects are left.</summary>
-    IReadOnlyDictionary<ClusterKey, ClusterOrigin> Made { get; }
+    /// <summary>As <see cref="ManagedClusters"/>, and the clusters of which only some objects are left.</summary>
+    IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins { get; }
 
     /// <summary>Writes another origin to the objects of a cluster. Retries until it succeeds.</summary>
     Task TakeOverAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken);
@@ -178,7 +178,7 @@ public sealed record KnownStatus(string Uid, string? NextMember)
 public sealed record PlanView(PlanForecast Forecast, string Text, string Markdown, string Json)
 {
     /// <summary>Renders a plan, with the note of its source.</summary>
-    public static PlanView Of(PlanForecast plan, DocumentSource source)
+    public static PlanView Create(PlanForecast plan, DocumentSource source)
     {
         var noted = source.Note is { } note && !plan.Steps.IsEmpty ? plan with { Assumptions = plan.Assumptions.Add(note) } : plan;
         return new(noted, PlanText.Write(noted), PlanMarkdown.Write(noted), PlanJson.Write(noted));

@@ -41,7 +41,7 @@ public static partial class MarkdownText
 
     /// <summary>Removes control characters, so that text cannot control a terminal.</summary>
     public static string Printable(string text) =>
-        LogLine.Of(string.Concat(text.EnumerateRunes().Select(rune => Shown.IsVisible(rune) ? rune.ToString() : "·")));
+        LogLine.Sanitize(string.Concat(text.EnumerateRunes().Select(rune => Shown.IsVisible(rune) ? rune.ToString() : "·")));
 
     /// <param name="special">Returns the replacement of a character. Null if it needs none.</param>
     private static StringBuilder Write(string others, Func<Rune, string?> special)

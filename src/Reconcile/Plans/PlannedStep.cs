@@ -41,7 +41,7 @@ public sealed record PlannedStep(
                 StepSymbol.Remove => '-',
                 _ => throw new ArgumentOutOfRangeException(nameof(step), description.Symbol, "A symbol that plans do not know"),
             },
-            StepKind.Of(step),
+            StepKind.GetName(step),
             description.Subject,
             description.Sentence,
             figures,

@@ -142,10 +142,10 @@ public sealed partial class ClusterObjects : ISelectableObjects
 
     /// <summary>Watches what a document may select from, until the result is disposed of.</summary>
     /// <param name="takesFromCluster">The document's setting. Null if it has none.</param>
-    public IDisposable Hold(bool? takesFromCluster) =>
+    public IDisposable Watch(bool? takesFromCluster) =>
         new Holds([
-            .. _namespaces is null ? (IDisposable[])[] : [_namespaces.Hold()],
-            .. TakesObjects(takesFromCluster) ? _kinds.Select(kind => kind.Hold()) : [],
+            .. _namespaces is null ? (IDisposable[])[] : [_namespaces.Watch()],
+            .. TakesObjects(takesFromCluster) ? _kinds.Select(kind => kind.Watch()) : [],
         ]);
 
     /// <summary>Waits until the objects for a document are known.</summary>

@@ -26,7 +26,7 @@ public sealed record FollowedDocument(
     /// <summary>The entry of the Secret with what was last at work.</summary>
     public const string Entry = "document.json";
 
-    public static FollowedDocument Of(string kind, ClusterDocument document, SpecNode spec, string commit) =>
+    public static FollowedDocument Create(string kind, ClusterDocument document, SpecNode spec, string commit) =>
         new(
             kind,
             document.Location.Path,

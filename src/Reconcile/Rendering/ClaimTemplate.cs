@@ -14,7 +14,7 @@ public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
     public string Metadata { get; init; } = "";
 
     /// <param name="template">The template, rendered or live. Defaults that the API server has added make no difference.</param>
-    public static ClaimTemplate? Of(V1PersistentVolumeClaim? template)
+    public static ClaimTemplate? FromClaim(V1PersistentVolumeClaim? template)
     {
         if (template?.Spec is not { } spec)
         {

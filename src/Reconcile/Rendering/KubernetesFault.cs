@@ -24,7 +24,7 @@ public sealed record KubernetesFault(string Path, string Cause)
         {
             // The message repeats the path, and the inner one is more exact.
             var cause = fault.InnerException?.Message ?? fault.Message.Split(" Path: ")[0];
-            return new(Shown.Of(fault.Path?.TrimStart('$') ?? "", Longest), CauseOf(cause));
+            return new(Shown.Shorten(fault.Path?.TrimStart('$') ?? "", Longest), CauseOf(cause));
         }
         catch (Exception fault)
             when (fault is FormatException or ArgumentException or ArithmeticException or InvalidOperationException or NotSupportedException
@@ -35,5 +35,5 @@ public sealed record KubernetesFault(string Path, string Cause)
         }
     }
 
-    private static string CauseOf(string message) => Shown.Of(message, Longest).TrimEnd('.');
+    private static string CauseOf(string message) => Shown.Shorten(message, Longest).TrimEnd('.');
 }

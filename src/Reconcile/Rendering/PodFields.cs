@@ -12,7 +12,7 @@ public static class PodFields
 
     /// <param name="terminationGracePeriod">Default in seconds.</param>
     /// <returns>The pod spec without containers and volumes.</returns>
-    public static V1PodSpec Of(SpecNode spec, long terminationGracePeriod) =>
+    public static V1PodSpec Render(SpecNode spec, long terminationGracePeriod) =>
         new()
         {
             ServiceAccountName = spec["serviceAccountName"].NonEmptyText,

@@ -7,7 +7,7 @@ public static class AgeText
     /// Formats an age with one or two units: <c>42s</c>, <c>5m12s</c>, <c>3h20m</c>, <c>12d</c>. Negative ages count as zero, since clocks
     /// differ.
     /// </summary>
-    public static string Of(TimeSpan age) =>
+    public static string Format(TimeSpan age) =>
         age switch
         {
             { TotalSeconds: < 1 } => "0s",
@@ -20,5 +20,5 @@ public static class AgeText
         };
 
     /// <summary>Formats the time since a moment. Empty if the moment is unknown.</summary>
-    public static string Since(DateTimeOffset? since, DateTimeOffset now) => since is { } then ? Of(now - then) : "";
+    public static string Since(DateTimeOffset? since, DateTimeOffset now) => since is { } then ? Format(now - then) : "";
 }

@@ -347,13 +347,13 @@ public sealed record BackupReport(DateTimeOffset? Kept, DateTimeOffset? Due)
             return "none is kept yet";
         }
 
-        var last = $"kept {AgeText.Of(now - kept)} ago";
+        var last = $"kept {AgeText.Format(now - kept)} ago";
         if (Due is not { } due)
         {
             return last;
         }
 
-        return due > now ? $"{last}, the next in {AgeText.Of(due - now)}" : $"{last}, the next is due for {AgeText.Of(now - due)}";
+        return due > now ? $"{last}, the next in {AgeText.Format(due - now)}" : $"{last}, the next is due for {AgeText.Format(now - due)}";
     }
 }
 

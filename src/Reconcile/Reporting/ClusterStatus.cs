@@ -62,7 +62,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         if (held is { RefusesDocument: true } && held != _refusal)
         {
             var text = $"not accepted: {held.Reason}. {held.Remediation}";
-            _history.Add(new(cluster, ClusterEventKind.DocumentRefused, ConditionReason.Of(held.Rule), text));
+            _history.Add(new(cluster, ClusterEventKind.DocumentRefused, ConditionReason.FromRule(held.Rule), text));
         }
 
         _refusal = held;

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// </summary>
 public static class ConditionReason
 {
-    public static string Of(string rule) =>
+    public static string FromRule(string rule) =>
         string.Concat(
             rule.Split('-', StringSplitOptions.RemoveEmptyEntries)
                 .Select(word => string.Concat(word[..1].ToUpperInvariant(), word.AsSpan(1)))

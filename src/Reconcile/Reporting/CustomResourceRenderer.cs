@@ -15,7 +15,7 @@ namespace GitOpsOperator.Reconcile.Reporting;
 public static class CustomResourceRenderer
 {
     /// <summary>Renders the object with the spec from git. Returns null if the report does not contain the spec.</summary>
-    public static CustomObject? Of(ClusterReport report, ProjectedKind kind, OwnerId owner, string repository) =>
+    public static CustomObject? Render(ClusterReport report, ProjectedKind kind, OwnerId owner, string repository) =>
         report.Spec is not { } spec
             ? null
             : new()
@@ -177,7 +177,7 @@ public static class CustomResourceRenderer
         {
             ["type"] = condition.Type,
             ["status"] = status,
-            ["reason"] = ConditionReason.Of(condition.Reason),
+            ["reason"] = ConditionReason.FromRule(condition.Reason),
             ["message"] = condition.Message,
             ["observedGeneration"] = before.Metadata.Generation ?? 0,
             ["lastTransitionTime"] =

@@ -20,7 +20,7 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
 
     /// <summary>Reports a failed pass. The next decision is reported even if it was reported before.</summary>
     public void ReportFailure(Exception error, string commit) =>
-        Report(new(cluster, ClusterEventKind.Failed, ConditionReason.Of(ReconcileBlockers.PassFailed.Id), error.Message), commit);
+        Report(new(cluster, ClusterEventKind.Failed, ConditionReason.FromRule(ReconcileBlockers.PassFailed.Id), error.Message), commit);
 
     private void Report(ClusterEvent news, string commit)
     {
@@ -45,11 +45,11 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
             case Decision<TStep>.Act { Step: var step }:
                 var description = describe(step);
                 return notYet is not null
-                    ? new(cluster, ClusterEventKind.Waiting, StepKind.Of(step), $"{description.Sentence}: not yet: {notYet}")
+                    ? new(cluster, ClusterEventKind.Waiting, StepKind.GetName(step), $"{description.Sentence}: not yet: {notYet}")
                     : new(
                         cluster,
                         description.IsMinor ? ClusterEventKind.Bookkeeping : ClusterEventKind.Step,
-                        StepKind.Of(step),
+                        StepKind.GetName(step),
                         description.Sentence
                     );
             case Decision<TStep>.Progress progress:
@@ -58,14 +58,14 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
                 return new(
                     cluster,
                     ClusterEventKind.Blocked,
-                    ConditionReason.Of(by.Rule),
+                    ConditionReason.FromRule(by.Rule),
                     $"blocked by {by.Rule}: {by.Reason}. {by.Remediation}"
                 );
             case Decision<TStep>.Refused { By: var by }:
                 return new(
                     cluster,
                     ClusterEventKind.Refused,
-                    ConditionReason.Of(by.Rule),
+                    ConditionReason.FromRule(by.Rule),
                     $"refused by {by.Rule}: {by.Reason}. {by.Remediation}"
                 );
             default:

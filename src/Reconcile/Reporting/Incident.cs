@@ -14,8 +14,8 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
 
     /// <summary>Describes the incident in one line.</summary>
     public string Text(DateTimeOffset now) =>
-        $"{Member} was lost {AgeText.Of(now - Lost)} ago: {Because}"
-        + (Ended is { } ended ? $"; {Outcome} after {AgeText.Of(ended - Lost)}" : "");
+        $"{Member} was lost {AgeText.Format(now - Lost)} ago: {Because}"
+        + (Ended is { } ended ? $"; {Outcome} after {AgeText.Format(ended - Lost)}" : "");
 
     /// <summary>Returns the cluster's last incident after another observation, or the same object if nothing has changed.</summary>
     /// <param name="isOver">Whether the cluster has converged, so that a member that has left is not replaced.</param>

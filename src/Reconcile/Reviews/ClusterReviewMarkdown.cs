@@ -16,12 +16,12 @@ internal static class ClusterReviewMarkdown
     private const int MaxListed = 200;
 
     public static string Row(AlikeClusters clusters, ReviewLinks links) =>
-        $"| {Names(clusters, links)} | {Change(clusters.First)} | {RiskWords.Describe(clusters.First)} |\n";
+        $"| {Names(clusters, links)} | {Change(clusters.First)} | {RiskMessages.Describe(clusters.First)} |\n";
 
     public static string Details(AlikeClusters clusters)
     {
         var review = clusters.First;
-        var others = clusters.Others.Length == 0 ? "" : $" and {ReviewWords.Count(clusters.Others.Length, "other")}";
+        var others = clusters.Others.Length == 0 ? "" : $" and {ReviewMessages.Count(clusters.Others.Length, "other")}";
         var text = new StringBuilder($"\n<details><summary>{Html($"{review.Cluster}{others}: {Summary(review)}")}</summary>\n");
         if (clusters.Others.Length > 0)
         {
@@ -170,7 +170,7 @@ internal static class ClusterReviewMarkdown
         text.Append("\n**How**\n\n");
         if (steps.IsEmpty)
         {
-            text.Append($"{ReviewWords.Count(minor, "step")} of bookkeeping.\n");
+            text.Append($"{ReviewMessages.Count(minor, "step")} of bookkeeping.\n");
             return;
         }
 
@@ -194,7 +194,7 @@ internal static class ClusterReviewMarkdown
                 + "</summary>\n"
         );
         StepTable.Write(text, steps);
-        text.Append(minor > 0 ? $"\nand {ReviewWords.Count(minor, "step")} of bookkeeping.\n\n</details>\n" : "\n</details>\n");
+        text.Append(minor > 0 ? $"\nand {ReviewMessages.Count(minor, "step")} of bookkeeping.\n\n</details>\n" : "\n</details>\n");
     }
 
     private static bool IsFelt(string impact) => impact.Length > 0 && !impact.StartsWith("none", StringComparison.Ordinal);

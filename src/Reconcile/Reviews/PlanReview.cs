@@ -14,7 +14,7 @@ public static class PlanReview
     internal const string Tolerates = "tolerates";
 
     /// <param name="reviewedIn">Where the plan was shown, such as <c>pull request 7</c>.</param>
-    public static ReviewedPlan Of(PlanForecast plan, string reviewedIn) =>
+    public static ReviewedPlan Summarize(PlanForecast plan, string reviewedIn) =>
         new(
             reviewedIn,
             Completes(plan),
@@ -29,7 +29,7 @@ public static class PlanReview
     /// <summary>Returns why the plan is worse than the reviewed one, as a sentence without a full stop. Null if it is not.</summary>
     public static string? WorseThan(ReviewedPlan reviewed, PlanForecast plan)
     {
-        var now = Of(plan, reviewed.ReviewedIn);
+        var now = Summarize(plan, reviewed.ReviewedIn);
         if (plan.FollowsNodes)
         {
             // One more node is one more restart of the same kind, and nothing that a reviewer has to see.

@@ -79,7 +79,7 @@ public static class ProgressMarkdown
     {
         var done = progress.Clusters.Count(cluster => cluster.IsOver);
         var stopped = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Stopped);
-        var clusters = ReviewWords.Count(progress.Clusters.Length, "cluster");
+        var clusters = ReviewMessages.Count(progress.Clusters.Length, "cluster");
         if (progress.Done)
         {
             var others = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.OfAnotherShard);
@@ -91,7 +91,7 @@ public static class ProgressMarkdown
 
         if (!progress.Errors.IsEmpty)
         {
-            var errors = ReviewWords.Count(progress.Errors.Length, "document");
+            var errors = ReviewMessages.Count(progress.Errors.Length, "document");
             return $"Waits: {errors} with an error, which changes nothing until it is corrected"
                 + (progress.Clusters.IsEmpty ? "" : $"; {done} of {clusters} done");
         }
@@ -113,7 +113,7 @@ public static class ProgressMarkdown
 
     private static string Doing(ClusterProgress cluster)
     {
-        var left = cluster.Remaining.IsDefaultOrEmpty ? "" : $"; {ReviewWords.Count(cluster.Remaining.Length, "step")} left";
+        var left = cluster.Remaining.IsDefaultOrEmpty ? "" : $"; {ReviewMessages.Count(cluster.Remaining.Length, "step")} left";
         return cluster.Step is { } step ? Escape(step, 300) + left : "";
     }
 }

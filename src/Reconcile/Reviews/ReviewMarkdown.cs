@@ -22,7 +22,7 @@ public static class ReviewMarkdown
     {
         links ??= ReviewLinks.None;
         var text = new StringBuilder();
-        text.Append($"**{Escape(ReviewWords.Verdict(review))}** (at {PlanText.ShortCommit(review.Head)})\n");
+        text.Append($"**{Escape(ReviewMessages.Verdict(review))}** (at {PlanText.ShortCommit(review.Head)})\n");
         if (review.WithoutLiveState is { } why && review.Blocker is null)
         {
             text.Append($"\nLive state is not shown: {Escape(why)}.\n");
@@ -111,7 +111,7 @@ public static class ReviewMarkdown
         if (review.ErrorsBefore > 0)
         {
             text.Append(
-                $"\n{ReviewWords.Count(review.ErrorsBefore, "error")} that the target branch has already: see its status branch.\n"
+                $"\n{ReviewMessages.Count(review.ErrorsBefore, "error")} that the target branch has already: see its status branch.\n"
             );
         }
     }

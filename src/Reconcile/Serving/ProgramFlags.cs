@@ -95,7 +95,7 @@ public sealed partial class ProgramFlags
     }
 
     private string Hint(string name, Func<Flag, bool> isCandidate) =>
-        NearestName.Of(name, [.. _known.Values.Where(isCandidate).Select(flag => flag.Name)]) is { } nearest
+        NearestName.Find(name, [.. _known.Values.Where(isCandidate).Select(flag => flag.Name)]) is { } nearest
             ? $"did you mean {nearest}?"
             : "its --help lists those that it has";
 

@@ -11,7 +11,7 @@ public sealed class ServerCertificates(ReadEntry read)
 {
     private readonly ConcurrentDictionary<(string Namespace, MountedEntry Entry), ServerTrust> _known = [];
 
-    public static ServerCertificates Of(ReferencedObjects referenced) =>
+    public static ServerCertificates FromReferences(ReferencedObjects referenced) =>
         new(
             (@namespace, entry, cancellationToken) =>
                 referenced.ReadAsync(new(entry.IsSecret, @namespace, entry.Name), entry.Key, cancellationToken)

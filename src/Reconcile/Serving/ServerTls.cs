@@ -11,7 +11,7 @@ public static class ServerTls
 {
     /// <param name="name">Name of the section in findings, such as <c>web.tlsConfig</c>.</param>
     /// <param name="below">As in <see cref="NamedEntries.PathOf"/>.</param>
-    public static ConfigMapping Of(SpecNode tls, string name, NamedEntries entries, string below = "")
+    public static ConfigMapping Render(SpecNode tls, string name, NamedEntries entries, string below = "")
     {
         var rendered = new ConfigMapping();
         AddFile("cert_file", "certFile", "cert", MountedEntry.Certificate);

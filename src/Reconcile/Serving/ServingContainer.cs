@@ -51,7 +51,7 @@ public sealed partial record ServingContainer(string Name, int Port)
             certificate.Success ? certificate.Groups["file"].Value : null
         )
         {
-            Pod = ObjectKey.Of(pod),
+            Pod = ObjectKey.From(pod),
         };
     }
 

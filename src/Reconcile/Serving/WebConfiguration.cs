@@ -18,7 +18,7 @@ public static class WebConfiguration
 
     /// <summary>Renders the file. Returns null if the document has no such settings; the server is then started without it.</summary>
     /// <param name="folder">Folder in the container for the file and those that it refers to.</param>
-    public static PodFile? Of(SpecNode spec, string folder)
+    public static PodFile? Render(SpecNode spec, string folder)
     {
         var (tls, http) = (spec["web"]["tlsConfig"], spec["web"]["httpConfig"]);
         if (tls.IsBlank && http.IsBlank)
@@ -29,7 +29,7 @@ public static class WebConfiguration
         var (text, entries) = (new ConfigMapping(), new NamedEntries(folder));
         if (!tls.IsBlank)
         {
-            text.Add("tls_server_config", ServerTls.Of(tls, "web.tlsConfig", entries));
+            text.Add("tls_server_config", ServerTls.Render(tls, "web.tlsConfig", entries));
         }
 
         if (!http.IsBlank)

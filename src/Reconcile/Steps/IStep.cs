@@ -20,5 +20,5 @@ public interface IStep<in TLive>
 public static class StepKind
 {
     /// <summary>Returns the name of the step's type, such as <c>PromoteLearner</c>. Metrics, Events and plans in JSON use it.</summary>
-    public static string Of(object step) => step.GetType().Name;
+    public static string GetName(object step) => step.GetType().Name;
 }

@@ -12,7 +12,7 @@ public static partial class ApplyPatch
     /// Returns the patch that applies an object. The API server reads it as YAML, which knows no surrogate pairs: characters beyond U+FFFF,
     /// such as emoji in alerts, are written as they are, where JSON writers escape them.
     /// </summary>
-    public static V1Patch Of(object desired) =>
+    public static V1Patch Create(object desired) =>
         new(Escape().Replace(KubernetesJson.Serialize(desired), Unescape), V1Patch.PatchType.ApplyPatch);
 
     private static string Unescape(Match escape) =>

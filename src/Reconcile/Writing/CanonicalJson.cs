@@ -8,9 +8,9 @@ namespace GitOpsOperator.Reconcile.Writing;
 public static class CanonicalJson
 {
     /// <param name="skip">A key to leave out at every level.</param>
-    public static string Of(JsonElement element, string? skip = null) => Encoding.UTF8.GetString(BytesOf(element, skip));
+    public static string Serialize(JsonElement element, string? skip = null) => Encoding.UTF8.GetString(BytesOf(element, skip));
 
-    /// <inheritdoc cref="Of"/>
+    /// <inheritdoc cref="Serialize"/>
     public static ReadOnlySpan<byte> BytesOf(JsonElement element, string? skip = null)
     {
         var buffer = new ArrayBufferWriter<byte>();

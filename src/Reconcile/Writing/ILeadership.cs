@@ -7,7 +7,7 @@ namespace GitOpsOperator.Reconcile.Writing;
 public interface ILeadership
 {
     /// <summary>Whether a change that is sent now arrives before another replica may act. Makes no call.</summary>
-    bool Holds { get; }
+    bool IsLeader { get; }
 }
 
 /// <summary>Creates and checks leadership.</summary>
@@ -21,7 +21,7 @@ public static class Leadership
     /// <exception cref="LeadershipLostException">This replica is not the leader, or not certain to be.</exception>
     public static void EnsureLeader(this ILeadership leadership)
     {
-        if (!leadership.Holds)
+        if (!leadership.IsLeader)
         {
             throw new LeadershipLostException();
         }
@@ -29,7 +29,7 @@ public static class Leadership
 
     private sealed class Always : ILeadership
     {
-        public bool Holds => true;
+        public bool IsLeader => true;
     }
 }
 

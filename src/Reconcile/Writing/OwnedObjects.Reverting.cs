@@ -39,7 +39,7 @@ public sealed partial class OwnedObjects
             // The set's controller creates its pods, so only their labels are reverted.
             V1Pod pod => PatchAsync(
                 Kinds.Pods,
-                ObjectKey.Of(pod),
+                ObjectKey.From(pod),
                 owner,
                 new { metadata = new { labels = pod.Metadata.Labels } },
                 cancellationToken
@@ -50,7 +50,7 @@ public sealed partial class OwnedObjects
         async Task WholeAsync<T>(WritableKind<T> kind, T whole)
             where T : class, IKubernetesObject<V1ObjectMeta>
         {
-            var key = ObjectKey.Of(whole);
+            var key = ObjectKey.From(whole);
             if (await FindOursAsync(kind, key, owner.Label, cancellationToken) is { } live)
             {
                 if (ObjectDrift.PatchOf(whole, live, differences) is { } fields)
@@ -84,7 +84,7 @@ public sealed partial class OwnedObjects
     private async Task RemoveAddedKeysAsync<T>(WritableKind<T> kind, T rendered, OwnerId owner, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var key = ObjectKey.Of(rendered);
+        var key = ObjectKey.From(rendered);
         var live = await FindOursAsync(kind, key, owner.Label, cancellationToken);
         var added = KeysOf(live).Except(KeysOf(rendered)).ToDictionary(name => name, _ => (string?)null);
         if (added.Count > 0)

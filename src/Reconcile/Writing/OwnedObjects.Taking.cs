@@ -47,7 +47,7 @@ public sealed partial class OwnedObjects
             );
             foreach (var pod in pods.Items.Where(pod => labels.Any(label => pod.GetLabel(label.Key) != label.Value)))
             {
-                var key = ObjectKey.Of(pod);
+                var key = ObjectKey.From(pod);
                 var patch = new V1Patch(new { metadata = new { uid = pod.Metadata.Uid, labels } }, V1Patch.PatchType.MergePatch);
                 var labelled = await ChangeAsync($"label Pod/{key}", () => Kinds.Pods.PatchAsync(key, patch, null, cancellationToken));
                 await _watches.SeeAsync(Kinds.Pods.Copy, key, labelled, cancellationToken);

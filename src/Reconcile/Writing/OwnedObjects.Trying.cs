@@ -14,7 +14,7 @@ public sealed partial class OwnedObjects
     /// <exception cref="KubernetesCallException">It would be refused, so the one before has to stay.</exception>
     public async Task TryAsync(V1StatefulSet next, CancellationToken cancellationToken)
     {
-        var key = ObjectKey.Of(next);
+        var key = ObjectKey.From(next);
         next.Metadata.Name += "-next";
         try
         {

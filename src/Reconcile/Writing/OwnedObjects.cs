@@ -31,14 +31,14 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     public async Task ApplyAsync<T>(WritableKind<T> kind, T desired, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var key = ObjectKey.Of(desired);
+        var key = ObjectKey.From(desired);
         var applied = await OverNewestAsync(async () =>
         {
             var existing = await FindOursAsync(kind, key, desired.GetLabel(ObjectLabels.Owner), cancellationToken);
             desired.Metadata.ResourceVersion = existing?.Metadata.ResourceVersion;
             return await ChangeAsync(
                 $"apply {kind.Kind}/{key}",
-                () => kind.PatchAsync(key, ApplyPatch.Of(desired), existing is not null, cancellationToken)
+                () => kind.PatchAsync(key, ApplyPatch.Create(desired), existing is not null, cancellationToken)
             );
         });
         await _watches.SeeAsync(kind.Copy, key, applied, cancellationToken);
@@ -161,7 +161,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
 
     /// <summary>Waits until the watch shows a ConfigMap that other code has written.</summary>
     public Task AwaitAsync(V1ConfigMap written, CancellationToken cancellationToken) =>
-        _watches.SeeAsync(Kinds.ConfigMaps.Copy, ObjectKey.Of(written), written, cancellationToken);
+        _watches.SeeAsync(Kinds.ConfigMaps.Copy, ObjectKey.From(written), written, cancellationToken);
 
     private static async Task<T?> FindOursAsync<T>(
         WritableKind<T> kind,

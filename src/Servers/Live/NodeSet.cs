@@ -12,7 +12,7 @@ public static class NodeSet
 
     private const string NameOfStatefulSetPod = "statefulset.kubernetes.io/pod-name";
 
-    public static V1DaemonSet Of(V1StatefulSet rendered) =>
+    public static V1DaemonSet ToDaemonSet(V1StatefulSet rendered) =>
         new()
         {
             ApiVersion = "apps/v1",

@@ -34,7 +34,7 @@ public sealed record ReplicaLive(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestartDue { get; init; }
 
-    /// <inheritdoc cref="PodWords.IsNodeSilent"/>
+    /// <inheritdoc cref="PodMessages.IsNodeSilent"/>
     public bool IsNodeSilent { get; init; }
 
     /// <summary>What its server says. Null if it does not answer.</summary>

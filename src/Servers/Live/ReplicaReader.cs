@@ -81,7 +81,7 @@ public sealed class ReplicaReader(
     private ReplicaLive Read(ServersDesired desired, V1Pod pod, int ordinal, DateTime? filesWrittenAt)
     {
         var status = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container.Name);
-        var isNodeSilent = PodWords.IsNodeSilent(pod);
+        var isNodeSilent = PodMessages.IsNodeSilent(pod);
 
         // What containers were last told to be says nothing once nobody hears from their node.
         var ready = status?.Ready == true && !isNodeSilent;
@@ -99,20 +99,20 @@ public sealed class ReplicaReader(
             PodName = desired.OnEachNode ? pod.Metadata.Name : null,
             PodIp = pod.Status?.PodIP,
             Made = pod.Metadata.CreationTimestamp,
-            IsPodReady = PodWords.IsReady(pod),
+            IsPodReady = PodMessages.IsReady(pod),
             IsNodeSilent = isNodeSilent,
             HasBeenReady = false,
             DataInPod = HasDataInPod(pod),
             Arguments = [.. pod.Spec?.Containers?.SelectMany(one => one.Args ?? []) ?? []],
-            NotReadyReason = unready is null ? PodWords.NotReadyReason(pod, status) : ReasonOf(pod, unready),
-            StartError = ready ? null : PodWords.ConfigurationError(status),
+            NotReadyReason = unready is null ? PodMessages.NotReadyReason(pod, status) : ReasonOf(pod, unready),
+            StartError = ready ? null : PodMessages.ConfigurationError(status),
             MadeAfterFiles = pod.Metadata.CreationTimestamp > filesWrittenAt,
             Refusal = _refusals.GetValueOrDefault(pod.Metadata.Uid),
         };
     }
 
     private static string ReasonOf(V1Pod pod, V1ContainerStatus other) =>
-        $"container {other.Name}: {PodWords.NotReadyReason(pod, other) ?? "not ready"}";
+        $"container {other.Name}: {PodMessages.NotReadyReason(pod, other) ?? "not ready"}";
 
     private ReplicaLive WithTimeReady(ServersDesired desired, ReplicaLive replica) =>
         replica with

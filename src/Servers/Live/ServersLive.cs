@@ -92,7 +92,7 @@ public abstract record ServersLive
 
     /// <summary>Returns why a part of the files stays as it was last at work. Null if it does not.</summary>
     /// <param name="digest">Digest of what git makes of it now.</param>
-    public string? WhyHeld(string part, string digest)
+    public string? GetPostponementReason(string part, string digest)
     {
         var suspect = Suspects.ByName.GetValueOrDefault(part);
         return suspect is { IsReleased: false } && suspect.IsOf(digest) && !IsAnotherServing(suspect.Template) ? suspect.Why : null;

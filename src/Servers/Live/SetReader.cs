@@ -34,7 +34,7 @@ public static class SetReader
             Version = ValueOf(template.Metadata?.Labels, VersionLabel),
             ServiceName = set.Spec.ServiceName,
             PodManagement = set.Spec.PodManagementPolicy,
-            Claim = ClaimTemplate.Of(set.Spec.VolumeClaimTemplates?.FirstOrDefault()),
+            Claim = ClaimTemplate.FromClaim(set.Spec.VolumeClaimTemplates?.FirstOrDefault()),
             Arguments = [.. template.Spec?.Containers.FirstOrDefault(one => one.Name == container)?.Args ?? []],
         };
     }

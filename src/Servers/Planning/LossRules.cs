@@ -20,7 +20,7 @@ internal static class LossRules
         }
 
         var incarnation = context.Running.Select(shard => shard.Set!.Uid);
-        var digest = ApprovalDigest.Of(context.Desired.Cluster, incarnation, losses, approval.Used);
+        var digest = ApprovalDigest.Compute(context.Desired.Cluster, incarnation, losses, approval.Used);
         return context.Desired.Source.Approvals.Contains(digest)
             ? new Act(new ServerStep.TakeApproval(approval with { Effects = [.. losses.Select(loss => loss.Name)] }, digest))
             : new Blocked(context.NeedsApproval(losses, digest));

@@ -17,7 +17,7 @@ internal static class SafetyRules
             );
 
     /// <summary>Two operators that act on one StatefulSet restart its pods for ever.</summary>
-    public static Blocked? OtherOperator(ServerComparison context) => context.HeldByOtherOperator is { } blocker ? new(blocker) : null;
+    public static Blocked? OtherOperator(ServerComparison context) => context.OtherOperatorBlocker is { } blocker ? new(blocker) : null;
 
     public static Blocked? Paused(ServerComparison context) =>
         context.Desired.Paused

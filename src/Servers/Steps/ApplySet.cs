@@ -29,7 +29,7 @@ public abstract partial record ServerStep
             var (objects, rendered) = (execution.Objects, execution.Rendering.StatefulSet(Shard, Replicas));
             await (
                 OnEachNode
-                    ? objects.ApplyAsync(objects.Kinds.DaemonSets, NodeSet.Of(rendered), cancellationToken)
+                    ? objects.ApplyAsync(objects.Kinds.DaemonSets, NodeSet.ToDaemonSet(rendered), cancellationToken)
                     : objects.ApplyAsync(objects.Kinds.StatefulSets, rendered, cancellationToken)
             );
             return Done;

@@ -17,7 +17,7 @@ public abstract class ServerComparison
 
     public abstract ServersLive Live { get; }
 
-    public abstract ServerWords Words { get; }
+    public abstract ServerMessages Words { get; }
 
     /// <summary>The files that git asks for. Null if none can be made of its documents.</summary>
     public abstract ServerFiles? DesiredFiles { get; }
@@ -41,7 +41,7 @@ public abstract class ServerComparison
     public abstract (string Reason, string Remediation)? RenderingFault { get; }
 
     /// <summary>What prometheus-operator has to do before anything is done here. Null if nothing.</summary>
-    public abstract Blocker? HeldByOtherOperator { get; }
+    public abstract Blocker? OtherOperatorBlocker { get; }
 
     /// <summary>Hash of everything that the document says. No version of this operator changes it.</summary>
     public abstract string DesiredHash { get; }

@@ -6,20 +6,20 @@ namespace GitOpsOperator.Specs.Configuration;
 public static class CopiedFields
 {
     /// <summary>As written: mappings by their keys, since what stands there is a map and no struct.</summary>
-    public static ConfigNode Of(SpecNode value)
+    public static ConfigNode Copy(SpecNode value)
     {
         if (value.IsMapping)
         {
             var mapping = new ConfigMapping();
             foreach (var (key, item) in value.SortedFields)
             {
-                mapping.Add(key, Of(item));
+                mapping.Add(key, Copy(item));
             }
 
             return mapping;
         }
 
-        return value.IsList ? new ConfigSequence(value.Items.Select(Of)) : new ConfigScalar(value.ScalarText ?? "null", value.IsText);
+        return value.IsList ? new ConfigSequence(value.Items.Select(Copy)) : new ConfigScalar(value.ScalarText ?? "null", value.IsText);
     }
 
     /// <summary>Copies the value if it is present.</summary>
@@ -27,7 +27,7 @@ public static class CopiedFields
     {
         if (value.Exists)
         {
-            target.Add(key, Of(value));
+            target.Add(key, Copy(value));
         }
     }
 
@@ -36,7 +36,7 @@ public static class CopiedFields
     {
         if (SaysSomething(value))
         {
-            target.Add(key, Of(value));
+            target.Add(key, Copy(value));
         }
     }
 

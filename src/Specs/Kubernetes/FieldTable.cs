@@ -15,7 +15,7 @@ public sealed class FieldTable
     /// <summary>Kubernetes' own types.</summary>
     public static FieldTable Kubernetes => OfKubernetes.Value;
 
-    public ImmutableArray<FieldDefinition> Of(string type) => _types[type];
+    public ImmutableArray<FieldDefinition> GetFields(string type) => _types[type];
 
     public bool Has(string type) => _types.ContainsKey(type);
 

@@ -96,7 +96,7 @@ public static class PodPrivileges
     /// <summary>All that a part of a PodSpec asks for.</summary>
     /// <param name="pod">With the names of a PodSpec's fields, of which any may be absent.</param>
     /// <param name="path">Where it stands in the document.</param>
-    public static IEnumerable<PodPrivilege> Of(SpecNode pod, string path) =>
+    public static IEnumerable<PodPrivilege> Find(SpecNode pod, string path) =>
         [
             .. HostNamespaces.SelectMany(field => IfTrue("hostNamespaces", pod[field], $"{path}.{field}")),
             .. OfContext(pod["securityContext"], $"{path}.securityContext"),

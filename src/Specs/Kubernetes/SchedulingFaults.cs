@@ -7,7 +7,7 @@ namespace GitOpsOperator.Specs.Kubernetes;
 internal static class SchedulingFaults
 {
     /// <returns>Null where the type is none of these.</returns>
-    public static IEnumerable<StructureFault>? Of(string type, YamlMapping structure, string path) =>
+    public static IEnumerable<StructureFault>? Find(string type, YamlMapping structure, string path) =>
         type switch
         {
             "MatchExpression" => OfCondition(structure, path),

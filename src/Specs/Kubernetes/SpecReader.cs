@@ -43,7 +43,7 @@ public sealed class SpecReader(
 
     private void Structure(Utf8JsonWriter json, YamlMapping mapping, string type, string path)
     {
-        var fields = table.Of(type);
+        var fields = table.GetFields(type);
         json.WriteStartObject();
         foreach (var (key, value) in mapping.Entries)
         {
@@ -95,7 +95,7 @@ public sealed class SpecReader(
             }
         }
 
-        foreach (var (field, at, message, rule) in StructureFaults.Of(type, mapping, path))
+        foreach (var (field, at, message, rule) in StructureFaults.Find(type, mapping, path))
         {
             findings.Error(at.Location, FindingList.Below(path, field), message, rule);
         }
@@ -208,7 +208,7 @@ public sealed class SpecReader(
                 break;
             case FieldType.Simple { Type: SimpleType.Quantity }
                 when scalar.Type is ScalarType.Text or ScalarType.Integer or ScalarType.Number
-                    && QuantityFault.Of(scalar.Text, IsOfBytes(path), zeroAllowed: true, out _) is var (fault, rule):
+                    && QuantityFault.Find(scalar.Text, IsOfBytes(path), zeroAllowed: true, out _) is var (fault, rule):
                 findings.ErrorOf(scalar, scalar.Location, path, fault, rule);
                 json.WriteNullValue();
                 break;
@@ -257,7 +257,7 @@ public sealed class SpecReader(
             findings.Error(
                 scalar.Location,
                 path,
-                $"{Shown.Of(scalar.Text)} without quotes means different things to YAML 1.1 and 1.2; put it in quotes",
+                $"{Shown.Shorten(scalar.Text)} without quotes means different things to YAML 1.1 and 1.2; put it in quotes",
                 DocumentRules.AmbiguousValue
             );
             json.WriteNullValue();

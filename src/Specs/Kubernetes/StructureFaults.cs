@@ -8,7 +8,7 @@ namespace GitOpsOperator.Specs.Kubernetes;
 internal static class StructureFaults
 {
     /// <param name="type">Of the structure in the table.</param>
-    public static IEnumerable<StructureFault> Of(string type, YamlMapping structure, string path) =>
+    public static IEnumerable<StructureFault> Find(string type, YamlMapping structure, string path) =>
         type switch
         {
             "Resources" => OfResources(structure),
@@ -18,7 +18,7 @@ internal static class StructureFaults
             [
                 StructureFault.Value(structure, "dnsPolicy", "None needs servers of its own; give them in dnsConfig.nameservers"),
             ],
-            _ => SchedulingFaults.Of(type, structure, path) ?? VolumeFaults.Of(type, structure, path),
+            _ => SchedulingFaults.Find(type, structure, path) ?? VolumeFaults.Find(type, structure, path),
         };
 
     /// <summary>The text of a scalar; null for anything else.</summary>

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// <summary>What Kubernetes refuses of volumes and of what they are made from.</summary>
 internal static class VolumeFaults
 {
-    public static IEnumerable<StructureFault> Of(string type, YamlMapping structure, string path) =>
+    public static IEnumerable<StructureFault> Find(string type, YamlMapping structure, string path) =>
         type switch
         {
             "AzureDisk" => OfAzure(structure),

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Specs.Reading;
 /// <summary>What a document says, field by field, for showing how two versions of it differ.</summary>
 public static class DocumentFields
 {
-    public static ImmutableSortedDictionary<string, string> Of(YamlMapping root)
+    public static ImmutableSortedDictionary<string, string> Flatten(YamlMapping root)
     {
         var fields = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var entry in root.Entries.Where(entry => entry.Key.Text is "metadata" or "spec"))
@@ -24,7 +24,7 @@ public static class DocumentFields
             case YamlMapping { Entries.Count: > 0 } mapping:
                 foreach (var entry in mapping.Entries)
                 {
-                    Add(fields, $"{path}.{Shown.Of(entry.Key.Text)}", entry.Value);
+                    Add(fields, $"{path}.{Shown.Shorten(entry.Key.Text)}", entry.Value);
                 }
 
                 break;
@@ -36,7 +36,7 @@ public static class DocumentFields
 
                 break;
             case YamlScalar scalar:
-                fields[path] = Shown.Of(scalar.Text, int.MaxValue);
+                fields[path] = Shown.Shorten(scalar.Text, int.MaxValue);
                 break;
             case YamlMapping:
                 fields[path] = "{}";

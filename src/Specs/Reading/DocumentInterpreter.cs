@@ -91,7 +91,7 @@ public sealed class DocumentInterpreter(ImmutableArray<DocumentKind> kinds, Docu
 
         document.Ignore(kind.MetadataStyle.IgnoredRootFields);
         document.Close();
-        return read is null ? null : read with { Fields = DocumentFields.Of(document.Mapping) };
+        return read is null ? null : read with { Fields = DocumentFields.Flatten(document.Mapping) };
     }
 
     /// <summary>Has the kind read <c>spec</c>. Whatever it throws is an error of this document alone.</summary>
@@ -108,7 +108,7 @@ public sealed class DocumentInterpreter(ImmutableArray<DocumentKind> kinds, Docu
             document.Findings.Error(
                 document.LocationOf("spec"),
                 document.PathOf("spec"),
-                $"cannot be read: {fault.GetType().Name}: {Shown.Of(fault.Message, LongestFault)}; undo the last change of this document, "
+                $"cannot be read: {fault.GetType().Name}: {Shown.Shorten(fault.Message, LongestFault)}; undo the last change of this document, "
                     + "and report it to the maintainers of the operator, which should have named the field",
                 DocumentRules.ReaderFailed
             );
@@ -214,5 +214,5 @@ public sealed class DocumentInterpreter(ImmutableArray<DocumentKind> kinds, Docu
         || root.Entries.Exists(entry => entry.Value is YamlScalar value && DocumentRecognizer.IsOurs(value.Text));
 
     private static YamlEntry? NearMisspelling(YamlMapping root, string name) =>
-        root.Entries.Find(entry => NearestName.Of(entry.Key.Text, [name]) is not null);
+        root.Entries.Find(entry => NearestName.Find(entry.Key.Text, [name]) is not null);
 }

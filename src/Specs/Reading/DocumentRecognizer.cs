@@ -59,7 +59,7 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         kind.Name == name
         || (
             !_related.Any(related => related.Group == kind.ApiGroup && related.Kinds.Contains(name))
-            && NearestName.Of(name, [kind.Name]) is not null
+            && NearestName.Find(name, [kind.Name]) is not null
         );
 
     /// <summary>What to tell of a foreign document that people may take for ours; null where nothing.</summary>
@@ -84,7 +84,7 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
 
         return _ownNames.Contains(kind)
             ? (
-                $"{kind} of {Shown.Of(group)} is not this operator's, whose apiVersion is {ApiVersionOf(kind)}; left alone",
+                $"{kind} of {Shown.Shorten(group)} is not this operator's, whose apiVersion is {ApiVersionOf(kind)}; left alone",
                 DocumentRules.OtherOperator
             )
             : null;

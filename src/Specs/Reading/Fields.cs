@@ -77,7 +77,7 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
             return (int)number;
         }
 
-        Error(name, $"{Shown.Of(number.ToString())} is out of range; {allowed}", rule);
+        Error(name, $"{Shown.Shorten(number.ToString())} is out of range; {allowed}", rule);
         return null;
     }
 
@@ -231,7 +231,7 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
         findings.Error(
             scalar.Location,
             field,
-            $"{Shown.Of(scalar.Text)} without quotes means different things to YAML 1.1 and 1.2; {allowed}",
+            $"{Shown.Shorten(scalar.Text)} without quotes means different things to YAML 1.1 and 1.2; {allowed}",
             DocumentRules.AmbiguousValue
         );
 }

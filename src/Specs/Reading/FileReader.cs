@@ -37,7 +37,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         if (file.Path.EnumerateRunes().Any(rune => !Shown.IsVisible(rune)))
         {
             return Refused(
-                new(Shown.Of(file.Path), 1, 1),
+                new(Shown.Shorten(file.Path), 1, 1),
                 "the path holds characters that do not show; rename the file",
                 DocumentRules.FileName
             );

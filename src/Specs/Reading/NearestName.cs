@@ -6,7 +6,7 @@ namespace GitOpsOperator.Specs.Reading;
 public static class NearestName
 {
     /// <summary>Null where nothing is near enough to be worth a guess: at most a third of the letters may be wrong.</summary>
-    public static string? Of(string name, IReadOnlyCollection<string> known)
+    public static string? Find(string name, IReadOnlyCollection<string> known)
     {
         if (name.Length > 60)
         {
@@ -31,7 +31,7 @@ public static class NearestName
 
     /// <summary>For the end of a message: <c>; did you mean x?</c> or the allowed names.</summary>
     public static string Hint(string name, IReadOnlyCollection<string> known) =>
-        Of(name, known) is { } nearest
+        Find(name, known) is { } nearest
             ? $"did you mean \"{nearest}\"?"
             : $"known are {string.Join(", ", known.Order(StringComparer.Ordinal))}";
 

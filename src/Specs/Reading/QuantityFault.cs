@@ -11,7 +11,7 @@ internal static class QuantityFault
 
     /// <param name="ofBytes">It counts bytes, so a fraction of one is a slip of the pen.</param>
     /// <returns>Null where nothing is.</returns>
-    public static (string Message, Rule Rule)? Of(string text, bool ofBytes, bool zeroAllowed, out Quantity quantity)
+    public static (string Message, Rule Rule)? Find(string text, bool ofBytes, bool zeroAllowed, out Quantity quantity)
     {
         if (!Quantity.TryParse(text, out quantity))
         {

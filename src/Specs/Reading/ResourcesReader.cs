@@ -15,7 +15,7 @@ public static class ResourcesReader
             return null;
         }
 
-        if (QuantityFault.Of(text, ofBytes, zeroAllowed, out var quantity) is var (message, rule))
+        if (QuantityFault.Find(text, ofBytes, zeroAllowed, out var quantity) is var (message, rule))
         {
             fields.Error(name, message, rule);
             return null;

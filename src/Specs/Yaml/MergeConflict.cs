@@ -17,7 +17,7 @@ internal static class MergeConflict
             {
                 return (
                     number,
-                    $"{Shown.Of(line.ToString())} is left of a merge with a conflict; keep what is right of both versions, and remove "
+                    $"{Shown.Shorten(line.ToString())} is left of a merge with a conflict; keep what is right of both versions, and remove "
                         + "git's marks"
                 );
             }

@@ -9,9 +9,9 @@ namespace GitOpsOperator.Specs.Yaml;
 /// </summary>
 public static class Shown
 {
-    public static string Quoted(string text) => $"\"{Of(text)}\"";
+    public static string Quoted(string text) => $"\"{Shorten(text)}\"";
 
-    public static string Of(string text, int longest = 60)
+    public static string Shorten(string text, int longest = 60)
     {
         var shown = new StringBuilder();
         foreach (var rune in text.EnumerateRunes())

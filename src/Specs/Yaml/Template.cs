@@ -15,7 +15,7 @@ public static partial class Template
 
     /// <summary>Null where the value holds none.</summary>
     public static string? Explain(string value) =>
-        Expression().Match(value) is { Success: true } found ? $"{Shown.Of(found.Value)} is {Explanation}" : null;
+        Expression().Match(value) is { Success: true } found ? $"{Shown.Shorten(found.Value)} is {Explanation}" : null;
 
     /// <summary>The same for a value that begins at <paramref name="start"/> without quotes, which YAML reads as mappings.</summary>
     public static string? ExplainAt(string text, int start)
@@ -44,7 +44,7 @@ public static partial class Template
             if (number >= line - Near && Unquoted().Match(content.ToString()) is { Success: true } found)
             {
                 var at = found.Groups["template"];
-                last = (number, at.Index + 1, Explain(at.Value) ?? $"{Shown.Of(at.Value)} is {Explanation}");
+                last = (number, at.Index + 1, Explain(at.Value) ?? $"{Shown.Shorten(at.Value)} is {Explanation}");
             }
         }
 

@@ -86,7 +86,7 @@ public sealed class YamlDocument
 
         Error(
             At(place),
-            $"not well-formed YAML: {Shown.Of(broken.Message.TrimEnd('.'), longest: 200)}; the rest of this document is not read",
+            $"not well-formed YAML: {Shown.Shorten(broken.Message.TrimEnd('.'), longest: 200)}; the rest of this document is not read",
             DocumentRules.BrokenYaml
         );
     }
@@ -202,7 +202,7 @@ public sealed class YamlDocument
         {
             Error(
                 location,
-                $"the alias *{Shown.Of(name)} has no anchor &{Shown.Of(name)} before it in this document; write the value out",
+                $"the alias *{Shown.Shorten(name)} has no anchor &{Shown.Shorten(name)} before it in this document; write the value out",
                 DocumentRules.YamlAlias
             );
             return new YamlRefused(location);
@@ -235,7 +235,7 @@ public sealed class YamlDocument
     private bool RefuseTag(NodeEvent node, SourceLocation location)
     {
         var tag = node.Tag.IsNonSpecific ? "!" : node.Tag.Value.Replace("tag:yaml.org,2002:", "!!", StringComparison.Ordinal);
-        Error(location, $"the tag {Shown.Of(tag)} is not taken; remove it", DocumentRules.YamlTag);
+        Error(location, $"the tag {Shown.Shorten(tag)} is not taken; remove it", DocumentRules.YamlTag);
         return true;
     }
 

@@ -22,9 +22,9 @@ public sealed class YamlScalar(SourceLocation location, string text, bool plain)
         Type switch
         {
             ScalarType.Null => "no value",
-            ScalarType.Boolean => $"{Shown.Of(Text)}, a boolean",
-            ScalarType.Integer => $"{Shown.Of(Text)}, an integer",
-            ScalarType.Number => $"{Shown.Of(Text)}, a number",
+            ScalarType.Boolean => $"{Shown.Shorten(Text)}, a boolean",
+            ScalarType.Integer => $"{Shown.Shorten(Text)}, an integer",
+            ScalarType.Number => $"{Shown.Shorten(Text)}, a number",
             _ => $"the text {Shown.Quoted(Text)}",
         };
 }

@@ -17,7 +17,7 @@ internal sealed class GitEntry(Repository repository, TreeEntry entry) : SourceE
             _ => SourceEntryKind.Other,
         };
 
-    public override IEnumerable<SourceEntry> Entries => Kind == SourceEntryKind.Folder ? Of(repository, (Tree)entry.Target) : [];
+    public override IEnumerable<SourceEntry> Entries => Kind == SourceEntryKind.Folder ? List(repository, (Tree)entry.Target) : [];
 
     /// <summary>Asked of the object's header: a blob of gigabytes must not be loaded to learn that it is one.</summary>
     public override long? Size =>
@@ -35,7 +35,7 @@ internal sealed class GitEntry(Repository repository, TreeEntry entry) : SourceE
         return (blob.Sha, content);
     }
 
-    internal static IEnumerable<SourceEntry> Of(Repository repository, Tree tree) => tree.Select(entry => new GitEntry(repository, entry));
+    internal static IEnumerable<SourceEntry> List(Repository repository, Tree tree) => tree.Select(entry => new GitEntry(repository, entry));
 }
 
 /// <summary>The tree of a commit, which is no entry of another one.</summary>
@@ -45,7 +45,7 @@ internal sealed class GitRoot(Repository repository, Tree tree) : SourceEntry
 
     public override SourceEntryKind Kind => SourceEntryKind.Folder;
 
-    public override IEnumerable<SourceEntry> Entries => GitEntry.Of(repository, tree);
+    public override IEnumerable<SourceEntry> Entries => GitEntry.List(repository, tree);
 
     public override long? Size => null;
 

@@ -9,7 +9,7 @@ public sealed class ForgeLinks(string repository, ForgePages pages)
 {
     /// <param name="kind">Name of the kind of forge where the configuration says it, for hosts that are not known to everybody.</param>
     /// <returns>Null where the URL does not tell: a folder, an unknown forge, or one of which only the ssh server is known.</returns>
-    public static ForgeLinks? Of(string repositoryUrl, string? kind)
+    public static ForgeLinks? FromUrl(string repositoryUrl, string? kind)
     {
         if (!Uri.TryCreate(RepositoryUrl.Normalize(repositoryUrl), UriKind.Absolute, out var url) || url.IsFile)
         {

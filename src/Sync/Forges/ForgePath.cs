@@ -4,7 +4,7 @@ namespace GitOpsOperator.Sync.Forges;
 internal static class ForgePath
 {
     /// <summary>The path, without <c>.git</c> and slashes around it.</summary>
-    public static string Of(Uri repositoryUrl)
+    public static string FromUrl(Uri repositoryUrl)
     {
         var path = Uri.UnescapeDataString(repositoryUrl.AbsolutePath).Trim('/');
         return path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;

@@ -9,7 +9,7 @@ internal sealed class DamagedCopyException(string message, Exception? inner = nu
     public SyncErrorKind Kind => kind;
 
     /// <summary>What to throw for an error that libgit2 met in a folder.</summary>
-    public static IOException Of(string directory, LibGit2SharpException e) =>
+    public static IOException FromError(string directory, LibGit2SharpException e) =>
         LibGit2.IsOfTheDisk(e.Message)
             ? new IOException(
                 $"The folder {directory} cannot be used: "

@@ -49,7 +49,7 @@ public sealed class WatchFaultTests
             CacheContent.OwnedAndNames,
             item =>
             {
-                var key = ObjectKey.Of(item);
+                var key = ObjectKey.From(item);
                 announced[key] = maps!.Find(key.Namespace, key.Name)?.ResourceVersion();
                 lostSight += key.Name == Anchor && announced[key] is null ? 1 : 0;
             }
@@ -76,7 +76,7 @@ public sealed class WatchFaultTests
 
         line.Mend();
         var listed = (await writer.CoreV1.ListConfigMapForAllNamespacesAsync(cancellationToken: Token)).Items.ToDictionary(item =>
-            ObjectKey.Of(item)
+            ObjectKey.From(item)
         );
         await Eventually.SucceedsAsync(
             async () =>

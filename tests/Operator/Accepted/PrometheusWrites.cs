@@ -60,6 +60,6 @@ internal static class PrometheusWrites
     private static IKubernetesObject<V1ObjectMeta> Set(PrometheusDesired desired, int shard)
     {
         var set = PrometheusRendering.StatefulSet(desired, shard, desired.Replicas);
-        return desired.OnEachNode ? NodeSet.Of(set) : set;
+        return desired.OnEachNode ? NodeSet.ToDaemonSet(set) : set;
     }
 }

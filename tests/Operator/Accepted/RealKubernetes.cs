@@ -80,7 +80,7 @@ public sealed class RealKubernetes : IAsyncDisposable
         );
         request.Headers.Add("Impersonate-User", Account);
         item.Metadata.NamespaceProperty = @namespace;
-        return SendAsync(request, item, (string)ApplyPatch.Of(item).Content, "application/apply-patch+yaml", cancellationToken);
+        return SendAsync(request, item, (string)ApplyPatch.Create(item).Content, "application/apply-patch+yaml", cancellationToken);
     }
 
     /// <summary>Shows what a controller of Kubernetes makes.</summary>

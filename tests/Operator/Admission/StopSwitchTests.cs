@@ -30,7 +30,7 @@ public sealed class StopSwitchTests
         await OperatorWorld.UntilAsync(() => Task.FromResult(RefusalRule() is not null), "the cluster was looked at");
 
         Assert.Equal("operator-stopped", RefusalRule());
-        var refusal = clusters.Of("platform")[0].Blocker!;
+        var refusal = clusters.ListByRepository("platform")[0].Blocker!;
         Assert.Equal("the operator is stopped by hand: migratingthe storage", refusal.Reason);
         Assert.Equal(
             "Remove the annotation: kubectl -n default annotate configmap gitops-operator-default gitops-operator.dev/stop-",
@@ -53,7 +53,7 @@ public sealed class StopSwitchTests
             "the first member is started"
         );
 
-        string? RefusalRule() => clusters.Of("platform").FirstOrDefault()?.Blocker?.Rule;
+        string? RefusalRule() => clusters.ListByRepository("platform").FirstOrDefault()?.Blocker?.Rule;
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class StopSwitchTests
         );
         await client.AppsV1.DeleteNamespacedStatefulSetAsync("orders-0", "default", cancellationToken: Token);
         await OperatorWorld.UntilAsync(
-            () => Task.FromResult(OperatorWorld.State(host).Clusters.Of("platform")[0].Blocker?.Rule == "operator-stopped"),
+            () => Task.FromResult(OperatorWorld.State(host).Clusters.ListByRepository("platform")[0].Blocker?.Rule == "operator-stopped"),
             "the cluster is held"
         );
         Assert.Empty((await client.AppsV1.ListNamespacedStatefulSetAsync("default", cancellationToken: Token)).Items);

@@ -53,7 +53,7 @@ public sealed partial class ColorTests : IDisposable
             ["etcd/a", new("Converged", TextColor.Green), ""],
         ];
 
-        var colored = TextTable.Of(rows, new(isEnabled: true));
+        var colored = TextTable.Format(rows, new(isEnabled: true));
 
         Assert.Equal(
             "CLUSTER       PHASE       DOING\n"
@@ -61,7 +61,7 @@ public sealed partial class ColorTests : IDisposable
                 + "etcd/a        \u001b[32mConverged\u001b[0m\n",
             colored
         );
-        Assert.Equal(Color().Replace(colored, ""), TextTable.Of(rows, TerminalColors.Disabled));
+        Assert.Equal(Color().Replace(colored, ""), TextTable.Format(rows, TerminalColors.Disabled));
     }
 
     private static async Task<string> ValidateAsync(params string[] arguments)

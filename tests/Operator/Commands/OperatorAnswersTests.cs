@@ -194,6 +194,6 @@ public sealed class OperatorAnswersTests
     {
         var verdict = _stop is null ? PlanVerdict.NothingToDo : PlanVerdict.Waits;
         var plan = new PlanForecast(cluster, "", Commit, [], [], default, [], verdict, _stop) { Noun = "member", LeftOut = _leftOut };
-        return PlanView.Of(plan, new("", Commit));
+        return PlanView.Create(plan, new("", Commit));
     }
 }

@@ -181,7 +181,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         await OperatorWorld.UntilAsync(
             () =>
                 Task.FromResult(
-                    shards.Select(OperatorWorld.State).All(state => state is { Leadership.Holds: true, StoppedBecause: not null })
+                    shards.Select(OperatorWorld.State).All(state => state is { Leadership.IsLeader: true, StoppedBecause: not null })
                 ),
             "both are active and stopped"
         );

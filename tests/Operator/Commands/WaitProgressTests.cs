@@ -43,7 +43,7 @@ public sealed class WaitProgressTests
             ],
         };
 
-        Assert.Equal(new WaitProgress(isFinal, code, text), WaitProgress.Of(status, Orders, "abcdef0"));
+        Assert.Equal(new WaitProgress(isFinal, code, text), WaitProgress.FromStatus(status, Orders, "abcdef0"));
     }
 
     [Theory]
@@ -127,7 +127,7 @@ public sealed class WaitProgressTests
             ],
         };
 
-        Assert.Equal(code, WaitProgress.Of(status, Orders, "abcdef0").Code);
+        Assert.Equal(code, WaitProgress.FromStatus(status, Orders, "abcdef0").Code);
     }
 
     /// <summary>Nobody knows then what git says now.</summary>
@@ -150,7 +150,7 @@ public sealed class WaitProgressTests
             ],
         };
 
-        Assert.Equal(code, WaitProgress.Of(status, Orders, revision: null).Code);
+        Assert.Equal(code, WaitProgress.FromStatus(status, Orders, revision: null).Code);
     }
 
     [Fact]
@@ -178,7 +178,7 @@ public sealed class WaitProgressTests
                 "etcd/orders: Converged: 2/2 ready; rules.yaml:1: PrometheusRule a/b is left out: bad expression",
                 "Correct it in git"
             ),
-            WaitProgress.Of(status, Orders, "abcdef0")
+            WaitProgress.FromStatus(status, Orders, "abcdef0")
         );
     }
 
@@ -209,7 +209,7 @@ public sealed class WaitProgressTests
             ],
         };
 
-        Assert.Equal("etcd/orders: Converged: 2/2 ready; Not serving: main-1", WaitProgress.Of(status, Orders, "abcdef0").Text);
+        Assert.Equal("etcd/orders: Converged: 2/2 ready; Not serving: main-1", WaitProgress.FromStatus(status, Orders, "abcdef0").Text);
     }
 
     [Theory]
@@ -249,6 +249,6 @@ public sealed class WaitProgressTests
     private static WaitProgress Judge(WrittenReport report)
     {
         report.Cluster = $"{Orders}";
-        return WaitProgress.Of(new() { Clusters = [report] }, Orders, revision: null);
+        return WaitProgress.FromStatus(new() { Clusters = [report] }, Orders, revision: null);
     }
 }

@@ -67,7 +67,7 @@ internal sealed class Contender : IAsyncDisposable
 
     public LeadershipState Leadership { get; }
 
-    public bool Holds => Leadership.Holds;
+    public bool Holds => Leadership.IsLeader;
 
     public bool Lost => _acquiring is { IsCompletedSuccessfully: true, Result.Lost.IsCompletedSuccessfully: true };
 

@@ -27,7 +27,7 @@ public sealed class LiveClustersTests
             Plans = cluster =>
             {
                 asked = Impersonation.Account;
-                return PlanView.Of(
+                return PlanView.Create(
                     new(cluster, "", "c0ffee05", [], [], default, [], PlanVerdict.NothingToDo, null) { Noun = "member" },
                     new("", "c0ffee05")
                 );

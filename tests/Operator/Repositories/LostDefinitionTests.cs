@@ -166,7 +166,7 @@ public sealed class LostDefinitionTests : IDisposable
         var unread = new UnreadFiles(["README.md", "team"], ["other.yaml"], ["README.md", "team"]);
         HashSet<string> before = ["rules.yaml", "team/rules.yaml"];
 
-        Assert.Equal((false, true), (unread.MayHold("rules.yaml", before), unread.MayHold("team/rules.yaml", before)));
+        Assert.Equal((false, true), (unread.MayContain("rules.yaml", before), unread.MayContain("team/rules.yaml", before)));
     }
 
     [Fact]

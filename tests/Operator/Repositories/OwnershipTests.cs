@@ -186,7 +186,7 @@ public sealed class OwnershipTests : IDisposable
     [InlineData("https://dev.azure.com/acme/team/_git/state", "git@ssh.dev.azure.com:v3/acme/other/state", false)]
     [InlineData("file:///srv/state.git", "/srv/state.git", true)]
     public void The_way_to_a_repository_is_no_part_of_which_it_is(string was, string now, bool same) =>
-        Assert.Equal(same, new RepositoryScopes(new RepositoryScope("a", now, "", [])).Of(new(was, "orders.yaml")) is not null);
+        Assert.Equal(same, new RepositoryScopes(new RepositoryScope("a", now, "", [])).Find(new(was, "orders.yaml")) is not null);
 
     /// <summary>Its objects are told, or the next start would take it for the other's again.</summary>
     private Task SaidToBeOfBAsync(OperatorLife life) =>

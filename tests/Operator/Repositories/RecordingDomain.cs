@@ -50,9 +50,9 @@ internal sealed class RecordingDomain : IClusterDomain
     /// <summary>What is there from before the operator was started.</summary>
     public Dictionary<ClusterKey, ClusterOrigin> There { get; } = [];
 
-    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> Running => There;
+    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters => There;
 
-    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> Made => There;
+    public IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins => There;
 
     /// <summary>What objects were to say from then on of where they are made from.</summary>
     public ConcurrentDictionary<ClusterKey, ClusterOrigin> Told { get; } = [];

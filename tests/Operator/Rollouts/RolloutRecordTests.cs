@@ -120,6 +120,6 @@ public sealed class RolloutRecordTests : IAsyncLifetime
             Former = keys.ToImmutableSortedDictionary(key => key, key => Digest(key, "long before")),
         };
 
-        static string Digest(ClusterKey key, string when) => ContentDigest.Of([$"{key}", when]);
+        static string Digest(ClusterKey key, string when) => ContentDigest.Compute([$"{key}", when]);
     }
 }

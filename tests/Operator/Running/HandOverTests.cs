@@ -13,12 +13,12 @@ public sealed class HandOverTests
         await using var world = await OperatorWorld.StartAsync();
         var first = await world.StartOperatorAsync("first");
         await OperatorWorld.UntilAsync(
-            () => Task.FromResult(OperatorWorld.State(first).Leadership.Holds),
+            () => Task.FromResult(OperatorWorld.State(first).Leadership.IsLeader),
             "the first replica holds the lease"
         );
         var second = await world.StartOperatorAsync("second");
         await OperatorWorld.UntilReadyAsync(second);
-        Assert.False(OperatorWorld.State(second).Leadership.Holds);
+        Assert.False(OperatorWorld.State(second).Leadership.IsLeader);
 
         // In the middle of its work: the cluster's record and its first objects are being written.
         using var client = new Kubernetes(world.Api.ClientConfiguration());
@@ -36,8 +36,8 @@ public sealed class HandOverTests
         await OperatorWorld.UntilAsync(
             () =>
             {
-                Assert.False(before.Holds && after.Holds, "both hold the lease");
-                return Task.FromResult(after.Holds);
+                Assert.False(before.IsLeader && after.IsLeader, "both hold the lease");
+                return Task.FromResult(after.IsLeader);
             },
             "the second replica holds the lease"
         );

@@ -108,7 +108,7 @@ public sealed class TenantSecretTests
         var published = await world.Client.CoreV1.ReadNamespacedSecretAsync("prometheus-main", TeamA, cancellationToken: token);
         var state = new DocumentReader(Modules.AllKinds).Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(Prometheus("37s")))]);
         var read = Assert.IsType<PrometheusDocument>(Assert.Single(state.Documents));
-        var document = FollowedDocument.Of("Prometheus", read, read.Prometheus.Spec, new string('c', 40));
+        var document = FollowedDocument.Create("Prometheus", read, read.Prometheus.Spec, new string('c', 40));
         var confirmed = new V1Secret
         {
             Metadata = new()

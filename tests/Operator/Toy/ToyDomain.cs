@@ -115,7 +115,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
         }
 
         ImmutableArray<DataEffect> effects = [new($"{desired.Document.Nodes} nodes", "more", "what the removed nodes have stored")];
-        var digest = ApprovalDigest.Of(live.Cluster, [], effects, used: 0);
+        var digest = ApprovalDigest.Compute(live.Cluster, [], effects, used: 0);
         return desired.Document.Approvals.Contains(digest)
             ? (new Decision<ToyStep>.Act(new ToyStep.RemoveNode()), "shrink")
             : (new Decision<ToyStep>.Blocked(ApprovalRules.Needed(desired.Document, effects, digest)), ReconcileBlockers.NeedsApproval.Id);

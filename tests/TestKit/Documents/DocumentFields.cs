@@ -13,7 +13,7 @@ public sealed class DocumentFields(IReadOnlyDictionary<string, ImmutableArray<Fi
 
     public string Spec => spec;
 
-    public ImmutableArray<FieldDefinition> Of(string structure) => structures[structure];
+    public ImmutableArray<FieldDefinition> Flatten(string structure) => structures[structure];
 
     /// <param name="spec">The type in the table that <c>spec</c> has.</param>
     public static DocumentFields FromTable(FieldTable table, string spec) => new(Structures(table), spec);
@@ -59,5 +59,5 @@ public sealed class DocumentFields(IReadOnlyDictionary<string, ImmutableArray<Fi
     }
 
     private static Dictionary<string, ImmutableArray<FieldDefinition>> Structures(FieldTable table) =>
-        table.Names.ToDictionary(name => name, table.Of, StringComparer.Ordinal);
+        table.Names.ToDictionary(name => name, table.GetFields, StringComparer.Ordinal);
 }

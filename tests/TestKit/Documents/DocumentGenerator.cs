@@ -105,7 +105,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
 
     private void Change(JsonObject root, Random random)
     {
-        var (part, structure) = random.Next(MostChanges) == 0 ? ("metadata", Metadata) : ("spec", fields.Of(fields.Spec));
+        var (part, structure) = random.Next(MostChanges) == 0 ? ("metadata", Metadata) : ("spec", fields.Flatten(fields.Spec));
         Change(root[part]!.AsObject(), structure, Example?[part], random);
     }
 
@@ -121,7 +121,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
         }
 
         at[name] ??= exampleOfField?.DeepClone() ?? Smallest(name, type);
-        Change(Enter(name, at[name]!, type, random), fields.Of(inner), First(exampleOfField, type), random);
+        Change(Enter(name, at[name]!, type, random), fields.Flatten(inner), First(exampleOfField, type), random);
     }
 
     /// <summary>The structure that a field holds, or holds several of; null where it holds single values.</summary>
@@ -187,7 +187,7 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
         {
             FieldType.Structure structure => new JsonObject(
                 fields
-                    .Of(structure.Name)
+                    .Flatten(structure.Name)
                     .Where(field => field.IsRequired)
                     .Select(field => KeyValuePair.Create(field.Name, (JsonNode?)Smallest(field.Name, field.Type)))
             ),

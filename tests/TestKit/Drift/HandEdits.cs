@@ -59,7 +59,7 @@ public sealed class HandEdits : IAsyncDisposable
         AssertAsync(
             kind,
             applied,
-            before => FaultAsync(kind, ObjectKey.Of(before), before, applied(), rendered, cancellationToken),
+            before => FaultAsync(kind, ObjectKey.From(before), before, applied(), rendered, cancellationToken),
             cancellationToken
         );
 
@@ -72,14 +72,14 @@ public sealed class HandEdits : IAsyncDisposable
             applied,
             async before =>
             {
-                var changed = await kind.ReadAsync(ObjectKey.Of(before), cancellationToken);
+                var changed = await kind.ReadAsync(ObjectKey.From(before), cancellationToken);
                 if (!Ownership.IsOurs(changed.Metadata, _owner))
                 {
                     return null;
                 }
 
                 await Objects.ApplyAsync(kind, KeptChanges.Keep(rendered(), applied(), changed), cancellationToken);
-                var after = await kind.ReadAsync(ObjectKey.Of(before), cancellationToken);
+                var after = await kind.ReadAsync(ObjectKey.From(before), cancellationToken);
                 return ChangesOf(applied(), changed)
                     .Except(ChangesOf(rendered(), after))
                     .Select(lost => $"{lost} is lost")
@@ -110,7 +110,7 @@ public sealed class HandEdits : IAsyncDisposable
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var unseen = new List<string>();
-        var key = ObjectKey.Of(applied());
+        var key = ObjectKey.From(applied());
         var (tried, made) = (0, 0);
         foreach (var edit in HandEdit.Of(applied()))
         {

@@ -9,7 +9,7 @@ internal sealed record ConfigCandidate(AlertmanagerConfigDocument Config, string
 {
     /// <summary>What git has is git's to say: one of the same name in the cluster is not looked at.</summary>
     /// <param name="cluster">Null where only git is looked into.</param>
-    public static IReadOnlyList<ConfigCandidate> Of(AlertmanagerDocument document, ISelectableObjects? cluster)
+    public static IReadOnlyList<ConfigCandidate> Collect(AlertmanagerDocument document, ISelectableObjects? cluster)
     {
         var inGit = document.Configs.Select(config => config.Key).Concat(document.BrokenConfigs).ToHashSet();
         return

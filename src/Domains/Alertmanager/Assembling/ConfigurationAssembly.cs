@@ -99,7 +99,7 @@ internal sealed class ConfigurationAssembly(
     {
         var contents = new ReferencedContents(referenced);
         var rendering = new DocumentRendering(document, version, contents);
-        var candidates = ConfigCandidate.Of(document, cluster);
+        var candidates = ConfigCandidate.Collect(document, cluster);
         var known = candidates.Select(candidate => candidate.Config).ToList();
         var configs = await SelectAsync(document, candidates, rendering, cancellationToken);
         var lacking = FormerConfigs.TakeLacking(document, configs, contents, _incomplete);
@@ -138,7 +138,7 @@ internal sealed class ConfigurationAssembly(
         var files = former.Fit();
         if (live is { Suspects.ByName.IsEmpty: false })
         {
-            files = await former.TakeInsteadOfSuspectsAsync(files, live.WhyHeld, FaultAsync);
+            files = await former.TakeInsteadOfSuspectsAsync(files, live.GetPostponementReason, FaultAsync);
         }
 
         foreach (var config in configs.Merged)

@@ -16,10 +16,10 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
 
     public async Task<ConfigRendering> RenderAsync(AlertmanagerConfigDocument config, CancellationToken cancellationToken)
     {
-        var bare = ConfigRendering.Of(config, version, Nothing, new());
+        var bare = ConfigRendering.Render(config, version, Nothing, new());
         return bare.Needed.Count == 0
             ? bare
-            : ConfigRendering.Of(config, version, await contents.ReadAsync(bare.Needed, cancellationToken), contents.Files);
+            : ConfigRendering.Render(config, version, await contents.ReadAsync(bare.Needed, cancellationToken), contents.Files);
     }
 
     /// <summary>Renders what AlertmanagerConfigs are merged into.</summary>
@@ -47,7 +47,7 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
             known.FirstOrDefault(one => one.Name == name)
             ?? throw new InvalidDataException($"spec.alertmanagerConfiguration: there is no AlertmanagerConfig {name}");
         var asked = new ReferencedEntries(Nothing, document.Key.Namespace, new());
-        BaseConfiguration.OfConfig(ConfigRendering.Of(config, version, Nothing, new()), given, version, asked);
+        BaseConfiguration.OfConfig(ConfigRendering.Render(config, version, Nothing, new()), given, version, asked);
         var entries = new ReferencedEntries(
             await contents.RequireAsync(asked.Needed, cancellationToken),
             document.Key.Namespace,

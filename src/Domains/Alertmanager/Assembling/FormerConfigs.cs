@@ -148,7 +148,7 @@ internal sealed class FormerConfigs(
         Func<IReadOnlyCollection<ConfigRendering>, Task<string?>> findFault
     )
     {
-        var parts = FileParts.Of(files);
+        var parts = FileParts.Digests(files);
         foreach (var config in configs.Merged.ToList())
         {
             if (parts.TryGetValue(config.Config.Name, out var digest) && findWhy(config.Config.Name, digest) is { } why)
@@ -175,7 +175,7 @@ internal sealed class FormerConfigs(
         var before = Read([], [], configs.Merged).ToDictionary(config => config.Config.Name);
         while (ConfigurationSize.ExcessOf(files) is > 0 and var excess)
         {
-            var size = new ConfigurationSize(MergedConfiguration.Of(document), @base.Files, configs.Merged);
+            var size = new ConfigurationSize(MergedConfiguration.Create(document), @base.Files, configs.Merged);
             var chosen = size.ChooseToGiveWay(before, excess);
             if (chosen.Count == 0)
             {
@@ -210,10 +210,10 @@ internal sealed class FormerConfigs(
         IEnumerable<AlertmanagerConfigDocument> known,
         IReadOnlyCollection<ConfigRendering> merged,
         IEnumerable<ConfigRendering> asked
-    ) => UnreadConfigs.Of(document, known, @base.Root, merged, [.. asked.Select(config => config.Config)], atWork);
+    ) => UnreadConfigs.Recover(document, known, @base.Root, merged, [.. asked.Select(config => config.Config)], atWork);
 
     private ConfigurationFiles MakeFiles() =>
-        ConfigurationFiles.Of(
+        ConfigurationFiles.Create(
             @base.TextWith(document, configs.Merged),
             @base.Files.Concat(configs.Merged.SelectMany(config => config.Files)).DistinctBy(file => file.Key)
         ) with

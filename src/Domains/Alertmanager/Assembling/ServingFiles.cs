@@ -20,7 +20,7 @@ internal static class ServingFiles
         var space = document.Key.Namespace;
         List<PodFile> files =
         [
-            .. new[] { AlertmanagerServer.Web(document.Spec), ClusterTls.Of(document.Spec, document.Version) }.OfType<PodFile>(),
+            .. new[] { AlertmanagerServer.Web(document.Spec), ClusterTls.Render(document.Spec, document.Version) }.OfType<PodFile>(),
         ];
         var held = await read(files.SelectMany(file => file.Entries).Select(named => ObjectOf(named.Entry)).Distinct());
         string[] faults =

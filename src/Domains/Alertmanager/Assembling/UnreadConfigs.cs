@@ -21,7 +21,7 @@ internal static class UnreadConfigs
     /// <param name="base">What is merged into.</param>
     /// <param name="selected">What is merged besides.</param>
     /// <param name="asked">AlertmanagerConfigs that are asked for although their documents are known.</param>
-    public static ImmutableArray<ConfigRendering> Of(
+    public static ImmutableArray<ConfigRendering> Recover(
         AlertmanagerDocument document,
         IEnumerable<AlertmanagerConfigDocument> known,
         ConfigMapping @base,
@@ -43,7 +43,7 @@ internal static class UnreadConfigs
         var there = known.Select(config => config.Name).Where(name => !wanted.ContainsKey(name)).ToHashSet();
         var files = (atWork.Sources?.Values ?? []).Select(one => one.Path).ToHashSet();
         var parts = new Parts(root);
-        var merged = MergedConfiguration.Of(document);
+        var merged = MergedConfiguration.Create(document);
         var unclaimed = InhibitionsBeside(root, merged.Merge(@base, selected)).ToHashSet();
         return
         [
@@ -55,7 +55,7 @@ internal static class UnreadConfigs
                 .Where(config =>
                     wanted.ContainsKey(config.Name)
                     || document.BrokenConfigs.Contains(config.Key)
-                    || document.Unread.MayHold(atWork.Sources?.GetValueOrDefault(config.Name)?.Path, files)
+                    || document.Unread.MayContain(atWork.Sources?.GetValueOrDefault(config.Name)?.Path, files)
                 )
                 .Select(config =>
                     Read(

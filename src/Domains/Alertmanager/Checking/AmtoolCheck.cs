@@ -56,7 +56,7 @@ public sealed class AmtoolCheck : IDisposable
             return known;
         }
 
-        if (CheckableText.Of(text) is not { } checkable)
+        if (CheckableText.Create(text) is not { } checkable)
         {
             return null;
         }

@@ -18,7 +18,7 @@ internal static class CheckableText
     private const int TopLevel = 3;
 
     /// <returns>Null where it cannot be told which templates it has.</returns>
-    public static string? Of(string text)
+    public static string? Create(string text)
     {
         if (Read(text) is not { } root)
         {

@@ -40,7 +40,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
 
     /// <summary>Returns the configuration with AlertmanagerConfigs merged into it.</summary>
     public string TextWith(AlertmanagerDocument document, IReadOnlyCollection<ConfigRendering> merged) =>
-        merged.Count == 0 ? Text : ConfigWriter.Write(MergedConfiguration.Of(document).Merge(Root, merged));
+        merged.Count == 0 ? Text : ConfigWriter.Write(MergedConfiguration.Create(document).Merge(Root, merged));
 
     private static IEnumerable<string> Names(ConfigNode? list, string key) =>
         (list as ConfigSequence ?? []).OfType<ConfigMapping>().Select(item => (item[key] as ConfigScalar)?.Text ?? "");
@@ -89,7 +89,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         var global = new PartRendering(entries, version);
         if (given["global"].Exists)
         {
-            root.Add("global", GlobalSection.Of(given["global"], global));
+            root.Add("global", GlobalSection.Render(given["global"], global));
         }
 
         root.Add("route", config.Route ?? new ConfigMapping());

@@ -19,7 +19,7 @@ internal static class ClusterTls
     private const string Folder = "/etc/alertmanager/cluster_tls_config";
 
     /// <summary>Null where the document says nothing of it.</summary>
-    public static PodFile? Of(SpecNode spec, AlertmanagerVersion version)
+    public static PodFile? Render(SpecNode spec, AlertmanagerVersion version)
     {
         var given = spec["clusterTLS"];
         if (given.IsBlank)
@@ -30,7 +30,7 @@ internal static class ClusterTls
         var entries = new NamedEntries(Folder);
         var text = new ConfigMapping
         {
-            { "tls_server_config", ServerTls.Of(given["server"], "clusterTLS.server", entries, "server_tls/") },
+            { "tls_server_config", ServerTls.Render(given["server"], "clusterTLS.server", entries, "server_tls/") },
             { "tls_client_config", Client(given["client"], version, entries) },
         };
         return new("gitops-operator.dev/cluster-tls-config", Folder, "cluster-tls-config.yaml", ConfigWriter.Write(text), entries.All);

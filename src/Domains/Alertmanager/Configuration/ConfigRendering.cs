@@ -31,7 +31,7 @@ internal sealed partial record ConfigRendering(
     /// </summary>
     public string? Fault { get; private init; }
 
-    public static ConfigRendering Of(
+    public static ConfigRendering Render(
         AlertmanagerConfigDocument config,
         AlertmanagerVersion version,
         IReadOnlyDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> known,

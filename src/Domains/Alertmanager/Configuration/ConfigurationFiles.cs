@@ -39,14 +39,14 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
     /// </summary>
     public long LoadedHash { get; } = HashOf(Encoding.UTF8.GetBytes(Text));
 
-    public static ConfigurationFiles Of(string configuration, IEnumerable<KeyValuePair<string, string>> others)
+    public static ConfigurationFiles Create(string configuration, IEnumerable<KeyValuePair<string, string>> others)
     {
         var files = others.ToImmutableSortedDictionary(StringComparer.Ordinal);
-        var digest = ContentDigest.Of(files.SelectMany(file => new[] { file.Key, file.Value }));
+        var digest = ContentDigest.Compute(files.SelectMany(file => new[] { file.Key, file.Value }));
         return new($"# files {digest}\n{configuration}", files);
     }
 
-    public static string DigestOf(string text) => ContentDigest.Of([text]);
+    public static string DigestOf(string text) => ContentDigest.Compute([text]);
 
     public bool Equals(ConfigurationFiles? other) => other is not null && Text == other.Text;
 

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// <summary>What each AlertmanagerConfig gives to the files of an Alertmanager, as a digest by <c>NAMESPACE/NAME</c>.</summary>
 internal static class FileParts
 {
-    public static ImmutableSortedDictionary<string, string> Of(ConfigurationFiles files)
+    public static ImmutableSortedDictionary<string, string> Digests(ConfigurationFiles files)
     {
         var root = ConfigParser.Parse(files.Text) as ConfigMapping ?? [];
         var route = root["route"] as ConfigMapping ?? [];
@@ -70,7 +70,7 @@ internal static class FileParts
 
     /// <summary>Digest of a part with the content of the files that it names.</summary>
     private static string DigestOf(string text, ConfigurationFiles files) =>
-        ContentDigest.Of([
+        ContentDigest.Compute([
             text,
             .. files
                 .Others.Where(file => text.Contains($"{ConfigurationFiles.Folder}/{file.Key}", StringComparison.Ordinal))

@@ -14,7 +14,7 @@ public sealed record GossipGroup(string Label, bool IsEncrypted, bool IsAlone)
     private const string ListensToNobody = "--cluster.listen-address=";
 
     /// <param name="arguments">An Alertmanager's command line.</param>
-    public static GossipGroup Of(IEnumerable<string> arguments)
+    public static GossipGroup FromArguments(IEnumerable<string> arguments)
     {
         var all = arguments.ToList();
         return new(

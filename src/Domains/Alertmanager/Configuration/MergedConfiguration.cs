@@ -14,7 +14,7 @@ internal sealed class MergedConfiguration(string strategy, string own)
 {
     private const string NamespaceLabel = "namespace";
 
-    public static MergedConfiguration Of(AlertmanagerDocument document) =>
+    public static MergedConfiguration Create(AlertmanagerDocument document) =>
         new(document.Spec["alertmanagerConfigMatcherStrategy"]["type"].NonEmptyText ?? "OnNamespace", document.Key.Namespace);
 
     /// <param name="base">Everything that is not changed here stays as it is written.</param>

@@ -139,7 +139,7 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
                 ));
 
     private static string DigestOf(V1Secret secret) =>
-        ContentDigest.Of(
+        ContentDigest.Compute(
             (secret.Data ?? new Dictionary<string, byte[]>())
                 .OrderBy(entry => entry.Key, StringComparer.Ordinal)
                 .SelectMany(entry => new[] { entry.Key, Encoding.UTF8.GetString(entry.Value) })

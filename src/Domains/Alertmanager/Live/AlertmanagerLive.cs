@@ -48,5 +48,5 @@ public static class AlertmanagerReplicas
     public static AlertmanagerProcess? Process(this ReplicaLive replica) => (AlertmanagerProcess?)replica.Server;
 
     /// <summary>Returns which replicas it understands.</summary>
-    public static GossipGroup Gossip(this ReplicaLive replica) => GossipGroup.Of(replica.Arguments);
+    public static GossipGroup Gossip(this ReplicaLive replica) => GossipGroup.FromArguments(replica.Arguments);
 }

@@ -23,7 +23,7 @@ public sealed class AlertmanagerObserver(
 {
     private readonly ReplicaReader _replicas = new(view, AlertmanagerServer.Container, AlertmanagerNames.DataFolder, certificates, time);
 
-    /// <summary>What members say of their configuration still has its secrets: <see cref="ProcessWords"/> takes them out.</summary>
+    /// <summary>What members say of their configuration still has its secrets: <see cref="ProcessOutput"/> takes them out.</summary>
     public async Task<AlertmanagerLive> ObserveAsync(AlertmanagerDesired desired, CancellationToken cancellationToken)
     {
         view.EnsureFresh();
@@ -152,7 +152,7 @@ public sealed class AlertmanagerObserver(
                     entry.Ordinal,
                     writtenAt,
                     address => StatusAsync(address, cancellationToken),
-                    replica => AssumedServer.Of(entry.Pod, replica, HashOf(published), writtenAt, addresses, time.GetUtcNow()),
+                    replica => AssumedServer.Infer(entry.Pod, replica, HashOf(published), writtenAt, addresses, time.GetUtcNow()),
                     cancellationToken
                 )
             )

@@ -16,7 +16,7 @@ internal static class AssumedServer
     /// <param name="published">Hash of the configuration that lies in Kubernetes; null where there is none.</param>
     /// <param name="writtenAt">When it was written there.</param>
     /// <param name="others">Addresses of all members.</param>
-    public static AlertmanagerProcess? Of(
+    public static AlertmanagerProcess? Infer(
         V1Pod pod,
         ReplicaLive replica,
         long? published,

@@ -21,7 +21,7 @@ public sealed record AlertmanagerFacts(
     RecordedPlan Plan
 )
 {
-    internal static AlertmanagerFacts Of(AlertmanagerDesired desired, AlertmanagerLive live)
+    internal static AlertmanagerFacts Capture(AlertmanagerDesired desired, AlertmanagerLive live)
     {
         var (hash, rendered) = (AlertmanagerRendering.DesiredHash(desired), live.Rendered.Files?.Digest);
         return new(
@@ -32,7 +32,7 @@ public sealed record AlertmanagerFacts(
             live.Rejected?.Digest,
             live.Reached,
             live.Set is null ? null : live.Set with { Arguments = [] },
-            [.. live.Replicas.Select(MemberFacts.Of)],
+            [.. live.Replicas.Select(MemberFacts.Capture)],
             new($"{desired.Commit} {hash} {rendered}", [.. AlertmanagerForecast.Follow(desired, live).Steps.Select(step => step.Sentence)])
         );
     }
@@ -52,7 +52,7 @@ public sealed record MemberFacts(
     int? Peers
 )
 {
-    internal static MemberFacts Of(ReplicaLive member) =>
+    internal static MemberFacts Capture(ReplicaLive member) =>
         new(
             member.Ordinal,
             member.TemplateHash,

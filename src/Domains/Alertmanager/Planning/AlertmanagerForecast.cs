@@ -39,7 +39,7 @@ public static class AlertmanagerForecast
             Warnings =
             [
                 .. release is null ? [] : new[] { $"nothing is begun yet: {release.Reason}. {release.Remediation}" },
-                .. WebAdvice.Of(desired, start),
+                .. WebAdvice.List(desired, start),
                 .. start.Rendered.Notes,
             ],
         };

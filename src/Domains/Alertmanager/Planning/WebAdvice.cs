@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Planning;
 /// <summary>Who sends alerts has to follow when an Alertmanager begins to encrypt, or ends, or keeps to its pods. Pure.</summary>
 internal static class WebAdvice
 {
-    public static IEnumerable<string> Of(AlertmanagerDesired desired, AlertmanagerLive live)
+    public static IEnumerable<string> List(AlertmanagerDesired desired, AlertmanagerLive live)
     {
         var encrypts = WebConfiguration.IsEncrypted(desired.Spec);
         var asked = live.Replicas.Select(replica => replica.Address).OfType<ServerAddress>().ToList();

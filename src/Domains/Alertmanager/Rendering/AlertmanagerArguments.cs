@@ -18,7 +18,7 @@ internal static class AlertmanagerArguments
         ("clusterPeerTimeout", "cluster.peer-timeout"),
     ];
 
-    public static IEnumerable<string> Of(AlertmanagerDesired desired)
+    public static IEnumerable<string> Render(AlertmanagerDesired desired)
     {
         var (spec, version) = (desired.Spec, desired.Version);
         yield return $"--config.file={ConfigurationFiles.Folder}/{ConfigurationFiles.ConfigurationKey}";
@@ -114,7 +114,7 @@ internal static class AlertmanagerArguments
             yield return $"--web.config.file={web.Path}";
         }
 
-        if (ClusterTls.Of(spec, version) is { } gossip)
+        if (ClusterTls.Render(spec, version) is { } gossip)
         {
             yield return ClusterTls.Flag + gossip.Path;
         }

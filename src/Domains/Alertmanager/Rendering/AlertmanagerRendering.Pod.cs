@@ -15,7 +15,7 @@ public static partial class AlertmanagerRendering
 
     private static V1PodSpec PodSpec(AlertmanagerDesired desired)
     {
-        var pod = PodFields.Of(desired.Spec, terminationGracePeriod: 120);
+        var pod = PodFields.Render(desired.Spec, terminationGracePeriod: 120);
         pod.Containers = [.. ContainerPatches.Apply([.. Containers(desired)], desired.Spec["containers"])];
         pod.Volumes = [.. Volumes(desired)];
         return pod;
@@ -29,7 +29,7 @@ public static partial class AlertmanagerRendering
             yield return (WebConfiguration.VolumeName, web);
         }
 
-        if (ClusterTls.Of(desired.Spec, desired.Version) is { } gossip)
+        if (ClusterTls.Render(desired.Spec, desired.Version) is { } gossip)
         {
             yield return (ClusterTls.VolumeName, gossip);
         }
@@ -58,7 +58,7 @@ public static partial class AlertmanagerRendering
             Name = "alertmanager",
             Image = spec["image"].NonEmptyText ?? $"{AlertmanagerDocument.DefaultImageRepository}:v{desired.Version}",
             ImagePullPolicy = spec["imagePullPolicy"].NonEmptyText,
-            Args = [.. AlertmanagerArguments.Of(desired)],
+            Args = [.. AlertmanagerArguments.Render(desired)],
             Env =
             [
                 new V1EnvVar

@@ -31,7 +31,7 @@ public static partial class AlertmanagerRendering
     public static string TemplateHash(AlertmanagerDesired desired) => TemplateHash(BareStatefulSet(desired));
 
     /// <summary>What each replica's volume is to be; null where data lies in an emptyDir and goes with the pod.</summary>
-    public static ClaimTemplate? Claim(AlertmanagerDesired desired) => ClaimTemplate.Of(ClaimOf(desired));
+    public static ClaimTemplate? Claim(AlertmanagerDesired desired) => ClaimTemplate.FromClaim(ClaimOf(desired));
 
     public static string ServiceName(AlertmanagerDesired desired) =>
         desired.Spec["serviceName"].NonEmptyText ?? AlertmanagerNames.SharedService;

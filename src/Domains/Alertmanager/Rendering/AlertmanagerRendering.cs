@@ -84,7 +84,7 @@ public static partial class AlertmanagerRendering
             metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = reached;
         }
 
-        var document = FollowedDocument.Of(AlertmanagerKind.Instance.Name, desired.Document, desired.Spec, desired.Commit);
+        var document = FollowedDocument.Create(AlertmanagerKind.Instance.Name, desired.Document, desired.Spec, desired.Commit);
         return new()
         {
             ApiVersion = "v1",
@@ -97,7 +97,7 @@ public static partial class AlertmanagerRendering
 
     /// <summary>Hash of all that the document says of this Alertmanager. It outlives every version of this operator.</summary>
     public static string DesiredHash(AlertmanagerDesired desired) =>
-        RenderedHash.Hash(CanonicalJson.Of(JsonSerializer.Deserialize<JsonElement>(desired.Spec.ToString())));
+        RenderedHash.Hash(CanonicalJson.Serialize(JsonSerializer.Deserialize<JsonElement>(desired.Spec.ToString())));
 
     public static string ServiceHash(AlertmanagerDesired desired) => RenderedHash.HashOf(GoverningService(desired));
 

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Reporting;
 /// <summary>Says of an Alertmanager what is, what is done and what is not done, in the words that every domain's status uses.</summary>
 public static class AlertmanagerReport
 {
-    public static ClusterReport Of(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision, string? note)
+    public static ClusterReport Create(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision, string? note)
     {
         var s = new AlertmanagerComparison(desired, live, AlertmanagerHashes.Rendered);
         var phase = DecisionReport.Phase(decision, desired.Paused);

@@ -67,12 +67,12 @@ public sealed record AlertmanagerDocument(
                     .Where(entry => entry.Image is not null)
                     .Select(entry => (entry.Field, entry.Image!))
             ),
-            .. VolumeImages.Of(Spec, "spec"),
+            .. VolumeImages.Find(Spec, "spec"),
         ];
 
     public override IEnumerable<PodPrivilege> Privileges =>
         [
-            .. PodPrivileges.Of(Spec, "spec"),
+            .. PodPrivileges.Find(Spec, "spec"),
             .. PodPrivileges.OfAnnotations(Spec["podMetadata"]["annotations"], "spec.podMetadata.annotations"),
         ];
 

@@ -23,7 +23,7 @@ internal static class AlertmanagerBlockers
     /// <remarks>Fix the document or the Secret that the message speaks of.</remarks>
     public static readonly BlockerRule RefusedByAlertmanager = new("refused-by-alertmanager");
 
-    public static readonly ServerWords Words = new("Alertmanager", Live.AlertmanagerNames.WebPort)
+    public static readonly ServerMessages Words = new("Alertmanager", Live.AlertmanagerNames.WebPort)
     {
         Paused = Paused,
         RenderingRefused = RenderingRefused,

@@ -23,7 +23,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override AlertmanagerNames Names => live.Names;
 
     /// <inheritdoc/>
-    public override ServerWords Words => AlertmanagerBlockers.Words;
+    public override ServerMessages Words => AlertmanagerBlockers.Words;
 
     /// <inheritdoc/>
     public override ConfigurationFiles? DesiredFiles => live.Rendered.Files;
@@ -69,7 +69,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     }
 
     /// <inheritdoc/>
-    public override Blocker? HeldByOtherOperator => UpstreamSet.Blocks(live);
+    public override Blocker? OtherOperatorBlocker => UpstreamSet.Blocks(live);
 
     /// <inheritdoc/>
     public override string DesiredHash => field ??= hashes.Desired(Desired);
@@ -93,10 +93,10 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override string ServiceName => AlertmanagerRendering.ServiceName(Desired);
 
     /// <summary>The arguments of a replica's process.</summary>
-    public ImmutableArray<string> Arguments => [.. AlertmanagerArguments.Of(Desired)];
+    public ImmutableArray<string> Arguments => [.. AlertmanagerArguments.Render(Desired)];
 
     /// <inheritdoc/>
-    public override ImmutableArray<DataEffect> Losses => AlertmanagerLosses.Of(this);
+    public override ImmutableArray<DataEffect> Losses => AlertmanagerLosses.Find(this);
 
     /// <inheritdoc/>
     public override Blocker NeedsApproval(ImmutableArray<DataEffect> losses, string digest) =>
@@ -131,7 +131,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override int ShardsIn(ServerFiles files) => 1;
 
     /// <inheritdoc/>
-    public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.Of((ConfigurationFiles)files);
+    public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.Digests((ConfigurationFiles)files);
 
     /// <summary>
     /// It serves, knows what the others know, and is connected to every one of them that it understands: then one of those can go without

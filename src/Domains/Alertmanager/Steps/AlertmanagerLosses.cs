@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Steps;
 /// </summary>
 internal static class AlertmanagerLosses
 {
-    public static ImmutableArray<DataEffect> Of(AlertmanagerComparison context) =>
+    public static ImmutableArray<DataEffect> Find(AlertmanagerComparison context) =>
         context.Live.Set is not { } set ? [] : [.. set.Claim is null ? OfPods(context) : [], .. OfFirstVolume(context, set)];
 
     /// <summary>Says how to keep them, or to approve that they go.</summary>
@@ -46,7 +46,7 @@ internal static class AlertmanagerLosses
         }
 
         // While one change is carried out the name stays the same, and what is approved of another one is not this.
-        var wanted = GossipGroup.Of(context.Arguments);
+        var wanted = GossipGroup.FromArguments(context.Arguments);
         var runs = pods.Select(replica => replica.Gossip()).FirstOrDefault(group => group != wanted);
         return runs is null
             ? []

@@ -26,7 +26,7 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context) : Serv
         [AlertmanagerRendering.Confirmed(Desired, (AlertmanagerLive)live)];
 
     /// <inheritdoc/>
-    public override string Mask(string words, int shard) => ProcessWords.Mask(words, context.Live, context.PublishedFiles?.Text);
+    public override string Mask(string words, int shard) => ProcessOutput.Mask(words, context.Live, context.PublishedFiles?.Text);
 
     /// <inheritdoc/>
     public override Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken) =>

@@ -127,7 +127,7 @@ internal static class SnapshotCommand
         using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var deadline = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
-        var watched = WatchedConfigMap.Of(
+        var watched = WatchedConfigMap.Create(
             connection,
             cluster.Namespace,
             names.Record,

@@ -49,7 +49,7 @@ internal sealed class FaultChecks(TimeProvider time)
 
         lock (_gate)
         {
-            return Find(desired, live, plan, hashes) is { } findings ? plan with { Faults = FaultWords.Of(findings) } : plan;
+            return Find(desired, live, plan, hashes) is { } findings ? plan with { Faults = FaultMessages.Summarize(findings) } : plan;
         }
     }
 

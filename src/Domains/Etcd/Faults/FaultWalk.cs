@@ -93,7 +93,7 @@ internal sealed class FaultWalk(
         var live = moment.Live;
         foreach (var member in live.Members.Where(member => member is { Pod: not null, Entry.Started: true }))
         {
-            foreach (var fault in (Func<MemberLive, MemberLive>[])[SilentMember.Of, MemberFaults.WithoutData, MemberFaults.WithoutNode])
+            foreach (var fault in (Func<MemberLive, MemberLive>[])[SilentMember.Silence, MemberFaults.WithoutData, MemberFaults.WithoutNode])
             {
                 yield return EtcdModel.Elect(EtcdModel.Change(live, member.Index, fault)) with
                 {
@@ -104,7 +104,7 @@ internal sealed class FaultWalk(
 
         if (moment is { Step: { } step, After: { } after })
         {
-            foreach (var half in HalfStep.Of(live, step, after))
+            foreach (var half in HalfStep.Enumerate(live, step, after))
             {
                 yield return half with
                 {

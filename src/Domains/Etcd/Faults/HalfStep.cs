@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 internal static class HalfStep
 {
     /// <param name="after">What the whole step leads to.</param>
-    public static IEnumerable<EtcdLive> Of(EtcdLive before, EtcdStep step, EtcdLive after)
+    public static IEnumerable<EtcdLive> Enumerate(EtcdLive before, EtcdStep step, EtcdLive after)
     {
         switch (step)
         {

@@ -14,7 +14,7 @@ internal static class LossForecast
     /// Where each member is, by index, such as <c>node worker-1</c>; those of one place are lost together. Null: each member is lost by
     /// itself, with what it has stored.
     /// </param>
-    public static ImmutableArray<PlanForecast> Of(
+    public static ImmutableArray<PlanForecast> Unfold(
         EtcdDesired desired,
         EtcdLive live,
         IReadOnlyDictionary<int, string>? places,

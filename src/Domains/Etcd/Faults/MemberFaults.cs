@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 /// <summary>What may go wrong with one member, from outside.</summary>
 internal static class MemberFaults
 {
-    public static IEnumerable<(string What, Func<MemberLive, MemberLive> Change)> Of(MemberLive member)
+    public static IEnumerable<(string What, Func<MemberLive, MemberLive> Change)> Enumerate(MemberLive member)
     {
         if (member.Pod is not null)
         {
@@ -13,16 +13,16 @@ internal static class MemberFaults
             yield return (
                 "is killed",
                 m =>
-                    SilentMember.Of(m) with
+                    SilentMember.Silence(m) with
                     {
-                        Pod = SilentMember.Of(m).Pod! with { TerminationMessage = "cannot fetch cluster info from peer urls" },
+                        Pod = SilentMember.Silence(m).Pod! with { TerminationMessage = "cannot fetch cluster info from peer urls" },
                     }
             );
             yield return (
                 "is evicted and answers a moment longer",
                 m => m with { Pod = m.Pod! with { Terminating = true, Ready = false } }
             );
-            yield return ("loses its pod", m => SilentMember.Of(m) with { Pod = null });
+            yield return ("loses its pod", m => SilentMember.Silence(m) with { Pod = null });
             yield return ("is wiped", WithoutData);
         }
 
@@ -35,16 +35,16 @@ internal static class MemberFaults
         {
             yield return (
                 "cannot be started",
-                m => SilentMember.Of(m) with { Pod = SilentMember.Of(m).Pod! with { WaitingReason = "ErrImagePull" } }
+                m => SilentMember.Silence(m) with { Pod = SilentMember.Silence(m).Pod! with { WaitingReason = "ErrImagePull" } }
             );
         }
 
         if (member.StatefulSet is not null)
         {
-            yield return ("loses its StatefulSet", m => SilentMember.Of(m) with { StatefulSet = null, Pod = null });
+            yield return ("loses its StatefulSet", m => SilentMember.Silence(m) with { StatefulSet = null, Pod = null });
             yield return (
                 "loses its StatefulSet and its volume",
-                m => SilentMember.Of(m) with { StatefulSet = null, Pod = null, Claim = null }
+                m => SilentMember.Silence(m) with { StatefulSet = null, Pod = null, Claim = null }
             );
             yield return ("loses its StatefulSet, and the pod stays", m => m with { StatefulSet = null });
         }
@@ -57,15 +57,15 @@ internal static class MemberFaults
 
     /// <summary>Down, and what it had stored is gone. One that has never run has stored nothing.</summary>
     public static MemberLive WithoutData(MemberLive member) =>
-        SilentMember.Of(member) with
+        SilentMember.Silence(member) with
         {
-            Pod = SilentMember.Of(member).Pod! with { DataLost = member.Boot is { Sealed: true } },
+            Pod = SilentMember.Silence(member).Pod! with { DataLost = member.Boot is { Sealed: true } },
         };
 
     /// <summary>Down, and its node does not say whether it will be back.</summary>
     public static MemberLive WithoutNode(MemberLive member) =>
-        SilentMember.Of(member) with
+        SilentMember.Silence(member) with
         {
-            Pod = SilentMember.Of(member).Pod! with { Node = "lost", NodeNotReadyReason = "its node is lost" },
+            Pod = SilentMember.Silence(member).Pod! with { Node = "lost", NodeNotReadyReason = "its node is lost" },
         };
 }

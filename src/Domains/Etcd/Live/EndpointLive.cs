@@ -37,7 +37,7 @@ public abstract record EndpointLive
         /// It has not answered for longer than the grace period, but could not have for all of it, since Kubernetes did not run it.
         /// People are told; nothing is concluded from it about the member.
         /// </summary>
-        public bool HeldUp { get; init; }
+        public bool CannotStart { get; init; }
     }
 
     public sealed record Reachable(EndpointStatus Status) : EndpointLive;

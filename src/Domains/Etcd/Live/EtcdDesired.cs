@@ -185,7 +185,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public EtcdDesired WithReleaseOf(WaitingMembers waiting)
     {
         var ran = Ran(waiting);
-        return ran.Version == Spec.Version ? this : this with { Source = Source with { Spec = FormerRelease.Of(ran).In(Spec) } };
+        return ran.Version == Spec.Version ? this : this with { Source = Source with { Spec = FormerRelease.FromSpec(ran).In(Spec) } };
     }
 
     /// <summary>
@@ -243,7 +243,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
         this with
         {
             Source = source,
-            Transport = EtcdTransport.Of(source.Spec, live),
+            Transport = EtcdTransport.Choose(source.Spec, live),
         };
 
     /// <summary>What the repository's configuration says for documents that do not say it themselves.</summary>

@@ -240,7 +240,7 @@ internal sealed class EtcdHistory
 
         return pod with
         {
-            HeldUp = time.GetElapsedTime(waiting.Since, now) >= grace,
+            CannotStart = time.GetElapsedTime(waiting.Since, now) >= grace,
         };
     }
 

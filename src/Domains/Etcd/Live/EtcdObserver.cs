@@ -71,8 +71,8 @@ public sealed class EtcdObserver(
         }
 
         var running = known.Where(index => objects.Pod(index) is { Phase: PodPhase.Running });
-        var answers = await questions.HowAreAsync([.. running], cancellationToken);
-        var (membership, otherLists) = await questions.WhoIsAMemberAsync(answers, cancellationToken);
+        var answers = await questions.GetEndpointsAsync([.. running], cancellationToken);
+        var (membership, otherLists) = await questions.ListMembersAsync(answers, cancellationToken);
         var (record, fault) = objects.Record is { } configMap ? history.Read(configMap) : (null, null);
         var foreign = new ForeignQuestions(endpoints, questions, secrets, history.ForeignAddresses, cluster.Namespace);
         var (import, lists) = await foreign.AskAsync(record, askedImport, isNew: known.IsEmpty && mayBegin, membership, cancellationToken);
@@ -182,7 +182,7 @@ public sealed class EtcdObserver(
         if (record is null or { HasAuth: true } or { Accepted.Spec.Auth: not null })
         {
             var said = history.AuthOf == record?.ClusterId ? history.Auth : null;
-            history.Auth = await questions.WhoMayDoWhatAsync(seen, said, cancellationToken);
+            history.Auth = await questions.GetAuthAsync(seen, said, cancellationToken);
             history.AuthOf = record?.ClusterId;
             seen = seen with { Auth = history.Auth };
         }
@@ -201,7 +201,7 @@ public sealed class EtcdObserver(
         return history.AdditionPendingFor(seen, time) is { } pending && pending >= options.Settle
             ? seen with
             {
-                MissingConnections = await questions.WhoIsNotConnectedAsync(seen, cancellationToken) is { Length: > 0 } pairs
+                MissingConnections = await questions.FindMissingConnectionsAsync(seen, cancellationToken) is { Length: > 0 } pairs
                     ? new(pairs, RestartIsDue: pending >= options.Reconnect.After(record!.Reconnects + 1))
                     : null,
             }
@@ -266,7 +266,7 @@ public sealed class EtcdObserver(
             }
             : null;
         history.NoteTemplate(member.Index, member.StatefulSet);
-        return member with { Pod = pod, Endpoint = history.Evaluate(member.Index, answer, EtcdRun.Of(pod, node?.Since), grace, time) };
+        return member with { Pod = pod, Endpoint = history.Evaluate(member.Index, answer, EtcdRun.FromPod(pod, node?.Since), grace, time) };
     }
 
     /// <summary>Whether there was a claim of snapshots, and is none.</summary>

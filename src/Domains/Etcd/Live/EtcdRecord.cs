@@ -212,16 +212,16 @@ public sealed record SuccessorCluster(string Incarnation, int Seed, string Appro
 public sealed record LogPosition(ulong Term, ulong Index)
 {
     /// <summary>Returns the position of the leader whose member list is trusted. Null if no leader is seen.</summary>
-    public static LogPosition? Of(EtcdLive live) =>
+    public static LogPosition? FromCluster(EtcdLive live) =>
         live
             .Voters.Where(member => live.OtherLists.All(other => other.Index != member.Index))
             .Select(MemberHealth.Status)
             .FirstOrDefault(status => status is { LinearizableRead: true } && status.LeaderId == status.MemberId)
             is { } leader
-            ? Of(leader)
+            ? FromStatus(leader)
             : null;
 
-    public static LogPosition Of(EndpointStatus status) => new(status.RaftTerm, status.RaftIndex);
+    public static LogPosition FromStatus(EndpointStatus status) => new(status.RaftTerm, status.RaftIndex);
 
     public bool IsBehind(LogPosition other) => Term < other.Term || Index < other.Index;
 }

@@ -42,7 +42,7 @@ internal sealed class EtcdSilence
 
         _run = run;
         var beyond = _countedSince is { } counted && time.GetElapsedTime(counted, now) >= grace;
-        return new EndpointLive.Unreachable(beyond) { HeldUp = !beyond && time.GetElapsedTime(_since, now) >= grace };
+        return new EndpointLive.Unreachable(beyond) { CannotStart = !beyond && time.GetElapsedTime(_since, now) >= grace };
     }
 }
 
@@ -54,7 +54,7 @@ internal readonly record struct EtcdRun(string PodUid, int Restarts, DateTime? N
     /// The run of a member as it was seen; null while Kubernetes does not run it, or its node cannot be relied on. While the kubelet finds
     /// it ready it answers, though not us, so that time does not count either when it falls silent afterwards.
     /// </summary>
-    public static EtcdRun? Of(PodLive? pod, DateTime? nodeReadySince) =>
+    public static EtcdRun? FromPod(PodLive? pod, DateTime? nodeReadySince) =>
         pod is { WaitingReason: null, NodeNotReadyReason: null, Ready: false } ? new(pod.Uid, pod.Restarts, nodeReadySince) : null;
 
     /// <summary>The same pod on a node that has been ready all the time; its container may have been started again.</summary>

@@ -38,7 +38,7 @@ public sealed record EtcdTransport
     /// <summary>Whether addresses of new members are encrypted.</summary>
     public bool NewAreEncrypted { get; init; }
 
-    internal static string? DigestOf(string? trust) => trust is { Length: > 0 } ? ContentDigest.Of([trust]) : null;
+    internal static string? DigestOf(string? trust) => trust is { Length: > 0 } ? ContentDigest.Compute([trust]) : null;
 
     public bool IsEncrypted(int index) => Addresses.GetValueOrDefault(index, NewAreEncrypted);
 
@@ -53,7 +53,7 @@ public sealed record EtcdTransport
             : this;
 
     /// <summary>What the members are to run now under a document.</summary>
-    public static EtcdTransport Of(EtcdSpec spec, EtcdLive live)
+    public static EtcdTransport Choose(EtcdSpec spec, EtcdLive live)
     {
         var (peers, clients) = (spec.Tls?.Peers ?? TlsMode.Disabled, spec.Tls?.Clients ?? TlsMode.Disabled);
         var members = live.Members.Where(member => live.Membership is null || member.Entry is not null).ToArray();

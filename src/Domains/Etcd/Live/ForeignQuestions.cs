@@ -130,7 +130,7 @@ internal sealed class ForeignQuestions(
         CancellationToken cancellationToken
     )
     {
-        var all = await HowAreAsync(asked, members, identity, cancellationToken);
+        var all = await GetEndpointsAsync(asked, members, identity, cancellationToken);
         var lists = all.Where(member => member.IsHealthy)
             .OrderByDescending(member => member.Status!.LeaderId == member.Id)
             .Select(member => questions.ListOfAsync(member.Url, cancellationToken));
@@ -143,7 +143,7 @@ internal sealed class ForeignQuestions(
     /// Members may list the address of a Service beside their own, where any of them may answer: whoever it is says so. Each address is
     /// asked once, and all at the same time, since those that are silent take theirs.
     /// </summary>
-    private async Task<ImmutableArray<ForeignMemberLive>> HowAreAsync(
+    private async Task<ImmutableArray<ForeignMemberLive>> GetEndpointsAsync(
         AskedImport asked,
         IReadOnlyList<ForeignMember> members,
         EtcdIdentity? identity,

@@ -40,7 +40,7 @@ public static class MemberHealth
     /// It has not answered for longer than the grace period, whoever is to blame: a reason to tell people, and none to replace it.
     /// </summary>
     public static bool IsSilentForLong(MemberLive member) =>
-        member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true } or EndpointLive.Unreachable { HeldUp: true };
+        member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true } or EndpointLive.Unreachable { CannotStart: true };
 
     /// <summary>It does not answer us and answers its kubelet, whose word comes by way of the API server.</summary>
     public static bool IsOutOfReach(MemberLive member) => IsSilent(member) && member.Pod is { Ready: true, Terminating: false };
@@ -68,8 +68,8 @@ public static class MemberHealth
         ?? (
             member switch
             {
-                { Endpoint: EndpointLive.Unreachable { HeldUp: true }, Pod.WaitingReason: { } reason } => reason,
-                { Endpoint: EndpointLive.Unreachable { HeldUp: true }, Pod: null } => member.StatefulSet switch
+                { Endpoint: EndpointLive.Unreachable { CannotStart: true }, Pod.WaitingReason: { } reason } => reason,
+                { Endpoint: EndpointLive.Unreachable { CannotStart: true }, Pod: null } => member.StatefulSet switch
                 {
                     null => "it has no StatefulSet",
                     { Terminating: true } => "its StatefulSet is being deleted",

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal sealed class MemberQuestions(EtcdEndpoints endpoints, EtcdNames names)
 {
     /// <summary>How each of these members is; one that does not answer is not among the answers.</summary>
-    public async Task<ImmutableDictionary<int, EndpointLive>> HowAreAsync(ImmutableArray<int> indexes, CancellationToken cancellationToken)
+    public async Task<ImmutableDictionary<int, EndpointLive>> GetEndpointsAsync(ImmutableArray<int> indexes, CancellationToken cancellationToken)
     {
         var answers = await Task.WhenAll(
             indexes.Select(async index => (index, Answer: await AskAsync(names.ClientUrl(index), cancellationToken)))
@@ -19,7 +19,7 @@ internal sealed class MemberQuestions(EtcdEndpoints endpoints, EtcdNames names)
 
     /// <summary>etcd's users and roles; null where no voter says.</summary>
     /// <param name="known">What was said last, which saves asking for what has not changed.</param>
-    public Task<AuthLive?> WhoMayDoWhatAsync(EtcdLive live, AuthLive? known, CancellationToken cancellationToken) =>
+    public Task<AuthLive?> GetAuthAsync(EtcdLive live, AuthLive? known, CancellationToken cancellationToken) =>
         AskVoterAsync<AuthLive?>(live, async voter => await voter.Users.ReadAsync(known, cancellationToken), null);
 
     /// <inheritdoc cref="EtcdLive.HasHistory"/>
@@ -31,7 +31,7 @@ internal sealed class MemberQuestions(EtcdEndpoints endpoints, EtcdNames names)
         AskVoterAsync(live, voter => voter.MostKeysAsync(cancellationToken), null);
 
     /// <summary>The connections that voters lack, as each says itself; empty where none is known to be missing.</summary>
-    public async Task<ImmutableArray<MissingConnection>> WhoIsNotConnectedAsync(EtcdLive live, CancellationToken cancellationToken)
+    public async Task<ImmutableArray<MissingConnection>> FindMissingConnectionsAsync(EtcdLive live, CancellationToken cancellationToken)
     {
         var voters = live.Voters.ToArray();
         var missing = await Task.WhenAll(
@@ -92,7 +92,7 @@ internal sealed class MemberQuestions(EtcdEndpoints endpoints, EtcdNames names)
     /// The list as one member with quorum has it, the leader first, and who of the others has another one. They are asked once all have
     /// said how they are, so that whoever has answered may be listed.
     /// </summary>
-    public async Task<(MembershipLive? List, ImmutableArray<OtherListLive> Others)> WhoIsAMemberAsync(
+    public async Task<(MembershipLive? List, ImmutableArray<OtherListLive> Others)> ListMembersAsync(
         ImmutableDictionary<int, EndpointLive> answers,
         CancellationToken cancellationToken
     )

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal static class SilentMember
 {
     /// <summary>Down, which its kubelet sees as well.</summary>
-    public static MemberLive Of(MemberLive member) =>
+    public static MemberLive Silence(MemberLive member) =>
         member with
         {
             Endpoint = new EndpointLive.Unreachable(false),
@@ -13,10 +13,10 @@ internal static class SilentMember
 
     /// <summary>Silent for longer than its grace. Only what Kubernetes runs has had the time to answer.</summary>
     public static MemberLive ForLong(MemberLive member) =>
-        Of(member) with
+        Silence(member) with
         {
             Endpoint = member.Pod is null or { NodeNotReadyReason: not null } or { WaitingReason: not null }
-                ? new EndpointLive.Unreachable(false) { HeldUp = true }
+                ? new EndpointLive.Unreachable(false) { CannotStart = true }
                 : new EndpointLive.Unreachable(true),
         };
 }

@@ -74,7 +74,7 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
 
     /// <summary>It has not run for longer than the grace period; where it is to end, it has not ended for so long.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool HeldUp { get; init; }
+    public bool CannotStart { get; init; }
 
     /// <summary>The program of the pod that runs, and since when; null where none does, or several together.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -28,7 +28,7 @@ internal sealed record TrustHistory
     /// <summary>Ids of the keys that are trusted no more, while members that were not restarted yet still trust them.</summary>
     public string[]? Retired { get; init; }
 
-    public static TrustHistory Of(AuthorityLive authority, DateTimeOffset now) =>
+    public static TrustHistory FromAuthority(AuthorityLive authority, DateTimeOffset now) =>
         new()
         {
             Written = now,

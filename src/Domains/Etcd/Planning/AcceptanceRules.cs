@@ -37,7 +37,7 @@ internal static class AcceptanceRules
         }
 
         return s.WorseThanReviewed is { } worse
-            ? ReviewRules.HoldBack(s, worse)
+            ? ReviewRules.Postpone(s, worse)
             : Accept(s with { Desired = s.Desired with { Source = taken } }, isWhole: taken == s.Desired.Source);
     }
 
@@ -63,7 +63,7 @@ internal static class AcceptanceRules
     /// changed at the same time. Where what they ran is refused, or cannot be given to them, only a newer document brings them back.
     /// </summary>
     private static bool IsQuorumAwaited(EtcdPlanningContext s) =>
-        (s.Live.Membership is null || s.HealthyCount < Quorum.Of(s.VoterCount))
+        (s.Live.Membership is null || s.HealthyCount < Quorum.Majority(s.VoterCount))
         && !s.Live.Members.Any(member => member.IsSetRefused)
         && ObjectRules.NetworkPolicy(s) is not Decision<EtcdStep>.Blocked
         && CertificateRules.Certificates(s) is not Decision<EtcdStep>.Blocked

@@ -50,7 +50,7 @@ internal static class AlarmRules
         }
 
         var others = s.Voters.Except(corrupt).ToArray();
-        if (corrupt is not [var one] || others.Length < Quorum.Of(s.Voters.Length))
+        if (corrupt is not [var one] || others.Length < Quorum.Majority(s.Voters.Length))
         {
             return ByHand(s, corrupt, "and no quorum of the others is left to say what is right");
         }
@@ -66,7 +66,7 @@ internal static class AlarmRules
             return ByHand(s, corrupt, "and the others differ, too");
         }
 
-        return same.Length == 1 && same[0].Count() >= Quorum.Of(s.Voters.Length)
+        return same.Length == 1 && same[0].Count() >= Quorum.Majority(s.Voters.Length)
             ? RepairRules.Replace(s, one, RemovalReason.Corrupt, "is said to be corrupt, and all others have the same data,")
             : Refusing(s, others, corrupt) ?? ByHand(s, corrupt, "and no quorum of the others answers to say what is right");
     }
@@ -89,7 +89,7 @@ internal static class AlarmRules
 
         var answering = s.Voters.Where(Answers(s)).ToArray();
         var right = answering.GroupBy(m => s.Live.Hashes!.ByIndex[m.Index]).MaxBy(same => same.Count());
-        if (right is null || right.Count() < Quorum.Of(s.Voters.Length))
+        if (right is null || right.Count() < Quorum.Majority(s.Voters.Length))
         {
             return Refusing(s, [.. s.Voters], []) ?? ByHand(s, [], "and no quorum of them has the same");
         }

@@ -112,7 +112,7 @@ internal static class AskedSnapshotRules
     private static string? Fault(SnapshotLive pod) =>
         pod switch
         {
-            { HeldUp: true, WaitingReason: { } reason } => reason.TrimEnd('.'),
+            { CannotStart: true, WaitingReason: { } reason } => reason.TrimEnd('.'),
             { State: SnapshotState.Failed } => MemberCircumstances.FatalLine(pod.Fault) ?? "its pod failed",
             _ => null,
         };

@@ -36,7 +36,7 @@ internal static class AuthenticationRules
     /// </summary>
     public static bool MayBeOn(EtcdPlanningContext context, EtcdIntent.Bootstrap founding) =>
         founding.From is { } from
-        && EtcdReleases.Of(context.Accepted.Spec.Version) is { FirstWithAuth: not null }
+        && EtcdReleases.Find(context.Accepted.Spec.Version) is { FirstWithAuth: not null }
         && KeptSnapshots.Find(context, from) is not { HasAuth: false };
 
     /// <summary>

@@ -62,7 +62,7 @@ internal static class DepartureRules
             .ToArray();
         var foreign = ForeignMemberRules.Witnesses(s);
         var (all, witnesses) = (known.Length + foreign.Known, confirming.Length + foreign.Confirming);
-        var quorum = Quorum.Of(all);
+        var quorum = Quorum.Majority(all);
         if ((witnesses >= quorum && (announced || MemberHealth.IsSilent(gone))) || (IsDepartureApproved(s, gone) && !IsBehind(s)))
         {
             return null;
@@ -95,7 +95,7 @@ internal static class DepartureRules
             .Voters.Select(MemberHealth.Status)
             .OfType<EndpointStatus>()
             .Where(status => status.LinearizableRead)
-            .Select(LogPosition.Of)
+            .Select(LogPosition.FromStatus)
             .MaxBy(position => position.Index);
 
     private static string Behind(EtcdPlanningContext s) =>
@@ -134,7 +134,7 @@ internal static class DepartureRules
 
     /// <summary>It holds for this volume alone, and goes with it.</summary>
     private static string DepartureDigest(EtcdPlanningContext s, MemberLive gone) =>
-        ApprovalDigest.Of(
+        ApprovalDigest.Compute(
             s.Desired.Cluster,
             [s.Record.Incarnation, gone.Claim?.Uid ?? "ephemeral"],
             [new DataEffect($"delete {s.Name(gone.Index)}", "not listed", $"what {s.Name(gone.Index)} has stored")],

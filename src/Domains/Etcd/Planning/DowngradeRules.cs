@@ -64,10 +64,10 @@ internal static class DowngradeRules
     /// </summary>
     /// <inheritdoc cref="EtcdRecord.DowngradedFrom"/>
     public static FormerRelease? From(EtcdPlanningContext s) =>
-        new[] { FormerRelease.Of(Reached(s)), s.Record.DowngradedFrom }.FirstOrDefault(former =>
+        new[] { FormerRelease.FromSpec(Reached(s)), s.Record.DowngradedFrom }.FirstOrDefault(former =>
             former?.Version is { } version
             && version.IsOfNewerMinorThan(s.Desired.Spec.Version)
-            && EtcdReleases.Of(version)?.Downgrade is not null
+            && EtcdReleases.Find(version)?.Downgrade is not null
         );
 
     /// <summary>Returns the accepted document, or the one before it where no member has been given the accepted minor release.</summary>

@@ -38,7 +38,7 @@ public static class EtcdForecast
             live => EtcdPlanner.Decide(desired, live, hashes).Decision,
             (live, step) => After(desired, model, live, step),
             live => Later(desired, model, live) is var later && !ReferenceEquals(later, live) ? later : PastGrace(desired, hashes, live),
-            QuorumFigures.Of
+            QuorumFigures.Compare
         );
         if (start.Import is { IsAskedAfterMerge: true } && forecast.Actions.IsEmpty && forecast.Stop?.Kind == ReconcileBlockers.Waiting)
         {
@@ -64,7 +64,7 @@ public static class EtcdForecast
 
             // Bookkeeping is counted and not listed, such as other certificates, which members read without a restart.
             Warnings = [.. steps.Where(step => step is { Minor: true, Risk: RiskClass.Outage }).Select(step => step.ClientImpact)],
-            Outline = EtcdOutline.Of(steps, forecast.Actions),
+            Outline = EtcdOutline.Summarize(steps, forecast.Actions),
         };
     }
 
@@ -177,7 +177,7 @@ public static class EtcdForecast
             .. IsAuthorityReplaced(desired, start, actions) && desired.Spec.Tls!.TimeToChangeOver is { Ticks: > 0 } overlap
                 ? new[]
                 {
-                    $"clients change over to the new authority within {AgeText.Of(overlap)}; then the one before is trusted no more, and "
+                    $"clients change over to the new authority within {AgeText.Format(overlap)}; then the one before is trusted no more, and "
                         + "each member is restarted once again",
                 }
                 : [],
@@ -220,7 +220,7 @@ public static class EtcdForecast
             yield return "no snapshot is taken first; etcdctl snapshot save makes one";
         }
 
-        if (EtcdVersionRules.RaisesClusterVersion(from, to) && EtcdReleases.Of(to) is { Caveat: { } caveat })
+        if (EtcdVersionRules.RaisesClusterVersion(from, to) && EtcdReleases.Find(to) is { Caveat: { } caveat })
         {
             yield return caveat;
         }

@@ -17,7 +17,7 @@ internal static class EtcdOutline
     }
 
     /// <param name="actions">The same steps, in the same order.</param>
-    public static ImmutableArray<string> Of(ImmutableArray<PlannedStep> steps, ImmutableArray<EtcdStep> actions)
+    public static ImmutableArray<string> Summarize(ImmutableArray<PlannedStep> steps, ImmutableArray<EtcdStep> actions)
     {
         var lines = ImmutableArray.CreateBuilder<string>();
         var major = steps.Zip(actions).Where(step => !step.First.Minor).ToArray();

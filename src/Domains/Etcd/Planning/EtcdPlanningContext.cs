@@ -71,7 +71,7 @@ internal sealed record EtcdPlanningContext(
     private ulong? LeaderId => Statuses.Select(s => s.LeaderId).Distinct().ToArray() is [var id] ? id : null;
 
     /// <summary>How far the leader is whose list is believed; null where none is seen.</summary>
-    public LogPosition? Position => LogPosition.Of(Live);
+    public LogPosition? Position => LogPosition.FromCluster(Live);
 
     /// <summary>
     /// <see cref="Position"/>, where every member that is known here is listed and none lists others: then it is that of the one history
@@ -154,7 +154,7 @@ internal sealed record EtcdPlanningContext(
             && MemberHealth.Hindrance(m) is not null
             && !MemberHealth.IsWiped(m)
         )
-        && (down.Length == 1 || HealthyCount >= Quorum.Of(VoterCount))
+        && (down.Length == 1 || HealthyCount >= Quorum.Majority(VoterCount))
             ? down
             : [];
 

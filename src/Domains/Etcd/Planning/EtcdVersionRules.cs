@@ -13,7 +13,7 @@ public static class EtcdVersionRules
     {
         // The cluster's own version is the minor of its oldest member, and it is that which decides what may join and what may go back.
         var (lowest, highest) = (running.Min(), running.Max());
-        return EtcdReleases.Of(desired) is not { } release || EtcdReleases.Of(lowest) is null ? Unknown(running, desired)
+        return EtcdReleases.Find(desired) is not { } release || EtcdReleases.Find(lowest) is null ? Unknown(running, desired)
             : desired.Major != lowest.Major || desired.Minor < lowest.Minor || desired.Minor < highest.Minor - 1 ? Back(highest, desired)
             : desired.Minor > lowest.Minor + 1 ? Jump(lowest, desired)
             : EtcdReleases.WithdrawalOf(desired) is { } reason
@@ -57,7 +57,7 @@ public static class EtcdVersionRules
         [
             .. EtcdReleases.Known.Where(r => r.Major == from.Major && to.Minor < r.Minor && r.Minor <= from.Minor).Reverse(),
         ];
-        return EtcdReleases.Of(from) is null ? Unknown([from], to)
+        return EtcdReleases.Find(from) is null ? Unknown([from], to)
             : left.FirstOrDefault(release => release.Downgrade is null) is { } without ? Downgrade(from, to, without)
             : left.Length > 1
                 ? new(

@@ -69,7 +69,7 @@ internal static class ForeignMemberRules
         var (known, confirming) = Witnesses(s);
         known += own.Length;
         confirming += own.Count(m => MemberHealth.IsHealthyVoter(m) && s.Live.OtherLists.All(other => other.Index != m.Index));
-        var (names, quorum, digest) = (string.Join(", ", gone.Select(m => m.Name)), Quorum.Of(known), DepartureDigest(s, gone));
+        var (names, quorum, digest) = (string.Join(", ", gone.Select(m => m.Name)), Quorum.Majority(known), DepartureDigest(s, gone));
         if (confirming < quorum && !s.Desired.Approvals.Contains(digest))
         {
             return s.Live.Settled
@@ -127,7 +127,7 @@ internal static class ForeignMemberRules
     }
 
     private static string DepartureDigest(EtcdPlanningContext s, IEnumerable<ForeignMember> gone) =>
-        ApprovalDigest.Of(
+        ApprovalDigest.Compute(
             s.Desired.Cluster,
             [s.Record.Incarnation],
             gone.Select(m => new DataEffect(string.Create(CultureInfo.InvariantCulture, $"go on without {m.Id:x}"), "not listed", m.Name)),

@@ -82,7 +82,7 @@ internal static class HinderedMember
     /// It holds for this member on this volume alone. Neither comes back under its id once it has gone, so it counts only once.
     /// </summary>
     private static string ReplacementDigest(EtcdPlanningContext s, MemberLive lost) =>
-        ApprovalDigest.Of(
+        ApprovalDigest.Compute(
             s.Desired.Cluster,
             [s.Record.Incarnation, lost.Claim?.Uid ?? "ephemeral"],
             [new DataEffect($"replace {s.Name(lost.Index)}", $"member {lost.Entry!.Id:x}", $"what {s.Name(lost.Index)} has stored")],
@@ -91,5 +91,5 @@ internal static class HinderedMember
 
     /// <summary>It holds for this outage of this node, and not for the next one; null where the node could not be read.</summary>
     private static string? NodeDigest(MemberLive lost) =>
-        lost.Pod is { Node: { } node, Outage: { } outage } ? ContentDigest.Of(["node gone for good", node, outage]) : null;
+        lost.Pod is { Node: { } node, Outage: { } outage } ? ContentDigest.Compute(["node gone for good", node, outage]) : null;
 }

@@ -39,7 +39,7 @@ internal static class HistoryChoice
 
     /// <summary>What a person puts into the document to discard that history.</summary>
     public static string Digest(ClusterKey cluster, string incarnation, DiscardedHistory others) =>
-        ApprovalDigest.Of(
+        ApprovalDigest.Compute(
             cluster,
             [incarnation, .. others.Members.Select(member => member.ClaimUid ?? "ephemeral")],
             others.Members.Select(member => new DataEffect(

@@ -152,7 +152,7 @@ internal static class HistoryRules
             return null;
         }
 
-        var digest = ApprovalDigest.Of(
+        var digest = ApprovalDigest.Compute(
             s.Desired.Cluster,
             [s.Record.Incarnation, .. s.Voters.Select(m => m.Claim?.Uid ?? "ephemeral")],
             [

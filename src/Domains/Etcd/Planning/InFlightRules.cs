@@ -65,7 +65,7 @@ internal static class InFlightRules
             { StatefulSet: null } or { Boot: null } when !entry.Started => new Act(
                 new EtcdStep.StartMember(learner.Index, s.Live.Membership?.Entries ?? ImmutableArray<MemberEntry>.Empty)
             ),
-            _ when MemberHealth.Hindrance(learner) is { } reason => HeldUpJoining(s, learner, reason),
+            _ when MemberHealth.Hindrance(learner) is { } reason => NewcomerCannotStart(s, learner, reason),
             _ when !MemberHealth.IsUp(learner) || !entry.Started => new Progress(
                 $"{s.Name(learner.Index)} to start as a learner{MemberCircumstances.Trouble(learner)}"
             ),
@@ -77,7 +77,7 @@ internal static class InFlightRules
     /// Another one would not be started either, so it is waited for. It makes way for what cannot wait: while it is listed no other
     /// member is replaced. And it makes way where git has changed its mind about it.
     /// </summary>
-    private static Decision<EtcdStep> HeldUpJoining(EtcdPlanningContext s, MemberLive learner, string reason) =>
+    private static Decision<EtcdStep> NewcomerCannotStart(EtcdPlanningContext s, MemberLive learner, string reason) =>
         s.Voters.Any(m => MemberHealth.IsWiped(m) || MemberHealth.IsSilentForLong(m))
         || IsMadeFromFormer(s, learner)
         || IsSurplus(s)

@@ -59,7 +59,7 @@ internal static class KeptSnapshots
                 $"{what} is kept: {place} on claim {names.SnapshotClaim}"
             ),
             { State: SnapshotState.Failed } => ReplaceClaim(context) ?? (Decision<EtcdStep>)Failed(context, what, or, pod),
-            { HeldUp: true, WaitingReason: { } reason } => ReplaceClaim(context)
+            { CannotStart: true, WaitingReason: { } reason } => ReplaceClaim(context)
                 ?? (Decision<EtcdStep>)CannotStart(context, what, or, reason),
             { WaitingReason: { } reason } => new Progress($"{what}: {reason}"),
             _ => new Progress($"{what} to be saved and verified{Doing(context.Names.SnapshotPod, pod)}"),
@@ -77,7 +77,7 @@ internal static class KeptSnapshots
 
     /// <summary>Ends a pod by force whose node does not say that it has ended; null where none is stuck.</summary>
     public static Act? EndStuck(SnapshotLive? pod) =>
-        pod is { Terminating: true, HeldUp: true, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid) { IsForced = true }) : null;
+        pod is { Terminating: true, CannotStart: true, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid) { IsForced = true }) : null;
 
     /// <summary>Lets one be finished that was asked for, and ends any other.</summary>
     private static Decision<EtcdStep> FinishOther(EtcdPlanningContext context, SnapshotLive pod) =>
@@ -186,7 +186,7 @@ internal static class KeptSnapshots
     }
 
     private static string ClaimDigest(EtcdPlanningContext context, ClaimLive claim) =>
-        ApprovalDigest.Of(
+        ApprovalDigest.Compute(
             context.Desired.Cluster,
             [claim.Uid],
             [new DataEffect($"replace claim {context.Names.SnapshotClaim}", "snapshots", "the snapshots on it")],

@@ -73,7 +73,7 @@ internal static class LossRules
     }
 
     private static bool MaySayWhetherAuthIsOn(MemberLive member) =>
-        MemberHealth.VersionOf(member) is { } version && EtcdReleases.Of(version) is { FirstWithAuth: not null };
+        MemberHealth.VersionOf(member) is { } version && EtcdReleases.Find(version) is { FirstWithAuth: not null };
 
     public static Decision<EtcdStep>? LeftoversWithoutRecord(EtcdPlanningContext s)
     {
@@ -136,7 +136,7 @@ internal static class LossRules
     }
 
     private static string StartDigest(EtcdPlanningContext s, MemberLive[] left) =>
-        ApprovalDigest.Of(
+        ApprovalDigest.Compute(
             s.Desired.Cluster,
             left.Select(m => m.Claim?.Uid ?? "ephemeral"),
             left.Select(m => new DataEffect($"start {s.Name(m.Index)} with what its volume holds", "record lost", "")),
@@ -182,7 +182,7 @@ internal static class LossRules
         var volumes = s.Live.RetainedVolumes.Length;
         var isEphemeral = s.Accepted.Spec.Storage is EtcdStorage.Ephemeral;
         var voters = Math.Max(s.Record.Voters, members.Length - (s.Intent is EtcdIntent.Add ? 1 : 0));
-        if (holding.Length - wiped.Length + volumes >= (isEphemeral ? Quorum.Of(voters) : 1))
+        if (holding.Length - wiped.Length + volumes >= (isEphemeral ? Quorum.Majority(voters) : 1))
         {
             return null;
         }
@@ -223,7 +223,7 @@ internal static class LossRules
     public static bool MayBeginAnew(EtcdPlanningContext s) => s.Desired.Approvals.Contains(AnewDigest(s));
 
     private static string AnewDigest(EtcdPlanningContext s) =>
-        ApprovalDigest.Of(
+        ApprovalDigest.Compute(
             s.Desired.Cluster,
             [s.Record.Incarnation],
             [new DataEffect("begin anew", "quorum lost", "what the members that are left have stored")],
@@ -233,7 +233,7 @@ internal static class LossRules
     /// <param name="bringBack">How it may be had back, as a sentence without a full stop.</param>
     private static Decision<EtcdStep> Lost(EtcdPlanningContext s, string uid, BlockerRule rule, string reason, string bringBack)
     {
-        var digest = ApprovalDigest.Of(
+        var digest = ApprovalDigest.Compute(
             s.Desired.Cluster,
             [uid],
             [new DataEffect("found a new cluster", "lost", "what the lost one stored")],
@@ -278,7 +278,7 @@ internal static class LossRules
         : null;
 
     private static string RebuildDigest(EtcdPlanningContext s, string incarnation, MemberLive[] left) =>
-        ApprovalDigest.Of(
+        ApprovalDigest.Compute(
             s.Desired.Cluster,
             [incarnation, .. left.Select(m => m.Claim?.Uid ?? "ephemeral")],
             left.Select(m => new DataEffect($"write the record of {s.Name(m.Index)} anew", m.Entry is null ? "not listed" : "listed", "")),

@@ -92,7 +92,7 @@ internal static class MaintenanceRules
 
     /// <summary>A member that is defragmented meanwhile holds all its locks until the snapshot is saved, and serves nobody.</summary>
     private static bool IsBeingRead(EtcdPlanningContext s) =>
-        s.Live.Snapshot is { State: SnapshotState.UnderWay, Taken: null, HeldUp: false, Terminating: false };
+        s.Live.Snapshot is { State: SnapshotState.UnderWay, Taken: null, CannotStart: false, Terminating: false };
 
     private static MemberLive? LeaderLast(EtcdPlanningContext s, Func<MemberLive, bool> isDue) =>
         s.Voters.Where(isDue).OrderBy(m => HadTurn(s, m)).ThenBy(m => m.Index == s.Leader?.Index).FirstOrDefault();

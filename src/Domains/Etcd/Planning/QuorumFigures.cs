@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>What a step means for quorum, as figures of a plan.</summary>
 internal static class QuorumFigures
 {
-    public static ImmutableArray<PlanFigure> Of(EtcdLive before, EtcdLive after)
+    public static ImmutableArray<PlanFigure> Compare(EtcdLive before, EtcdLive after)
     {
         var (was, becomes) = (Count(before), Count(after));
         return
@@ -23,6 +23,6 @@ internal static class QuorumFigures
     {
         var voters = live.Voters.Count() + live.ForeignVoters.Length;
         var healthy = live.Members.Count(MemberHealth.IsHealthyVoter) + live.ForeignVoters.Count(m => m.IsHealthy);
-        return voters == 0 ? default : (voters, healthy, Quorum.Of(voters), Math.Max(0, Quorum.Tolerates(voters, healthy)));
+        return voters == 0 ? default : (voters, healthy, Quorum.Majority(voters), Math.Max(0, Quorum.Tolerates(voters, healthy)));
     }
 }

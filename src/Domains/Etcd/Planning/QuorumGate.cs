@@ -115,7 +115,7 @@ internal static class QuorumGateChecks
     private static GateCheck QuorumAfter(EtcdPlanningContext s, IGatedStep step)
     {
         var (voters, healthy) = After(s, step);
-        var says = $"{healthy} of {Count(voters, "voter")} healthy afterwards, quorum {Quorum.Of(voters)}";
+        var says = $"{healthy} of {Count(voters, "voter")} healthy afterwards, quorum {Quorum.Majority(voters)}";
         if (step.Effect == GatedEffect.Restarts && voters <= 2)
         {
             return Ok(
@@ -127,7 +127,7 @@ internal static class QuorumGateChecks
         var known =
             s.Voters.All(m => MemberHealth.IsHealthyVoter(m) || MemberHealth.IsSilentForLong(m) || MemberHealth.IsWiped(m))
             && s.ForeignVoters.All(m => m.IsHealthy || m.IsSilentForLong);
-        return voters > 0 && healthy >= Quorum.Of(voters)
+        return voters > 0 && healthy >= Quorum.Majority(voters)
             ? Ok(EtcdBlockers.QuorumAfter, says)
             : new(EtcdBlockers.QuorumAfter, false, !known, says);
     }

@@ -53,7 +53,7 @@ internal static class RestoreRules
 
             // A newer document may name another node, volume or credential.
             { Commit: { } commit, Uid: var uid } restore
-                when commit != Begun(context).Commit && (restore is { State: SnapshotState.Failed } or { HeldUp: true } || claim is null) =>
+                when commit != Begun(context).Commit && (restore is { State: SnapshotState.Failed } or { CannotStart: true } || claim is null) =>
                 new Act(new EtcdStep.EndRestore(uid)),
 
             // The operator was stopped between the two.
@@ -65,7 +65,7 @@ internal static class RestoreRules
                 $"{what} could not be restored: {MemberCircumstances.FatalLine(fault) ?? "its pod failed"}",
                 $"Fix that, then {new Cure.DeletePod(context.Names.Cluster.Namespace, pod)}, and it is tried again; {or}"
             ),
-            { HeldUp: true, WaitingReason: { } reason } => new Blocked(
+            { CannotStart: true, WaitingReason: { } reason } => new Blocked(
                 EtcdBlockers.RestoreFailed,
                 $"{what} is not restored, since Kubernetes does not run pod {pod}: {reason}",
                 $"Fix what Kubernetes names, and it resumes automatically; {or}"

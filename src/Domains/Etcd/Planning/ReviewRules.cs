@@ -21,20 +21,20 @@ internal static class ReviewRules
     /// <summary>What was shown of the change that is to be taken over; null where it was not reviewed, or where nothing changes.</summary>
     public static ReviewedPlan? Reviewed(EtcdPlanningContext s) =>
         s.Live.Record is not { Accepted: { } accepted } record || accepted.Spec == s.Desired.Spec ? null
-        : record.Held is { } held && IsHeldStill(held, s.Desired) ? held.Reviewed
+        : record.Held is { } held && IsStillPostponed(held, s.Desired) ? held.Reviewed
         : s.Desired.Reviewed;
 
     /// <summary>
     /// Returns whether git still says what is held back. Whoever commits the document again without a review has seen why it waits, and
     /// means it.
     /// </summary>
-    private static bool IsHeldStill(HeldChange held, EtcdDesired desired) =>
+    private static bool IsStillPostponed(HeldChange held, EtcdDesired desired) =>
         held.Spec == desired.Spec && (desired.Reviewed is not null || IsOfSameCommit(held, desired));
 
     private static bool IsOfSameCommit(HeldChange held, EtcdDesired desired) => held.Commit is null || held.Commit == desired.Source.Commit;
 
     /// <summary>Written down before anything else, so that it stays held back when the operator is started anew.</summary>
-    public static Decision<EtcdStep>? HoldBack(EtcdPlanningContext s, string worse) =>
+    public static Decision<EtcdStep>? Postpone(EtcdPlanningContext s, string worse) =>
         s.Record.Held is { } held && held.Spec == s.Desired.Spec && IsOfSameCommit(held, s.Desired)
             ? null
             : Write(

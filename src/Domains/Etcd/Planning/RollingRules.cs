@@ -171,7 +171,7 @@ internal static class RollingRules
         var last =
             from is { } old
             && EtcdVersionRules.RaisesClusterVersion(old, to)
-            && EtcdReleases.Of(to) is { Downgrade: null }
+            && EtcdReleases.Find(to) is { Downgrade: null }
             && others.All(other => !EtcdVersionRules.RaisesClusterVersion(other, to));
         return new(member.Index, from, to, last) { Pod = (s.Intent as EtcdIntent.Update)?.Pod };
     }

@@ -103,7 +103,7 @@ internal static class SnapshotRules
     /// nothing is.
     /// </summary>
     private static Blocked? Unfit(EtcdPlanningContext s, EtcdSpec asked, SnapshotLive taken) =>
-        taken is { IsNotServed: true } && (taken.State == SnapshotState.Failed || taken.HeldUp)
+        taken is { IsNotServed: true } && (taken.State == SnapshotState.Failed || taken.CannotStart)
             ? new(
                 EtcdBlockers.VersionDoesNotStart,
                 $"{asked.Image} does not run on a copy of the members' data: "

@@ -253,7 +253,7 @@ internal static class SuccessionRules
         Digest(context, $"restore {from.Describe(context.Names.SnapshotClaim)}{identity}", "all that the cluster has stored");
 
     public static string Digest(EtcdPlanningContext context, string effect, string before) =>
-        ApprovalDigest.Of(
+        ApprovalDigest.Compute(
             context.Desired.Cluster,
             [context.Record.Incarnation],
             [new DataEffect(effect, before, "what was written since")],

@@ -27,8 +27,8 @@ public sealed record EtcdHashes(
         var desired = new Dictionary<MemberInputs, string>();
         var shared = new Dictionary<SharedInputs, SharedObjectsLive>();
         return new(
-            (of, index) => Once(sets, MemberInputs.Of(of, index), () => StatefulSet(of, index)),
-            (of, index) => Once(desired, MemberInputs.Of(of, index) with { Index = null }, () => Desired(of, index)),
+            (of, index) => Once(sets, MemberInputs.Create(of, index), () => StatefulSet(of, index)),
+            (of, index) => Once(desired, MemberInputs.Create(of, index) with { Index = null }, () => Desired(of, index)),
             (of, least) => Once(shared, new(of.Cluster, of.Owner, of.Spec.ClientService, least), () => Shared(of, least))
         );
     }
@@ -49,7 +49,7 @@ public sealed record EtcdHashes(
         int? Index
     )
     {
-        public static MemberInputs Of(EtcdDesired desired, int index) =>
+        public static MemberInputs Create(EtcdDesired desired, int index) =>
             new(
                 desired.Cluster,
                 desired.Owner,

@@ -68,7 +68,7 @@ public static partial class EtcdRendering
             fields["tls"] = $"{transport.Clients} {transport.HasPeerCertificates} {transport.IsEncrypted(index)} {trust}";
         }
 
-        return Hash(CanonicalJson.Of(JsonSerializer.SerializeToElement(fields)));
+        return Hash(CanonicalJson.Serialize(JsonSerializer.SerializeToElement(fields)));
     }
 
     /// <param name="minAvailable">Null where there is to be no disruption budget.</param>

@@ -14,10 +14,10 @@ internal static class VoterBudget
     public static int? MinAvailable(EtcdDesired inForce, EtcdLive live, EtcdHashes hashes) =>
         !live.ServesDisruptionBudgets
             ? null
-            : Quorum.Of(
+            : Quorum.Majority(
                 new[]
                 {
-                    IsGrowthHeldUp(live)
+                    IsGrowthStalled(live)
                     || live.Record?.Intent is EtcdIntent.Update { Pod: not null }
                     || live.Members.Any(m => m.StatefulSet is { VoterRole: true } && OutdatedMember.Is(inForce, m, hashes))
                         ? 1
@@ -28,7 +28,7 @@ internal static class VoterBudget
             );
 
     /// <summary>No node takes the newcomer, or none of the last ones came up: what is being built may be long in coming.</summary>
-    private static bool IsGrowthHeldUp(EtcdLive live) =>
+    private static bool IsGrowthStalled(EtcdLive live) =>
         live.Record?.Intent is EtcdIntent.Add { Index: var index }
             ? live.Members.Any(m => m.Index == index && MemberHealth.Hindrance(m) is not null)
             : live.Record is { FailedJoins: >= EtcdRecord.JoinsBeforePause };

@@ -13,7 +13,7 @@ internal static class EtcdConditions
 {
     private const string Hibernating = "Hibernating";
 
-    public static ImmutableArray<Condition> Of(EtcdPlanningContext situation, ClusterPhase phase, Decision<EtcdStep> decision) =>
+    public static ImmutableArray<Condition> Create(EtcdPlanningContext situation, ClusterPhase phase, Decision<EtcdStep> decision) =>
         [
             Ready(situation),
             new(
@@ -68,9 +68,9 @@ internal static class EtcdConditions
             { Membership: null } => ((bool?)null, "MembersSilent", "No member answers this operator"),
             _ when live.Alarms.FirstOrDefault() is { } alarm => (false, Reason(alarm), $"etcd takes no writes: {Names(situation)}"),
             _ => (
-                voters > 0 && healthy >= Quorum.Of(voters),
-                voters > 0 && healthy >= Quorum.Of(voters) ? "Quorum" : "NoQuorum",
-                $"{healthy} of {voters} voters are healthy, a quorum is {Quorum.Of(voters)}"
+                voters > 0 && healthy >= Quorum.Majority(voters),
+                voters > 0 && healthy >= Quorum.Majority(voters) ? "Quorum" : "NoQuorum",
+                $"{healthy} of {voters} voters are healthy, a quorum is {Quorum.Majority(voters)}"
             ),
         };
         return new("Ready", status, reason, message);

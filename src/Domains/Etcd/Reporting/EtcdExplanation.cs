@@ -39,7 +39,7 @@ public static class EtcdExplanation
             $"{live.Cluster}  ({desired.Source.Path}:{desired.Source.Line} at {PlanText.ShortCommit(desired.Source.Commit)})\n"
         );
         text.Append("\nSeen\n");
-        Seen(text, EtcdReport.Of(desired, live, decision, null), live);
+        Seen(text, EtcdReport.Create(desired, live, decision, null), live);
         if (note is not null)
         {
             text.Append(CultureInfo.InvariantCulture, $"  {note}\n");
@@ -104,7 +104,7 @@ public static class EtcdExplanation
 
     private static void Next(StringBuilder text, EtcdLive live, Decision<EtcdStep> decision, string rule)
     {
-        text.Append(CultureInfo.InvariantCulture, $"  {DecisionText.Of(decision, step => step.Describe(live).Sentence)}\n");
+        text.Append(CultureInfo.InvariantCulture, $"  {DecisionText.Format(decision, step => step.Describe(live).Sentence)}\n");
         if (decision is not Decision<EtcdStep>.Converged)
         {
             text.Append(CultureInfo.InvariantCulture, $"  decided by rule {rule}\n");

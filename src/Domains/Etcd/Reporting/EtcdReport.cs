@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Etcd.Reporting;
 public static class EtcdReport
 {
     /// <param name="note">Why the step could not be taken just now, in etcd's or the API server's words; null where it could.</param>
-    public static ClusterReport Of(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision, string? note)
+    public static ClusterReport Create(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision, string? note)
     {
         var situation = EtcdPlanner.Context(desired, live);
         var phase = DecisionReport.Phase(decision, desired.Spec.Suspend);
@@ -35,7 +35,7 @@ public static class EtcdReport
             Summary = Summary(situation, phase),
             Conditions =
             [
-                .. EtcdConditions.Of(situation, phase, decision),
+                .. EtcdConditions.Create(situation, phase, decision),
                 .. phase == ClusterPhase.Suspended ? CertificateValidity.ConditionsOf(certificates) : [],
             ],
             Members =
@@ -155,7 +155,7 @@ public static class EtcdReport
             Answers = status is not null,
             Figures = status is null
                 ? []
-                : EtcdFigures.Of(status, situation.Leader is { } leader ? MemberHealth.Status(leader) : null, situation.Accepted.Spec),
+                : EtcdFigures.FromStatus(status, situation.Leader is { } leader ? MemberHealth.Status(leader) : null, situation.Accepted.Spec),
         };
     }
 

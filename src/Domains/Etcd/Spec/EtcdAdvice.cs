@@ -78,7 +78,7 @@ internal static class EtcdAdvice
 
     private static void WarnOfRelease(Fields spec, EtcdSpec read)
     {
-        if (EtcdReleases.Of(read.Version) is not { } release)
+        if (EtcdReleases.Find(read.Version) is not { } release)
         {
             return;
         }

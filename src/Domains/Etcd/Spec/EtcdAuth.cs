@@ -18,7 +18,7 @@ public sealed record EtcdAuth(ImmutableArray<EtcdUser> Users, ImmutableArray<Etc
     public const string Client = "client";
 
     /// <summary>Sorts users and roles, so that two values with the same meaning are equal.</summary>
-    public static EtcdAuth Of(IEnumerable<EtcdUser> users, IEnumerable<EtcdRole> roles) =>
+    public static EtcdAuth Create(IEnumerable<EtcdUser> users, IEnumerable<EtcdRole> roles) =>
         new([.. users.OrderBy(user => user.Name, StringComparer.Ordinal)], [.. roles.OrderBy(role => role.Name, StringComparer.Ordinal)]);
 
     // Immutable arrays compare by reference; a spec that says the same must be equal.
@@ -38,8 +38,8 @@ public sealed record EtcdUser(string Name, ImmutableArray<string> Roles)
 /// <param name="Permissions">In the order of their keys; none has the same keys as another.</param>
 public sealed record EtcdRole(string Name, ImmutableArray<EtcdPermission> Permissions)
 {
-    /// <inheritdoc cref="EtcdAuth.Of"/>
-    public static EtcdRole Of(string name, IEnumerable<EtcdPermission> permissions) =>
+    /// <inheritdoc cref="EtcdAuth.Create"/>
+    public static EtcdRole Create(string name, IEnumerable<EtcdPermission> permissions) =>
         new(
             name,
             [.. permissions.OrderBy(one => one.Keys.Key, StringComparer.Ordinal).ThenBy(one => one.Keys.End, StringComparer.Ordinal)]

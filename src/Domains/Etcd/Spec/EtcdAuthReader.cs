@@ -64,12 +64,12 @@ internal static partial class EtcdAuthReader
         Unique(auth, "roles", roles.Select(role => role.Name));
         Unique(auth, "users", users.Select(user => user.Name));
         auth.Close(EtcdWordsOfOthers.Here);
-        return EtcdAuth.Of(users, roles);
+        return EtcdAuth.Create(users, roles);
     }
 
     private static void CheckRelease(Fields spec, EtcdVersion version)
     {
-        if (EtcdReleases.Of(version) is not { } release)
+        if (EtcdReleases.Find(version) is not { } release)
         {
             // That is a finding of its own.
             return;
@@ -151,7 +151,7 @@ internal static partial class EtcdAuthReader
         }
 
         role.Close(EtcdWordsOfOthers.Here);
-        return name is null ? null : EtcdRole.Of(name, permissions);
+        return name is null ? null : EtcdRole.Create(name, permissions);
     }
 
     private static EtcdPermission? ReadPermission(Fields permission)
@@ -168,7 +168,7 @@ internal static partial class EtcdAuthReader
         KeyRange? keys = (key, end, prefix) switch
         {
             (null, null, { } below) => KeyRange.Below(below),
-            ({ Length: > 0 } one, null, null) => KeyRange.Of(one),
+            ({ Length: > 0 } one, null, null) => KeyRange.FromKey(one),
             ({ Length: > 0 } first, { } last, null) when string.CompareOrdinal(first, last) < 0 => KeyRange.Between(first, last),
             _ => null,
         };

@@ -33,13 +33,13 @@ public sealed record EtcdClusterDocument(
         [
             ("spec.image.repository", Spec.ImageRepository),
             .. Spec.Pods.FurtherImages,
-            .. VolumeImages.Of(Template, "spec.podTemplate.spec"),
+            .. VolumeImages.Find(Template, "spec.podTemplate.spec"),
         ];
 
     public override IEnumerable<PodPrivilege> Privileges =>
         [
-            .. PodPrivileges.Of(SpecNode.Parse(Spec.Pods.Spec), "spec"),
-            .. PodPrivileges.Of(Template, "spec.podTemplate.spec"),
+            .. PodPrivileges.Find(SpecNode.Parse(Spec.Pods.Spec), "spec"),
+            .. PodPrivileges.Find(Template, "spec.podTemplate.spec"),
             .. PodPrivileges.OfAnnotations(SpecNode.Parse(Spec.Pods.Annotations), "spec.podAnnotations"),
         ];
 

@@ -156,7 +156,7 @@ public sealed class EtcdClusterKind : DocumentKind
 
         if (size < 1 || size > MaxSize)
         {
-            spec.Error("size", $"{Shown.Of(size.ToString())} is out of range; {SizeAllowed}", EtcdRules.SizeRange);
+            spec.Error("size", $"{Shown.Shorten(size.ToString())} is out of range; {SizeAllowed}", EtcdRules.SizeRange);
             return null;
         }
 

@@ -49,7 +49,7 @@ internal static partial class EtcdFlags
 
         return flag.First > version.Minor
             ? $"{missing}, which came with 3.{flag.First}; {EtcdFeatureGates.AsFlags(name, value, version) ?? "remove it"}"
-            : $"{missing} any more, and would not start; remove it ({EtcdReleases.Of(version)?.Source})";
+            : $"{missing} any more, and would not start; remove it ({EtcdReleases.Find(version)?.Source})";
     }
 
     /// <summary>Returns flags without those that keep a release from starting: by name, by value, or beside another one.</summary>
@@ -81,7 +81,7 @@ internal static partial class EtcdFlags
     private static string Hint(string name, EtcdVersion version)
     {
         string[] free = [.. Known.Values.Where(flag => flag.IsIn(version)).Select(flag => flag.Name).Where(IsFree)];
-        return Specs.Reading.NearestName.Of(name, free) is { } nearest ? $"did you mean {nearest}?" : "etcd --help lists those that it has";
+        return Specs.Reading.NearestName.Find(name, free) is { } nearest ? $"did you mean {nearest}?" : "etcd --help lists those that it has";
 
         static bool IsFree(string flag) => EtcdOwnedFlags.Instead(flag) is null;
     }

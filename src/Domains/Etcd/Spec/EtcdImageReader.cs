@@ -33,7 +33,7 @@ internal static partial class EtcdImageReader
             return null;
         }
 
-        if (EtcdReleases.Of(version) is not { } release)
+        if (EtcdReleases.Find(version) is not { } release)
         {
             var known = string.Join(", ", EtcdReleases.Known.Select(r => $"{r.Major}.{r.Minor}"));
             var reason =

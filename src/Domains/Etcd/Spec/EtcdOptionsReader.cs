@@ -93,7 +93,7 @@ internal static partial class EtcdOptionsReader
 
         options.Error(
             option.Name,
-            $"{Shown.Of(number.ToString(CultureInfo.InvariantCulture))} is out of range; "
+            $"{Shown.Shorten(number.ToString(CultureInfo.InvariantCulture))} is out of range; "
                 + $"{option.Allowed}, from {option.Min} to {option.Max}",
             EtcdRules.OptionValue
         );
@@ -178,7 +178,7 @@ internal static partial class EtcdOptionsReader
 
     private static void CheckFlag(Fields flags, string name, YamlScalar value, EtcdVersion? version)
     {
-        if (version is not { } release || EtcdReleases.Of(release) is not { } known)
+        if (version is not { } release || EtcdReleases.Find(release) is not { } known)
         {
             // That is a finding of its own.
             return;

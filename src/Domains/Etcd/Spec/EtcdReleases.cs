@@ -129,7 +129,7 @@ public static class EtcdReleases
         ),
     ];
 
-    public static EtcdRelease? Of(EtcdVersion version) =>
+    public static EtcdRelease? Find(EtcdVersion version) =>
         Known.FirstOrDefault(release => (release.Major, release.Minor) == (version.Major, version.Minor));
 
     /// <summary>Returns the minor release after one; null after the newest.</summary>

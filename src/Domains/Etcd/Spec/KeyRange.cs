@@ -32,7 +32,7 @@ public readonly partial record struct KeyRange(string Key, string End)
         : End.Length == 0 ? Key
         : $"{Key} to {End}";
 
-    public static KeyRange Of(string key) => new(Written(Encoding.UTF8.GetBytes(key)), "");
+    public static KeyRange FromKey(string key) => new(Written(Encoding.UTF8.GetBytes(key)), "");
 
     public static KeyRange Between(string first, string end) =>
         new(Written(Encoding.UTF8.GetBytes(first)), Written(Encoding.UTF8.GetBytes(end)));
@@ -42,7 +42,7 @@ public readonly partial record struct KeyRange(string Key, string End)
 
     public static KeyRange Below(ReadOnlySpan<byte> prefix) => new(Written(prefix), Written(AfterPrefix(prefix.ToArray())));
 
-    public static KeyRange Of(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end) => new(Written(key), Written(end));
+    public static KeyRange FromBytes(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end) => new(Written(key), Written(end));
 
     /// <summary>The bytes of what is written as <see cref="Key"/> and <see cref="End"/> are.</summary>
     public static byte[] Bytes(string written)

@@ -18,7 +18,7 @@ public abstract partial record EtcdStep
                 Symbol = has is null ? StepSymbol.Add : StepSymbol.Change,
                 Subject = before.Cluster.Name,
                 Sentence = $"let role {Role.Name} {Allowed}",
-                ClientImpact = lost.Length == 0 ? "" : $"users with role {Role.Name} may no longer {Of(lost)}",
+                ClientImpact = lost.Length == 0 ? "" : $"users with role {Role.Name} may no longer {Describe(lost)}",
                 Risk = RiskClass.None,
                 Undo = "the former permissions are given again",
                 IsMinor = false,
@@ -30,11 +30,11 @@ public abstract partial record EtcdStep
             AskVoterAsync(execution, voter => voter.Users.ApplyAsync(Role, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Grant(live, granted => EtcdAuth.Of(granted.Users, granted.Roles.Where(role => role.Name != Role.Name).Append(Role)));
+            EtcdModel.Grant(live, granted => EtcdAuth.Create(granted.Users, granted.Roles.Where(role => role.Name != Role.Name).Append(Role)));
 
-        private string Allowed => Role.Permissions.IsEmpty ? "do nothing" : Of(Role.Permissions);
+        private string Allowed => Role.Permissions.IsEmpty ? "do nothing" : Describe(Role.Permissions);
 
-        private static string Of(IEnumerable<EtcdPermission> permissions) =>
+        private static string Describe(IEnumerable<EtcdPermission> permissions) =>
             string.Join(", ", permissions.Select(permission => $"{Verb(permission.Type)} {permission.Keys.Display}"));
 
         private static string Verb(PermissionType type) =>

@@ -55,7 +55,7 @@ public sealed partial record EtcdModel
     }
 
     private static bool SaysWhoIsKnown(MemberLive member) =>
-        MemberHealth.VersionOf(member) is not { } version || EtcdReleases.Of(version) is not { FirstWithAuth: null };
+        MemberHealth.VersionOf(member) is not { } version || EtcdReleases.Find(version) is not { FirstWithAuth: null };
 
     /// <summary>The pod of a snapshot gets one step further; unchanged where there is none or it is done.</summary>
     internal static EtcdLive AdvanceSnapshot(EtcdLive live) =>
@@ -137,7 +137,7 @@ public sealed partial record EtcdModel
             .. live.ForeignVoters.Select(m => (m.Id, m.Status)),
         ];
         var up = voters.Where(m => m.Status is not null).ToArray();
-        var quorum = voters.Length > 0 && up.Length >= Quorum.Of(voters.Length);
+        var quorum = voters.Length > 0 && up.Length >= Quorum.Majority(voters.Length);
         var sitting = up.Select(m => m.Id).FirstOrDefault(id => up.Any(other => other.Status!.LeaderId == id));
         var leader =
             !quorum ? 0

@@ -12,7 +12,7 @@ public sealed partial record EtcdModel
         var up =
             live.Voters.Count(member => member.Endpoint is EndpointLive.Reachable)
             + live.ForeignVoters.Count(member => member.Endpoint is EndpointLive.Reachable);
-        return voters > 0 && up >= Quorum.Of(voters);
+        return voters > 0 && up >= Quorum.Majority(voters);
     }
 
     /// <summary>What can be seen of it: with no majority up nobody can read the member list.</summary>

@@ -74,7 +74,7 @@ public abstract partial record EtcdStep
                     (Holder as CertificateHolder.Member)?.Index,
                     issued,
                     desired.Transport.Trust!,
-                    TrustHistory.Of(execution.Live.Certificates!.Authority!, execution.Now)
+                    TrustHistory.FromAuthority(execution.Live.Certificates!.Authority!, execution.Now)
                 ),
                 cancellationToken
             );

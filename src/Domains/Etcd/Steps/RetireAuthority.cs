@@ -58,7 +58,7 @@ public abstract partial record EtcdStep
                 );
             }
 
-            var retired = TrustHistory.Of(left, execution.Now) with { Retired = [.. authority.Retired?.Split(',') ?? [], .. gone] };
+            var retired = TrustHistory.FromAuthority(left, execution.Now) with { Retired = [.. authority.Retired?.Split(',') ?? [], .. gone] };
             await objects.ApplyAsync(
                 secrets,
                 EtcdRendering.CertificateSecretOf(desired, names.OperatorCertificate, member: null, pair, left.Bundle, retired),

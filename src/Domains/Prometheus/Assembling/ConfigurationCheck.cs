@@ -54,7 +54,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     private static IEnumerable<ConfigNode[]> PartsOf(ConfigNode[] jobs)
     {
         var count = BitOperations.RoundUpToPowerOf2((uint)((jobs.Length / JobsOfOnePart) + 1));
-        return jobs.GroupBy(job => JobText.Of(job).Place % count).Select(part => part.ToArray());
+        return jobs.GroupBy(job => JobText.Render(job).Place % count).Select(part => part.ToArray());
     }
 
     private static (string Monitor, ConfigNode[] Jobs)[] ByMonitor(IEnumerable<ConfigNode> jobs) =>

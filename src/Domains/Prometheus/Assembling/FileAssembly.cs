@@ -46,20 +46,20 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     )
     {
         var prometheus = document.Prometheus;
-        var candidates = SelectionCandidates.Of(document, cluster);
+        var candidates = SelectionCandidates.Collect(document, cluster);
         var judged = candidates
             .Objects.Select(item =>
                 (Item: item, Verdict: MonitorSelection.Evaluate(prometheus, item, candidates.LabelsOf(item.Key.Namespace)))
             )
             .ToList();
         var selected = judged.Where(entry => entry.Verdict.IsSelected).Select(entry => entry.Item).ToArray();
-        var unread = UnreadObjects.Of(document, candidates.Objects, live?.Confirmed);
+        var unread = UnreadObjects.Recover(document, candidates.Objects, live?.Confirmed);
         var input = SelectedObjects.InputOf(prometheus, selected, live?.Version) with
         {
             Kept = unread.Monitors,
             OwnValues = former?.Values,
         };
-        var sound = await SoundRules.OfAsync(input, selected, unread.Rules, live, promtool, cancellationToken);
+        var sound = await SoundRules.SelectAsync(input, selected, unread.Rules, live, promtool, cancellationToken);
         var selection = new SelectionVerdicts(document, candidates, live?.Confirmed);
         foreach (var (item, verdict) in judged)
         {
@@ -79,7 +79,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         var hasRules = prometheus.Spec["ruleSelector"].Exists;
         var rules = hasRules ? RuleFile.Distribute(sound.Files, live?.Confirmed?.Rules ?? [], PrometheusLayout.Mounted(live).RuleMaps) : [];
         var names = new PrometheusNames(document.Key);
-        var (rendering, fault) = await SoundRendering.OfAsync(
+        var (rendering, fault) = await SoundRendering.RenderAsync(
             input.Without(replaced.Keys).With(replaced.Values.Select(one => one.Former).OfType<KeptMonitor>()) with
             {
                 RuleFolders = [.. rules.Select((_, index) => names.RuleFolder(index))],
@@ -110,10 +110,10 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         var assetBytes = assets.Sum(asset => (long)Encoding.UTF8.GetByteCount(asset.Value));
         var canDivide = !input.OnEachNode && VersionGates.ScrapeConfigFiles.Admits(input.Version);
         var (rest, all) = (configuration.Without("scrape_configs"), (ConfigSequence)configuration["scrape_configs"]!);
-        var bytes = Encoding.UTF8.GetByteCount(ConfigWriter.Write(rest)) + all.Sum(job => (long)JobText.Of(job).Bytes) + assetBytes;
+        var bytes = Encoding.UTF8.GetByteCount(ConfigWriter.Write(rest)) + all.Sum(job => (long)JobText.Render(job).Bytes) + assetBytes;
         ImmutableArray<MarkedJobs> jobs =
             canDivide && (bytes > PrometheusLimits.ConfigurationBytes || live?.Confirmed?.Jobs.IsEmpty == false)
-                ? RenderedJobs.Of(input).Divide(all, live?.Confirmed?.Jobs.Length ?? 0)
+                ? RenderedJobs.Create(input).Divide(all, live?.Confirmed?.Jobs.Length ?? 0)
                 : [];
         if (!jobs.IsEmpty)
         {
@@ -197,9 +197,9 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             return [];
         }
 
-        var former = MonitorsAtWork.Of(live.Confirmed);
-        return from monitor in MonitorsAtWork.Of(files).Keys
-            let why = live.WhyHeld(monitor, FileParts.Of(files)[monitor])
+        var former = MonitorsAtWork.FromFiles(live.Confirmed);
+        return from monitor in MonitorsAtWork.FromFiles(files).Keys
+            let why = live.GetPostponementReason(monitor, FileParts.Digests(files)[monitor])
             where why is not null
             select KeyValuePair.Create(monitor, new Replacement(former.GetValueOrDefault(monitor), why));
     }
@@ -225,10 +225,10 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     {
         var scraping = (int)Math.Max(1, input.Spec["shards"].WholeNumber ?? 1);
         var isKept = shard >= scraping;
-        var mapping = ShardConfiguration.Of(configuration, shard, input.Spec);
+        var mapping = ShardConfiguration.ForShard(configuration, shard, input.Spec);
         mapping = isKept ? mapping.Without("scrape_configs").Without("scrape_config_files") : mapping;
 
-        var digest = Digests.Of([
+        var digest = Digests.Combine([
             ConfigWriter.Write(mapping),
             .. assets.SelectMany(asset => new[] { asset.Key, asset.Value }),
             .. isKept ? [] : jobs.Select(one => one.Digest),

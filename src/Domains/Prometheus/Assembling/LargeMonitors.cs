@@ -22,7 +22,7 @@ internal static class LargeMonitors
     )
     {
         var known = (atWork?.Shards.FirstOrDefault()?.Assets.Values ?? []).ToHashSet(StringComparer.Ordinal);
-        var before = MonitorsAtWork.Of(atWork);
+        var before = MonitorsAtWork.FromFiles(atWork);
         var contributions = SharesOf(files, uses)
             .GroupBy(share => share.Monitor)
             .Select(shares => new Contribution(

@@ -71,7 +71,7 @@ public sealed class PrometheusAssembly(
         CancellationToken cancellationToken
     )
     {
-        var files = RunningSpec.Of(document.Prometheus.Spec, live) is { } spec
+        var files = RunningSpec.Find(document.Prometheus.Spec, live) is { } spec
             ? (await _files.RenderAsync(WithSpec(document, spec), shards, live, former: null, cancellationToken)).Files
             : desired;
         if (files is null)
@@ -101,7 +101,7 @@ public sealed class PrometheusAssembly(
             return null;
         }
 
-        var spec = RunningSpec.Of(own.Spec, live) ?? own.Spec;
+        var spec = RunningSpec.Find(own.Spec, live) ?? own.Spec;
         var rendered = await _files.RenderAsync(WithSpec(document, spec), confirmed.Shards.Length, live, own, cancellationToken);
         var mounted = PrometheusLayout.Mounted(live);
         return rendered.Files is { } files && files.Jobs.Length <= mounted.JobSecrets

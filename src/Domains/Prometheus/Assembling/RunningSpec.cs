@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 internal static class RunningSpec
 {
     /// <summary>Returns null where the document asks for nothing else than what runs.</summary>
-    public static SpecNode? Of(SpecNode spec, PrometheusLive live)
+    public static SpecNode? Find(SpecNode spec, PrometheusLive live)
     {
         if (live.Confirmed is not { Shards: [var first, ..] } || (live.VersionLeftServing ?? live.Version) is not { } runs)
         {

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 /// <param name="Fault">What promtool still has against the whole, without secrets; null where nothing, or there is none.</param>
 internal sealed record SoundRendering(RenderingWithValues Rendering, PromtoolFault? Fault)
 {
-    public static async Task<SoundRendering> OfAsync(
+    public static async Task<SoundRendering> RenderAsync(
         RenderingInput input,
         IReferencedObjects? referenced,
         LackingMonitors lacking,
@@ -18,8 +18,8 @@ internal sealed record SoundRendering(RenderingWithValues Rendering, PromtoolFau
         CancellationToken cancellationToken
     )
     {
-        var known = RenderedJobs.Of(input);
-        var faulty = new FaultyMonitors(input, MonitorsAtWork.Of(lacking.AtWork));
+        var known = RenderedJobs.Create(input);
+        var faulty = new FaultyMonitors(input, MonitorsAtWork.FromFiles(lacking.AtWork));
         faulty.Add(
             input
                 .Monitors.Select(monitor => (monitor.Name, known.FaultsOf(monitor.Object, one => MonitorRules.FaultsOf(input, one))))
@@ -27,7 +27,7 @@ internal sealed record SoundRendering(RenderingWithValues Rendering, PromtoolFau
         );
         while (true)
         {
-            var rendering = await RenderingWithValues.OfAsync(faulty.Rest, referenced, lacking, cancellationToken);
+            var rendering = await RenderingWithValues.RenderAsync(faulty.Rest, referenced, lacking, cancellationToken);
             rendering = rendering with
             {
                 LeftOut = rendering.LeftOut.AddRange(faulty.LeftOut),

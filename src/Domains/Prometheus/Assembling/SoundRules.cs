@@ -30,7 +30,7 @@ internal sealed record SoundRules(
 
     /// <param name="selected">Of any kind.</param>
     /// <param name="live">What there is of the Prometheus; null where nobody looked.</param>
-    public static async Task<SoundRules> OfAsync(
+    public static async Task<SoundRules> SelectAsync(
         RenderingInput input,
         IEnumerable<MonitoringDocument> selected,
         IReadOnlyCollection<ClusterKey> broken,
@@ -86,7 +86,7 @@ internal sealed record SoundRules(
 
             if (await FaultOfAsync(text) is not { } fault)
             {
-                return live?.WhyHeld(names[rule], FileParts.DigestOfRule(text)) is { } why
+                return live?.GetPostponementReason(names[rule], FileParts.DigestOfRule(text)) is { } why
                     ? (rule, FormerOf(rule.Key, names[rule]), why)
                     : (rule, text, null);
             }

@@ -15,7 +15,7 @@ internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, Immut
     private static readonly UnreadObjects None = new([], []);
 
     /// <param name="known">Objects whose documents have been read.</param>
-    public static UnreadObjects Of(PrometheusDocument document, IEnumerable<MonitoringDocument> known, PrometheusFiles? atWork)
+    public static UnreadObjects Recover(PrometheusDocument document, IEnumerable<MonitoringDocument> known, PrometheusFiles? atWork)
     {
         if (atWork is null || (document.BrokenObjects.IsEmpty && document.Unread.IsEmpty))
         {
@@ -25,13 +25,13 @@ internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, Immut
         var there = known.Select(item => item.Key).ToHashSet();
         var files = (atWork.Sources?.Values ?? []).ToHashSet();
         return new(
-            [.. MonitorsAtWork.Of(atWork).Values.Where(monitor => IsMissing(KeyOf(monitor.FullName)))],
+            [.. MonitorsAtWork.FromFiles(atWork).Values.Where(monitor => IsMissing(KeyOf(monitor.FullName)))],
             [.. RulesOf(atWork, document.Key.Namespace).Where(IsMissing)]
         );
 
         bool IsMissing(ClusterKey key) =>
             !there.Contains(key)
-            && (document.BrokenObjects.Contains(key) || document.Unread.MayHold(atWork.Sources?.GetValueOrDefault(NameOf(key)), files));
+            && (document.BrokenObjects.Contains(key) || document.Unread.MayContain(atWork.Sources?.GetValueOrDefault(NameOf(key)), files));
     }
 
     public static string NameOf(ClusterKey key) =>

@@ -83,7 +83,7 @@ public sealed partial class BindingWriter(
                 continue;
             }
 
-            if (!leadership.Holds)
+            if (!leadership.IsLeader)
             {
                 return;
             }

@@ -181,7 +181,7 @@ public sealed class PromtoolCheck : IDisposable
         ];
 
     private static (PrometheusVersion, string) KeyOf(PrometheusVersion reader, string[] command, params IEnumerable<string> content) =>
-        (reader, Digests.Of(command.Concat(content)));
+        (reader, Digests.Combine(command.Concat(content)));
 
     private string ProgramOf(PrometheusVersion reader) => Path.Combine(_folder, reader.ToString(), "promtool");
 
@@ -225,7 +225,7 @@ public sealed class PromtoolCheck : IDisposable
             }
 
             var (isDone, said) = await ConfigurationTool.ReadAsync(ProgramOf(reader), [text()], command, limits, cancellationToken);
-            var found = said is null ? null : PromtoolFault.Of(said, IsOlder(version));
+            var found = said is null ? null : PromtoolFault.Parse(said, IsOlder(version));
             if (!isDone)
             {
                 return found! with { IsUnknown = true };

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Prometheus.Checking;
 /// </param>
 public sealed partial record PromtoolFault(string Text, bool IsUnknown = false)
 {
-    internal static PromtoolFault Of(string text, bool isOlder) =>
+    internal static PromtoolFault Parse(string text, bool isOlder) =>
         new(text, Discovery().IsMatch(text) || (isOlder && Unknown().IsMatch(text)));
 
     /// <summary>As the YAML library and the parser of expressions say it.</summary>

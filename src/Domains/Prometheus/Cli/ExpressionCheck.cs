@@ -71,7 +71,7 @@ internal sealed class ExpressionCheck : IDocumentCheck
             findings.DrainToImmutable(),
             unread == 0
                 ? null
-                : $"Expressions of {ReviewWords.Count(unread, "PrometheusRule")} were not read; --promtool FOLDER names a folder with "
+                : $"Expressions of {ReviewMessages.Count(unread, "PrometheusRule")} were not read; --promtool FOLDER names a folder with "
                     + "VERSION/promtool of their Prometheus."
         );
     }

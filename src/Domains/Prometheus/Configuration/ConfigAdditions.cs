@@ -9,7 +9,7 @@ internal static class ConfigAdditions
     {
         if (value.Exists && context.Admits(gate))
         {
-            target.Add(gate.Name, CopiedFields.Of(value));
+            target.Add(gate.Name, CopiedFields.Copy(value));
         }
     }
 

@@ -14,13 +14,13 @@ internal static class FileParts
     /// <summary>Files are taken apart once.</summary>
     private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableSortedDictionary<string, string>> Known = [];
 
-    public static ImmutableSortedDictionary<string, string> Of(PrometheusFiles files) => Known.GetValue(files, Read);
+    public static ImmutableSortedDictionary<string, string> Digests(PrometheusFiles files) => Known.GetValue(files, Read);
 
-    public static string DigestOfRule(string text) => Digests.Of([text]);
+    public static string DigestOfRule(string text) => Digests.Combine([text]);
 
     private static ImmutableSortedDictionary<string, string> Read(PrometheusFiles files) =>
         MonitorsAtWork
-            .Of(files)
+            .FromFiles(files)
             .Select(monitor => KeyValuePair.Create(monitor.Key, DigestOf(monitor.Value.Jobs, monitor.Value.Assets)))
             .Concat(
                 files
@@ -32,7 +32,7 @@ internal static class FileParts
             .ToImmutableSortedDictionary(StringComparer.Ordinal);
 
     private static string DigestOf(IEnumerable<ConfigMapping> parts, IEnumerable<KeyValuePair<string, string>> assets) =>
-        Digests.Of([.. parts.Select(ConfigWriter.Write), .. assets.SelectMany(asset => new[] { asset.Key, asset.Value })]);
+        Digests.Combine([.. parts.Select(ConfigWriter.Write), .. assets.SelectMany(asset => new[] { asset.Key, asset.Value })]);
 
     /// <summary>Names of rule files and of jobs beside the configuration follow from the others.</summary>
     private static string DigestOfOwn(MarkedText configuration)

@@ -30,9 +30,9 @@ public static class JobFiles
     /// <param name="atLeast">How many files there are already; 0 where none.</param>
     /// <param name="before">Files whose jobs are still the same are taken from there.</param>
     /// <returns>None where the jobs of one monitor are more than a Secret can hold.</returns>
-    internal static ImmutableArray<MarkedJobs> Of(ConfigSequence jobs, int atLeast, ImmutableArray<MarkedJobs> before)
+    internal static ImmutableArray<MarkedJobs> Distribute(ConfigSequence jobs, int atLeast, ImmutableArray<MarkedJobs> before)
     {
-        var texts = jobs.OfType<ConfigMapping>().Select(JobText.Of).ToList();
+        var texts = jobs.OfType<ConfigMapping>().Select(JobText.Render).ToList();
         for (
             var count = Math.Max(PrometheusLayout.FirstJobSecrets, atLeast);
             count <= PrometheusLayout.MaxJobSecrets;
@@ -62,7 +62,7 @@ public static class JobFiles
     /// <param name="spec">Of the Prometheus.</param>
     /// <param name="generation">In which it is written; null for the first.</param>
     public static string Write(MarkedJobs jobs, int index, int shard, SpecNode spec, string? generation) =>
-        ShardConfiguration.Of(
+        ShardConfiguration.ForShard(
             jobs.Text.Replace(
                 PrometheusMarkers.Jobs(index, jobs.Digest, null),
                 PrometheusMarkers.Jobs(index, jobs.Digest, generation),
@@ -76,7 +76,7 @@ public static class JobFiles
     private static MarkedJobs Mark(int index, JobText[] jobs)
     {
         var text = string.Concat(jobs.Select(job => job.Text));
-        var digest = Digests.Of([text]);
+        var digest = Digests.Combine([text]);
         var marked = new MarkedJobs(digest, $"scrape_configs:\n- job_name: {PrometheusMarkers.Jobs(index, digest, null)}\n{text}");
         JobsOf.Add(marked, jobs);
         return marked;

@@ -34,7 +34,7 @@ internal sealed class JobText
     public static string NameOf(ConfigNode job) =>
         job is ConfigMapping mapping && mapping["job_name"] is ConfigScalar name ? name.Text : "";
 
-    public static JobText Of(ConfigNode job) => Known.GetValue(job, node => new(node));
+    public static JobText Render(ConfigNode job) => Known.GetValue(job, node => new(node));
 
     /// <summary>A configuration as the first shard reads it, with these jobs at its end.</summary>
     /// <param name="rest">All but its jobs.</param>
@@ -44,7 +44,7 @@ internal sealed class JobText
         var text = new StringBuilder(ShardConfiguration.TextOf(rest, 0, spec)).Append(List).Append(":\n");
         foreach (var job in jobs)
         {
-            text.Append(Of(job).OfFirstShard(spec).Text);
+            text.Append(Render(job).OfFirstShard(spec).Text);
         }
 
         return text.ToString();
@@ -52,7 +52,7 @@ internal sealed class JobText
 
     /// <summary>What tells <see cref="Join"/> of these from that of others, without putting it together.</summary>
     public static IEnumerable<string> IdentityOf(ConfigMapping rest, IEnumerable<ConfigNode> jobs, SpecNode spec) =>
-        jobs.Select(job => Of(job).OfFirstShard(spec).Digest).Prepend(ShardConfiguration.TextOf(rest, 0, spec));
+        jobs.Select(job => Render(job).OfFirstShard(spec).Digest).Prepend(ShardConfiguration.TextOf(rest, 0, spec));
 
     private (string Text, string Digest) OfFirstShard(SpecNode spec)
     {
@@ -61,8 +61,8 @@ internal sealed class JobText
             return known;
         }
 
-        var text = ShardConfiguration.Of(Text, 0, spec);
-        _first = known = (text, Digests.Of([text]));
+        var text = ShardConfiguration.ForShard(Text, 0, spec);
+        _first = known = (text, Digests.Combine([text]));
         return known;
     }
 }

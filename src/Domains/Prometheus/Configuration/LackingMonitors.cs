@@ -20,7 +20,7 @@ internal sealed record LackingMonitors(ClusterKey Prometheus, PrometheusFiles? A
         if (
             Incomplete.IsOverdue(Prometheus, monitor, isMissing)
             || lack is null
-            || !MonitorsAtWork.Of(AtWork).TryGetValue(monitor, out var kept)
+            || !MonitorsAtWork.FromFiles(AtWork).TryGetValue(monitor, out var kept)
         )
         {
             return null;

@@ -13,7 +13,7 @@ internal static class MonitorsAtWork
     private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableDictionary<string, KeptMonitor>> Known = [];
 
     /// <summary>Returns the monitors by <c>Kind namespace/name</c>.</summary>
-    public static ImmutableDictionary<string, KeptMonitor> Of(PrometheusFiles? files) =>
+    public static ImmutableDictionary<string, KeptMonitor> FromFiles(PrometheusFiles? files) =>
         files is null ? None : Known.GetValue(files, one => Read(one).ToImmutableDictionary(monitor => monitor.FullName));
 
     private static IEnumerable<KeptMonitor> Read(PrometheusFiles files)

@@ -11,7 +11,7 @@ internal static class PodMonitorJob
     private static ConfigMapping RenderEndpoint(RenderingContext context, MonitorObject monitor, SpecNode endpoint, int index)
     {
         var (spec, space) = (monitor.Spec, monitor.Namespace);
-        var scrapeClass = ScrapeClasses.Of(context, spec);
+        var scrapeClass = ScrapeClasses.Find(context, spec);
         context.Job = $"podMonitor/{space}/{monitor.Name}/{index}";
         var job = new ConfigMapping { { "job_name", context.Job } };
         job.AddHonorLabels(context, endpoint["honorLabels"]);

@@ -10,7 +10,7 @@ internal static class ProbeJob
     public static ConfigMapping Render(RenderingContext context, MonitorObject probe)
     {
         var (spec, space) = (probe.Spec, probe.Namespace);
-        var (prober, scrapeClass) = (spec["prober"], ScrapeClasses.Of(context, spec));
+        var (prober, scrapeClass) = (spec["prober"], ScrapeClasses.Find(context, spec));
         context.Job = $"probe/{space}/{probe.Name}";
         var job = new ConfigMapping { { "job_name", context.Job } };
         job.AddHonorTimestamps(context, honorTimestamps: true);

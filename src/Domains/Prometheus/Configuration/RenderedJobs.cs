@@ -23,7 +23,7 @@ internal sealed class RenderedJobs
 
     private RenderedJobs() { }
 
-    public static RenderedJobs Of(RenderingInput input)
+    public static RenderedJobs Create(RenderingInput input)
     {
         var basis = new Basis(input.Namespace, input.Name, input.Spec.ToString(), input.Version, input.Options, input.IsAgent);
         lock (Change)
@@ -45,11 +45,11 @@ internal sealed class RenderedJobs
     /// The files that these jobs are in, where one Secret cannot hold them. One whose jobs are the same as last time is not put together
     /// again, for as long as anybody has it.
     /// </summary>
-    /// <inheritdoc cref="JobFiles.Of"/>
+    /// <inheritdoc cref="JobFiles.Distribute"/>
     public ImmutableArray<MarkedJobs> Divide(ConfigSequence jobs, int atLeast)
     {
         var before = _files.Select(file => file.TryGetTarget(out var known) ? known : MarkedJobs.None).ToImmutableArray();
-        var files = JobFiles.Of(jobs, atLeast, before);
+        var files = JobFiles.Distribute(jobs, atLeast, before);
         _files = [.. files.Select(file => new WeakReference<MarkedJobs>(file))];
         return files;
     }

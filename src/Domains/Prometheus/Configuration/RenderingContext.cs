@@ -23,7 +23,7 @@ internal sealed class RenderingContext(RenderingInput input)
     public long Shards => Math.Max(1, Spec["shards"].WholeNumber ?? 1);
 
     /// <summary>Null where targets are divided by their address alone.</summary>
-    public ZoneShards? Zones { get; } = ZoneShards.Of(input.Spec);
+    public ZoneShards? Zones { get; } = ZoneShards.FromSpec(input.Spec);
 
     public bool IsRefused => _notes.Exists(note => note.Refuses);
 

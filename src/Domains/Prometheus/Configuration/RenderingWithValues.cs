@@ -34,14 +34,14 @@ internal sealed record RenderingWithValues(
     private const int MaxAtOnce = 8;
 
     /// <exception cref="KubernetesCallException">The API server refused to say what something holds.</exception>
-    public static async Task<RenderingWithValues> OfAsync(
+    public static async Task<RenderingWithValues> RenderAsync(
         RenderingInput input,
         IReferencedObjects? referenced,
         LackingMonitors lacking,
         CancellationToken cancellationToken
     )
     {
-        ImmutableArray<Fragment> fragments = [.. Fragment.Fields.Select(field => Fragment.Of(input, field)).OfType<Fragment>()];
+        ImmutableArray<Fragment> fragments = [.. Fragment.Fields.Select(field => Fragment.Read(input, field)).OfType<Fragment>()];
         var bare = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Assumed });
         ImmutableArray<ValueUse> configured = [.. bare.Uses, .. fragments.Select(fragment => fragment.Use)];
 
@@ -257,7 +257,7 @@ internal sealed record RenderingWithValues(
             "additionalAlertManagerConfigs",
         ];
 
-        public static Fragment? Of(RenderingInput input, string field) =>
+        public static Fragment? Read(RenderingInput input, string field) =>
             input.Spec[field] is { Exists: true } selector
                 ? new(
                     new(field, new(IsSecret: true, input.Namespace, selector["name"].Text ?? "", selector["key"].Text ?? ""), null),

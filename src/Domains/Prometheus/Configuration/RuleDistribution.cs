@@ -16,7 +16,7 @@ public static class RuleDistribution
     /// ConfigMaps that the pods can read. They are filled before there is another one, for which pods are restarted.
     /// </param>
     /// <returns>Files by name of each ConfigMap, of which one in the middle may be empty.</returns>
-    public static ImmutableArray<ImmutableSortedDictionary<string, string>> Of(
+    public static ImmutableArray<ImmutableSortedDictionary<string, string>> Distribute(
         ImmutableSortedDictionary<string, string> files,
         ImmutableArray<MarkedRules> before,
         int mounted

@@ -95,23 +95,23 @@ public static class RuleFile
                     rules
                         .OfType<ConfigMapping>()
                         .Select(rule =>
-                            rule.With("expr", ScopedExpression.Of((rule["expr"] as ConfigScalar)?.Text ?? "", label, @namespace))
+                            rule.With("expr", ScopedExpression.Rewrite((rule["expr"] as ConfigScalar)?.Text ?? "", label, @namespace))
                                 .With("labels", (rule["labels"] as ConfigMapping ?? []).With(label, @namespace))
                         )
                 )
             );
 
     /// <summary>Distributes files over ConfigMaps and gives each its digest.</summary>
-    /// <inheritdoc cref="RuleDistribution.Of"/>
+    /// <inheritdoc cref="RuleDistribution.Distribute"/>
     public static ImmutableArray<MarkedRules> Distribute(
         ImmutableSortedDictionary<string, string> files,
         ImmutableArray<MarkedRules> before,
         int mounted
-    ) => [.. RuleDistribution.Of(files, before, mounted).Select(Mark)];
+    ) => [.. RuleDistribution.Distribute(files, before, mounted).Select(Mark)];
 
     private static MarkedRules Mark(ImmutableSortedDictionary<string, string> files)
     {
-        var digest = Digests.Of(files.SelectMany(file => (string[])[file.Key, file.Value]));
+        var digest = Digests.Combine(files.SelectMany(file => (string[])[file.Key, file.Value]));
         var marker = $"""
             groups:
             - name: {PrometheusMarkers.RuleGroup}

@@ -41,7 +41,7 @@ internal sealed partial class ScopedExpression
         _matcher = $"{(Name().IsMatch(label) ? label : Quoted(label))}={Quoted(value)}";
     }
 
-    public static string Of(string expression, string label, string value) => new ScopedExpression(expression, label, value).Scope();
+    public static string Rewrite(string expression, string label, string value) => new ScopedExpression(expression, label, value).Scope();
 
     private string Scope()
     {

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// <summary>Settings that many jobs share: a job takes the class that it names, else the default one, else none.</summary>
 internal static class ScrapeClasses
 {
-    public static SpecNode Of(RenderingContext context, SpecNode monitor)
+    public static SpecNode Find(RenderingContext context, SpecNode monitor)
     {
         var classes = context.Spec["scrapeClasses"].Items.ToArray();
         var name = monitor["scrapeClass"].Text;

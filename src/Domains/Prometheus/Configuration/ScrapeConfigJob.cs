@@ -9,7 +9,7 @@ internal static class ScrapeConfigJob
     public static ConfigMapping Render(RenderingContext context, MonitorObject scrapeConfig)
     {
         var (spec, space) = (scrapeConfig.Spec, scrapeConfig.Namespace);
-        var scrapeClass = ScrapeClasses.Of(context, spec);
+        var scrapeClass = ScrapeClasses.Find(context, spec);
         context.Job = $"scrapeConfig/{space}/{scrapeConfig.Name}";
         var job = new ConfigMapping { { "job_name", context.Job } };
         AddRequest(job, context, spec);

@@ -36,7 +36,7 @@ internal sealed class SelectionCandidates
 
     public ImmutableArray<MonitoringDocument> Objects { get; }
 
-    public static SelectionCandidates Of(PrometheusDocument document, ISelectableObjects? cluster) =>
+    public static SelectionCandidates Collect(PrometheusDocument document, ISelectableObjects? cluster) =>
         new(
             document,
             cluster?.Now.For(document) ?? SelectableObjects.None,

@@ -11,7 +11,7 @@ internal static class ServiceMonitorJob
     private static ConfigMapping RenderEndpoint(RenderingContext context, MonitorObject monitor, SpecNode endpoint, int index)
     {
         var (spec, space) = (monitor.Spec, monitor.Namespace);
-        var scrapeClass = ScrapeClasses.Of(context, spec);
+        var scrapeClass = ScrapeClasses.Find(context, spec);
         var role = KubernetesDiscovery.EndpointRole(context, spec["serviceDiscoveryRole"]);
         context.Job = $"serviceMonitor/{space}/{monitor.Name}/{index}";
         var job = new ConfigMapping { { "job_name", context.Job } };

@@ -12,11 +12,11 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 public static class ShardConfiguration
 {
     /// <param name="spec">Of the Prometheus, which may say in which zone a shard is.</param>
-    public static ConfigMapping Of(ConfigMapping configuration, int shard, SpecNode spec) =>
+    public static ConfigMapping ForShard(ConfigMapping configuration, int shard, SpecNode spec) =>
         (ConfigMapping)Replace(configuration, ValuesOf(shard, spec));
 
     /// <summary>The same for a text that was written with placeholders. One that stands alone stays text, as a number would not.</summary>
-    public static string Of(string text, int shard, SpecNode spec) =>
+    public static string ForShard(string text, int shard, SpecNode spec) =>
         ValuesOf(shard, spec)
             .Aggregate(
                 text,
@@ -27,7 +27,7 @@ public static class ShardConfiguration
 
     private static (string Placeholder, string Value)[] ValuesOf(int shard, SpecNode spec)
     {
-        var zones = ZoneShards.Of(spec);
+        var zones = ZoneShards.FromSpec(spec);
         return
         [
             (Sharding.ShardPlaceholder, shard.ToString(CultureInfo.InvariantCulture)),
@@ -42,7 +42,7 @@ public static class ShardConfiguration
 
     /// <summary>The file that the shard's pods read.</summary>
     public static string TextOf(ConfigMapping configuration, int shard, SpecNode spec) =>
-        ConfigWriter.Write(Of(configuration, shard, spec));
+        ConfigWriter.Write(ForShard(configuration, shard, spec));
 
     private static ConfigNode Replace(ConfigNode node, (string Placeholder, string Value)[] values)
     {

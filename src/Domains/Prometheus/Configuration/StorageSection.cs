@@ -16,7 +16,7 @@ internal static class StorageSection
         var storage = new ConfigMapping();
         if (spec["exemplars"]["maxSize"] is { Exists: true } exemplars && context.Admits(VersionGates.Storage.Exemplars))
         {
-            storage.Add("exemplars", new ConfigMapping { { "max_exemplars", CopiedFields.Of(exemplars) } });
+            storage.Add("exemplars", new ConfigMapping { { "max_exemplars", CopiedFields.Copy(exemplars) } });
         }
 
         var tsdb = Tsdb(context, spec["tsdb"]);

@@ -95,7 +95,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
 
             var facts =
                 s.Desired.OnEachNode && view.DaemonSets is { } daemonSets
-                    ? ObjectDrift.Look(NodeSet.Of(set), daemonSets, "recreated", _ => s.IsReached)
+                    ? ObjectDrift.Look(NodeSet.ToDaemonSet(set), daemonSets, "recreated", _ => s.IsReached)
                     : ObjectDrift.Look(set, view.StatefulSets, "recreated; its volumes are kept", _ => s.IsReached);
             foreach (var fact in facts)
             {
@@ -269,7 +269,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
     }
 
     private static string Digest(IEnumerable<(string Key, string Text)> content) =>
-        Digests.Of(content.OrderBy(entry => entry.Key, StringComparer.Ordinal).SelectMany(entry => new[] { entry.Key, entry.Text }));
+        Digests.Combine(content.OrderBy(entry => entry.Key, StringComparer.Ordinal).SelectMany(entry => new[] { entry.Key, entry.Text }));
 
     /// <summary>What each process says of itself; while something is on its way that is the plan's to tell.</summary>
     private static IEnumerable<DriftFact> Processes(PrometheusComparison s)

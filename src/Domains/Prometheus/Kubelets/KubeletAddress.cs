@@ -16,7 +16,7 @@ public sealed record KubeletAddress(string Ip, string Node, string NodeUid)
     /// where a machine was made anew, the one that still reports has it.
     /// </summary>
     /// <returns>Beside them the nodes that have none.</returns>
-    public static (ImmutableArray<KubeletAddress> Addresses, ImmutableArray<string> Without) Of(IEnumerable<V1Node> nodes)
+    public static (ImmutableArray<KubeletAddress> Addresses, ImmutableArray<string> Without) FromNodes(IEnumerable<V1Node> nodes)
     {
         var known = nodes
             .OrderBy(node => node.Metadata.Name, StringComparer.Ordinal)

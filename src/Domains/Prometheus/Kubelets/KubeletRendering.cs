@@ -111,7 +111,7 @@ public static class KubeletRendering
 
     private static V1EndpointSlice Slice(V1Service service, string name, ImmutableArray<KubeletAddress> addresses)
     {
-        var metadata = Metadata(ObjectKey.Of(service), name);
+        var metadata = Metadata(ObjectKey.From(service), name);
         metadata.Labels[ServiceLabel] = service.Metadata.Name;
         metadata.Labels[ManagerLabel] = ObjectLabels.FieldManager;
         metadata.OwnerReferences =

@@ -44,7 +44,7 @@ public sealed partial class KubeletService(
     {
         while (true)
         {
-            if (!leadership.Holds)
+            if (!leadership.IsLeader)
             {
                 // Whoever leads next looks at all of it.
                 _written = [];
@@ -72,7 +72,7 @@ public sealed partial class KubeletService(
     /// <returns>What a person should know, as a sentence without a full stop; null where there is nothing.</returns>
     internal async Task<string?> SyncAsync(CancellationToken cancellationToken)
     {
-        var (addresses, without) = KubeletAddress.Of(await NodesAsync(cancellationToken));
+        var (addresses, without) = KubeletAddress.FromNodes(await NodesAsync(cancellationToken));
         if (addresses.IsEmpty)
         {
             return "no node has an address, so nothing is changed";
@@ -93,7 +93,7 @@ public sealed partial class KubeletService(
 
         leadership.EnsureLeader();
         var written = await client.CoreV1.PatchNamespacedServiceAsync(
-            ApplyPatch.Of(KubeletRendering.Service(service)),
+            ApplyPatch.Create(KubeletRendering.Service(service)),
             service.Name,
             service.Namespace,
             fieldManager: ObjectLabels.FieldManager,
@@ -101,7 +101,7 @@ public sealed partial class KubeletService(
             cancellationToken: cancellationToken
         );
         await client.CoreV1.PatchNamespacedEndpointsAsync(
-            ApplyPatch.Of(KubeletRendering.Endpoints(service, addresses)),
+            ApplyPatch.Create(KubeletRendering.Endpoints(service, addresses)),
             service.Name,
             service.Namespace,
             fieldManager: ObjectLabels.FieldManager,
@@ -156,7 +156,7 @@ public sealed partial class KubeletService(
         foreach (var slice in slices)
         {
             await client.DiscoveryV1.PatchNamespacedEndpointSliceAsync(
-                ApplyPatch.Of(slice),
+                ApplyPatch.Create(slice),
                 slice.Metadata.Name,
                 service.Namespace,
                 fieldManager: ObjectLabels.FieldManager,

@@ -26,7 +26,7 @@ internal static class AssumedServer
     /// <summary>As for any other: until its targets are found.</summary>
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(15);
 
-    public static PrometheusProcess? Of(V1Pod pod, ReplicaLive replica, PublishedFiles published, DateTimeOffset now)
+    public static PrometheusProcess? Infer(V1Pod pod, ReplicaLive replica, PublishedFiles published, DateTimeOffset now)
     {
         if (replica is not { Running: true, Ready: true, Terminating: false })
         {

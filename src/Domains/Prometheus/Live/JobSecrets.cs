@@ -13,7 +13,7 @@ internal static class JobSecrets
         jobs.Select((one, index) => PrometheusMarkers.Jobs(index, one.Digest, one.Generation));
 
     /// <summary>The jobs that belong to a configuration; null where some are missing or belong to another one.</summary>
-    public static ImmutableArray<FurtherFilesLive>? Of(V1Secret? configuration, Func<int, V1Secret?> jobsOf)
+    public static ImmutableArray<FurtherFilesLive>? Read(V1Secret? configuration, Func<int, V1Secret?> jobsOf)
     {
         if (configuration?.GetAnnotation(PrometheusLimits.JobsAnnotation)?.Split(' ') is not [var number, var digest])
         {
@@ -29,6 +29,6 @@ internal static class JobSecrets
             )
             .OfType<FurtherFilesLive>()
             .ToImmutableArray();
-        return jobs.Length == count && Digests.Of(jobs.Select(one => one.Digest)) == digest ? jobs : null;
+        return jobs.Length == count && Digests.Combine(jobs.Select(one => one.Digest)) == digest ? jobs : null;
     }
 }

@@ -31,7 +31,7 @@ public sealed record PrometheusDesired(
     public PrometheusDesired WithRoomFor(PrometheusLive live) =>
         this with
         {
-            Layout = PrometheusLayout.Of(live),
+            Layout = PrometheusLayout.FromLive(live),
             Nodes = live.Shard(0)?.Set?.Replicas ?? Nodes,
         };
 
@@ -49,7 +49,7 @@ public sealed record PrometheusDesired(
     public string Kind => Document.Prometheus.Kind;
 
     /// <summary>It keeps no history and evaluates no rules.</summary>
-    public bool IsAgent => PrometheusMode.Of(Cluster).IsAgent;
+    public bool IsAgent => PrometheusMode.FromKey(Cluster).IsAgent;
 
     /// <inheritdoc/>
     public override int Shards => (int)Math.Clamp(Spec["shards"].WholeNumber ?? 1, 1, 1000);
@@ -68,7 +68,7 @@ public sealed record PrometheusDesired(
     /// <see cref="ShardRetention"/> says.
     /// </summary>
     public override bool IsLeaving(ShardLive shard) =>
-        base.IsLeaving(shard) && (IsAgent || shard.IsRetentionOver || ShardRetention.Of(Spec).Period == TimeSpan.Zero);
+        base.IsLeaving(shard) && (IsAgent || shard.IsRetentionOver || ShardRetention.FromSpec(Spec).Period == TimeSpan.Zero);
 
     public Retention Retention => IsAgent ? Retention.None : Retention.Desired(Spec);
 }

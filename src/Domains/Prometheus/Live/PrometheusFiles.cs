@@ -82,7 +82,7 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     /// <summary>The digest of all files together.</summary>
     public override string Digest => Combine(Shards.Select(shard => shard.Digest), Rules.Select(rules => rules.Digest));
 
-    public static string Combine(IEnumerable<string> shards, IEnumerable<string> rules) => Digests.Of(shards.Append("rules").Concat(rules));
+    public static string Combine(IEnumerable<string> shards, IEnumerable<string> rules) => Digests.Combine(shards.Append("rules").Concat(rules));
 
     public bool Equals(PrometheusFiles? other) => other is not null && Digest == other.Digest;
 
@@ -136,7 +136,7 @@ public static class Digests
 
     public static string OfBytes(ReadOnlySpan<byte> content) => Convert.ToHexStringLower(SHA256.HashData(content))[..Length];
 
-    public static string Of(IEnumerable<string> parts)
+    public static string Combine(IEnumerable<string> parts)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = ArrayPool<byte>.Shared.Rent(Encoding.UTF8.GetMaxByteCount(CharsAtOnce));

@@ -22,10 +22,10 @@ public static class PrometheusLayout
 
     /// <summary>Agents have no rules.</summary>
     public static FileLayout SmallestOf(ClusterKey cluster) =>
-        PrometheusMode.Of(cluster).IsAgent ? new(RuleMaps: 0, JobSecrets: 0) : Smallest;
+        PrometheusMode.FromKey(cluster).IsAgent ? new(RuleMaps: 0, JobSecrets: 0) : Smallest;
 
     /// <summary>What the files that there are need, and what pods have already.</summary>
-    public static FileLayout Of(PrometheusLive live)
+    public static FileLayout FromLive(PrometheusLive live)
     {
         var layout = SmallestOf(live.Cluster) with { FilesApart = live.FilesApart };
         foreach (var files in new[] { live.Rendered.Files, live.Confirmed }.OfType<PrometheusFiles>())
@@ -46,7 +46,7 @@ public static class PrometheusLayout
     }
 
     /// <summary>As a pod has it, or the template of pods.</summary>
-    public static FileLayout Of(V1PodSpec? pod, PrometheusNames names) =>
+    public static FileLayout FromPod(V1PodSpec? pod, PrometheusNames names) =>
         new(
             pod?.Volumes?.Count(volume => names.IsRuleVolume(volume.Name)) ?? 0,
             pod?.Volumes?.FirstOrDefault(volume => volume.Name == JobVolume)?.Projected?.Sources.Count ?? 0

@@ -21,7 +21,7 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     /// <summary>The folder of the time series in a container.</summary>
     public const string DataFolder = "/prometheus";
 
-    public PrometheusMode Mode => PrometheusMode.Of(Cluster);
+    public PrometheusMode Mode => PrometheusMode.FromKey(Cluster);
 
     /// <summary>Shared by every Prometheus of a namespace that is run as the same.</summary>
     public override string GoverningService => Mode.GoverningService;
@@ -29,7 +29,7 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     private string Base => $"{Mode.Prefix}-{Cluster.Name}";
 
     /// <summary>StatefulSet of a shard; the first one has no number.</summary>
-    public override string Shard(int index) => ShardNames.Of(Cluster, index);
+    public override string Shard(int index) => ShardNames.StatefulSet(Cluster, index);
 
     /// <summary>Secret with the configuration of a shard.</summary>
     public string Configuration(int shard) => FilesApart ? $"{Shard(shard)}{ApartSuffix}" : Shard(shard);

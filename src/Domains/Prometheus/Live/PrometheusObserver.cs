@@ -36,8 +36,8 @@ public sealed class PrometheusObserver(
         view.EnsureFresh();
         var (cluster, owner) = (desired.Cluster, desired.Owner);
         var names = new PrometheusNames(cluster);
-        var statefulSets = ShardSets.Of(desired, view.StatefulSets.Objects.Values);
-        var daemonSets = ShardSets.Of(desired, view.DaemonSets?.Objects.Values.Select(NodeSet.AsStatefulSet) ?? []);
+        var statefulSets = ShardSets.ByShard(desired, view.StatefulSets.Objects.Values);
+        var daemonSets = ShardSets.ByShard(desired, view.DaemonSets?.Objects.Values.Select(NodeSet.AsStatefulSet) ?? []);
         var (sets, others) = desired.OnEachNode ? (daemonSets, statefulSets) : (statefulSets, daemonSets);
         var (kind, otherKind) = desired.OnEachNode ? (NodeSet.Kind, StatefulSet) : (StatefulSet, NodeSet.Kind);
         var operated = await OperatedAsync(cluster, kind, sets, cancellationToken);
@@ -79,7 +79,7 @@ public sealed class PrometheusObserver(
             )
         );
         var removed = ShardRetention.Read(confirmed?.GetAnnotation(ShardRetention.Annotation));
-        var retention = ShardRetention.Of(desired.Spec).Period;
+        var retention = ShardRetention.FromSpec(desired.Spec).Period;
         return new()
         {
             Cluster = cluster,
@@ -163,14 +163,14 @@ public sealed class PrometheusObserver(
         CancellationToken cancellationToken
     )
     {
-        var jobs = JobSecrets.Of(configuration, jobsOf);
+        var jobs = JobSecrets.Read(configuration, jobsOf);
         var published = new PublishedFiles(
             configuration?.GetAnnotation(PrometheusLimits.DigestAnnotation),
             configuration?.GetAnnotation(PrometheusLimits.GenerationAnnotation),
             [
                 .. rules
                     .Select(map =>
-                        PrometheusMarkers.Of(
+                        PrometheusMarkers.Combine(
                             map.GetAnnotation(PrometheusLimits.DigestAnnotation),
                             map.GetAnnotation(PrometheusLimits.GenerationAnnotation)
                         )
@@ -197,7 +197,7 @@ public sealed class PrometheusObserver(
             ? null
             : SetReader.Read(set, PrometheusServer.Container.Name, isOthers: operatedPods is not null) with
             {
-                Layout = PrometheusLayout.Of(set.Spec.Template.Spec, names),
+                Layout = PrometheusLayout.FromPod(set.Spec.Template.Spec, names),
             };
         if (read is not null && replicas.Length < read.Replicas)
         {
@@ -211,7 +211,7 @@ public sealed class PrometheusObserver(
             FurtherFiles = jobs ?? [],
             ConfigurationGeneration = configuration?.GetAnnotation(PrometheusLimits.GenerationAnnotation),
             Claims = [.. SetReader.Claims(view, desired.Cluster.Namespace, read?.Claim, prefix)],
-            Replicas = [.. replicas.Zip(pods, (replica, entry) => replica with { Layout = PrometheusLayout.Of(entry.Pod.Spec, names) })],
+            Replicas = [.. replicas.Zip(pods, (replica, entry) => replica with { Layout = PrometheusLayout.FromPod(entry.Pod.Spec, names) })],
         };
     }
 

@@ -25,7 +25,7 @@ public sealed record PrometheusProcess(
     /// <summary>That its configuration in force bears; null where it bears none.</summary>
     public string? ConfigurationGeneration { get; init; }
 
-    public string? ConfigurationMark => PrometheusMarkers.Of(ConfigurationDigest, ConfigurationGeneration);
+    public string? ConfigurationMark => PrometheusMarkers.Combine(ConfigurationDigest, ConfigurationGeneration);
 
     /// <summary>That the files of jobs bear that it has read.</summary>
     public ImmutableSortedSet<string> JobMarks { get; init; } = [];
@@ -69,7 +69,7 @@ public static class PrometheusReplicas
 
     /// <summary>Returns what a process bears that has read the shard's configuration as it was written.</summary>
     public static string? ConfigurationMark(this ShardLive shard) =>
-        PrometheusMarkers.Of(shard.ConfigurationDigest, shard.ConfigurationGeneration);
+        PrometheusMarkers.Combine(shard.ConfigurationDigest, shard.ConfigurationGeneration);
 
     /// <summary>Returns what a process bears that has read the shard's further files, which hold jobs.</summary>
     public static IEnumerable<string> JobMarks(this ShardLive shard) => JobSecrets.MarksOf(shard.FurtherFiles);

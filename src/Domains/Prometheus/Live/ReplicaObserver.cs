@@ -50,7 +50,7 @@ internal sealed class ReplicaObserver(
                     entry.Ordinal,
                     filesWrittenAt,
                     address => AskAsync(desired, entry.Pod.Metadata.Uid, address, cancellationToken),
-                    replica => AssumedServer.Of(entry.Pod, replica, published, time.GetUtcNow()),
+                    replica => AssumedServer.Infer(entry.Pod, replica, published, time.GetUtcNow()),
                     cancellationToken
                 )
             )

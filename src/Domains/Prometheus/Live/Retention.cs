@@ -27,7 +27,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     public static Retention Desired(SpecNode spec)
     {
         var (time, size) = (spec["retention"].NonEmptyText, spec["retentionSize"].NonEmptyText);
-        return Of(time ?? (size is null ? DefaultTime : null), size);
+        return Parse(time ?? (size is null ? DefaultTime : null), size);
     }
 
     /// <summary>Reads the retention from a process's flags. Null if they do not set it.</summary>
@@ -35,7 +35,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     {
         var given = arguments.ToArray();
         var (time, size) = (Value("time"), Value("size"));
-        return time is null && size is null ? null : Of(time, size);
+        return time is null && size is null ? null : Parse(time, size);
 
         string? Value(string flag) =>
             given
@@ -55,8 +55,8 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
             _ => ((string?)null, (string?)null),
         };
         return time is null && size is null ? null
-            : Of(time, size) is { Time: null, Bytes: null } ? null
-            : Of(time, size);
+            : Parse(time, size) is { Time: null, Bytes: null } ? null
+            : Parse(time, size);
     }
 
     /// <summary>Whether something that is kept now would be kept no longer.</summary>
@@ -65,7 +65,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     private static bool Exceeds<T>(T? now, T? then)
         where T : struct, IComparable<T> => then is { } bound && (now is not { } before || before.CompareTo(bound) > 0);
 
-    private static Retention Of(string? time, string? size) =>
+    private static Retention Parse(string? time, string? size) =>
         new(
             PrometheusDuration.TryParse(time, out var duration) && duration > TimeSpan.Zero ? duration : null,
             PrometheusSize.TryParse(size, out var bytes) && bytes > 0 ? bytes : null,

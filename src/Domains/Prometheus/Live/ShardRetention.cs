@@ -17,7 +17,7 @@ public sealed record ShardRetention(TimeSpan? Period)
 
     private static readonly ShardRetention Forever = new((TimeSpan?)null);
 
-    public static ShardRetention Of(SpecNode spec)
+    public static ShardRetention FromSpec(SpecNode spec)
     {
         var policy = spec["shardRetentionPolicy"];
         return policy["whenScaled"].Text switch

@@ -16,7 +16,7 @@ internal static class ShardSets
     /// Returns the sets with the names of shards, by the shard's index. A set of another Prometheus is among them only where its name is
     /// needed for a shard.
     /// </summary>
-    public static Dictionary<int, V1StatefulSet> Of(PrometheusDesired desired, IEnumerable<V1StatefulSet> sets)
+    public static Dictionary<int, V1StatefulSet> ByShard(PrometheusDesired desired, IEnumerable<V1StatefulSet> sets)
     {
         var names = new PrometheusNames(desired.Cluster);
         return sets.Where(set => set.Metadata.NamespaceProperty == desired.Cluster.Namespace)

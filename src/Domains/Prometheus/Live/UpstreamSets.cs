@@ -30,7 +30,7 @@ public sealed class UpstreamSets(IKubernetes client)
 
     /// <summary>Why nothing is done to them; null where nothing is in the way.</summary>
     public static Blocker? Blocks(PrometheusLive live) =>
-        Of(live.Cluster)
+        OperatorFor(live.Cluster)
             .Blocks(
                 live.OtherOperator,
                 live.Cluster.Namespace,
@@ -44,13 +44,13 @@ public sealed class UpstreamSets(IKubernetes client)
             );
 
     /// <summary>Whether it has made an object of a Prometheus.</summary>
-    public static bool Made(ClusterKey cluster, IKubernetesObject<V1ObjectMeta> item) => Of(cluster).Made(item.Metadata);
+    public static bool Made(ClusterKey cluster, IKubernetesObject<V1ObjectMeta> item) => OperatorFor(cluster).Made(item.Metadata);
 
     /// <summary>Null where it is gone.</summary>
     /// <param name="kind">StatefulSet or DaemonSet.</param>
     public Task<OperatedSet?> ReadAsync(ClusterKey cluster, string kind, string name, CancellationToken cancellationToken) =>
         kind == NodeSet.Kind
-            ? Of(cluster)
+            ? OperatorFor(cluster)
                 .ReadAsync(
                     client,
                     cluster.Namespace,
@@ -61,11 +61,11 @@ public sealed class UpstreamSets(IKubernetes client)
                     cluster.Name,
                     cancellationToken
                 )
-            : Of(cluster).ReadAsync(client, cluster.Namespace, name, cluster.Name, cancellationToken);
+            : OperatorFor(cluster).ReadAsync(client, cluster.Namespace, name, cluster.Name, cancellationToken);
 
     /// <inheritdoc cref="OtherOperator.HasMadeSecretAsync"/>
     public Task<bool> HasMadeSecretAsync(ClusterKey cluster, string name, CancellationToken cancellationToken) =>
-        Of(cluster).HasMadeSecretAsync(client, cluster.Namespace, name, cancellationToken);
+        OperatorFor(cluster).HasMadeSecretAsync(client, cluster.Namespace, name, cancellationToken);
 
-    private static OtherOperator Of(ClusterKey cluster) => PrometheusMode.Of(cluster).IsAgent ? OfAgents : OfServers;
+    private static OtherOperator OperatorFor(ClusterKey cluster) => PrometheusMode.FromKey(cluster).IsAgent ? OfAgents : OfServers;
 }

@@ -26,7 +26,7 @@ public sealed record PrometheusFacts(
     // A world that is left alone comes to rest within so many rounds.
     private const int Rounds = 100;
 
-    internal static PrometheusFacts Of(
+    internal static PrometheusFacts Capture(
         PrometheusDesired desired,
         PrometheusLive live,
         Decision<ServerStep> decision,

@@ -51,10 +51,10 @@ public static class PrometheusForecast
             Warnings =
             [
                 .. release is null ? [] : new[] { $"nothing is begun yet: {release.Reason}. {release.Remediation}" },
-                .. UpgradeAdvice.Of(desired, start),
-                .. ThanosAdvice.Of(desired, start),
+                .. UpgradeAdvice.List(desired, start),
+                .. ThanosAdvice.List(desired, start),
                 .. ShardingAdvice.Of(desired, start),
-                .. WebAdvice.Of(desired, start),
+                .. WebAdvice.List(desired, start),
                 .. others > 0 ? new[] { $"{others} more agents are restarted in the same way, one after the other" } : [],
                 .. start.Rendered.Notes,
             ],

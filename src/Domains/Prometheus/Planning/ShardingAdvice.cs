@@ -22,5 +22,5 @@ internal static class ShardingAdvice
         }
     }
 
-    private static ImmutableArray<string> ZonesOf(SpecNode spec) => ZoneShards.Of(spec)?.Zones ?? [];
+    private static ImmutableArray<string> ZonesOf(SpecNode spec) => ZoneShards.FromSpec(spec)?.Zones ?? [];
 }

@@ -10,7 +10,7 @@ internal static class ThanosAdvice
     /// <summary>Thanos' own advice: three blocks, so that an object storage may be out of reach for a while.</summary>
     private const int LeastBlocks = 3;
 
-    public static IEnumerable<string> Of(PrometheusDesired desired, PrometheusLive live)
+    public static IEnumerable<string> List(PrometheusDesired desired, PrometheusLive live)
     {
         var replicas = live.Shards.SelectMany(shard => shard.Replicas).ToArray();
         var (uploads, did) = (ThanosBlocks.AreUploaded(desired.Spec), replicas.Any(replica => Uploads(replica)));

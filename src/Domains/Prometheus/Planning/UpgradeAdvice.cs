@@ -31,7 +31,7 @@ internal static partial class UpgradeAdvice
     private static readonly PrometheusVersion NativeHistogramsSince = PrometheusVersion.Parse("3.9.0");
 
     /// <summary>Returns nothing if no process is of an older release. The oldest one counts.</summary>
-    public static ImmutableArray<string> Of(PrometheusDesired desired, PrometheusLive live)
+    public static ImmutableArray<string> List(PrometheusDesired desired, PrometheusLive live)
     {
         var running = live
             .Shards.SelectMany(shard => shard.Replicas)

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 /// <summary>Who asks a Prometheus has to do so differently when it begins to encrypt, or ends. Pure.</summary>
 internal static class WebAdvice
 {
-    public static IEnumerable<string> Of(PrometheusDesired desired, PrometheusLive live)
+    public static IEnumerable<string> List(PrometheusDesired desired, PrometheusLive live)
     {
         var encrypts = WebConfiguration.IsEncrypted(desired.Spec);
         if (

@@ -36,7 +36,7 @@ internal static class PrometheusArguments
         ("resendDelay", "rules.alert.resend-delay"),
     ];
 
-    public static IEnumerable<string> Of(PrometheusDesired desired, string configuration, string data)
+    public static IEnumerable<string> Render(PrometheusDesired desired, string configuration, string data)
     {
         var spec = desired.Spec;
         var version = PrometheusRendering.VersionOf(desired);

@@ -25,8 +25,8 @@ public static partial class PrometheusRendering
 
     private static V1PodSpec PodSpec(PrometheusDesired desired, int shard)
     {
-        var pod = PodFields.Of(desired.Spec, terminationGracePeriod: 600);
-        if (ZoneShards.Of(desired.Spec) is { } zones)
+        var pod = PodFields.Render(desired.Spec, terminationGracePeriod: 600);
+        if (ZoneShards.FromSpec(desired.Spec) is { } zones)
         {
             // It scrapes what is in its zone, so it has to be there.
             pod.NodeSelector ??= new Dictionary<string, string>();
@@ -70,7 +70,7 @@ public static partial class PrometheusRendering
             all.Add(NodeConfiguration.Always(prometheus, ConfigurationFolder, FileMounts(desired)));
         }
 
-        if (ThanosSidecar.Of(desired, DataMount(desired)) is { } sidecar)
+        if (ThanosSidecar.Render(desired, DataMount(desired)) is { } sidecar)
         {
             all.Add(sidecar);
         }
@@ -89,7 +89,7 @@ public static partial class PrometheusRendering
             ImagePullPolicy = spec["imagePullPolicy"].NonEmptyText,
             Args =
             [
-                .. PrometheusArguments.Of(
+                .. PrometheusArguments.Render(
                     desired,
                     $"{(desired.OnEachNode ? NodeConfiguration.Folder : ConfigurationFolder)}/{PrometheusNames.ConfigurationKey}",
                     PrometheusNames.DataFolder

@@ -50,7 +50,7 @@ public static partial class PrometheusRendering
     }
 
     /// <summary>What each replica's volume is to be; null where data lies in an emptyDir and goes with the pod.</summary>
-    public static ClaimTemplate? Claim(PrometheusDesired desired) => ClaimTemplate.Of(ClaimTemplateOf(desired));
+    public static ClaimTemplate? Claim(PrometheusDesired desired) => ClaimTemplate.FromClaim(ClaimTemplateOf(desired));
 
     public static string ServiceName(PrometheusDesired desired) =>
         desired.Spec["serviceName"].NonEmptyText ?? new PrometheusNames(desired.Cluster).GoverningService;
@@ -111,7 +111,7 @@ public static partial class PrometheusRendering
         {
             ["app.kubernetes.io/instance"] = desired.Cluster.Name,
             ["app.kubernetes.io/managed-by"] = "prometheus-operator",
-            ["app.kubernetes.io/name"] = PrometheusMode.Of(desired.Cluster).Application,
+            ["app.kubernetes.io/name"] = PrometheusMode.FromKey(desired.Cluster).Application,
             ["operator.prometheus.io/name"] = desired.Cluster.Name,
         };
         if (!desired.OnEachNode)

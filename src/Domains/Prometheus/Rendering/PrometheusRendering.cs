@@ -76,7 +76,7 @@ public static partial class PrometheusRendering
             Spec = new V1ServiceSpec
             {
                 ClusterIP = "None",
-                Selector = new Dictionary<string, string> { ["app.kubernetes.io/name"] = PrometheusMode.Of(desired.Cluster).Application },
+                Selector = new Dictionary<string, string> { ["app.kubernetes.io/name"] = PrometheusMode.FromKey(desired.Cluster).Application },
                 Ports =
                 [
                     new V1ServicePort
@@ -118,7 +118,7 @@ public static partial class PrometheusRendering
         if (files.JobsOf(shard) is { IsEmpty: false } jobs)
         {
             secret.Metadata.Annotations[PrometheusLimits.JobsAnnotation] =
-                $"{Whole(jobs.Length)} {Digests.Of(jobs.Select(one => one.Digest))}";
+                $"{Whole(jobs.Length)} {Digests.Combine(jobs.Select(one => one.Digest))}";
         }
 
         return secret;
@@ -188,7 +188,7 @@ public static partial class PrometheusRendering
         }
 
         var data = ConfirmedFiles.Data(live.Confirmed, live.Rejected, live.Shown);
-        data[FollowedDocument.Entry] = FollowedDocument.Of(desired.Kind, desired.Document, desired.Spec, desired.Commit).Write();
+        data[FollowedDocument.Entry] = FollowedDocument.Create(desired.Kind, desired.Document, desired.Spec, desired.Commit).Write();
         if (live.Suspects.Write() is { } suspects)
         {
             data[SuspectParts.Entry] = suspects;
@@ -206,7 +206,7 @@ public static partial class PrometheusRendering
 
     /// <summary>Hash of all that the document says of this Prometheus. It outlives every version of this operator.</summary>
     public static string DesiredHash(PrometheusDesired desired) =>
-        Hash(CanonicalJson.Of(JsonSerializer.Deserialize<JsonElement>(desired.Spec.ToString())));
+        Hash(CanonicalJson.Serialize(JsonSerializer.Deserialize<JsonElement>(desired.Spec.ToString())));
 
     /// <summary>Pods without a sidecar have no port of this name, and are passed over.</summary>
     private static V1ServicePort SidecarPort =>
@@ -243,7 +243,7 @@ public static partial class PrometheusRendering
             {
                 ["app.kubernetes.io/instance"] = desired.Cluster.Name,
                 ["app.kubernetes.io/managed-by"] = ObjectLabels.FieldManager,
-                ["app.kubernetes.io/name"] = PrometheusMode.Of(desired.Cluster).Application,
+                ["app.kubernetes.io/name"] = PrometheusMode.FromKey(desired.Cluster).Application,
                 [ObjectLabels.Cluster] = desired.Cluster.Name,
                 [ObjectLabels.Owner] = desired.Owner.Label,
             },

@@ -28,7 +28,7 @@ internal static class RevertedObject
                 PrometheusRendering.DisruptionBudget(desired, shard.Index),
             ["StatefulSet", var name] when shards.FirstOrDefault(shard => names.Shard(shard.Index) == name) is { } shard =>
                 PrometheusRendering.StatefulSet(desired, shard.Index, desired.ReplicasOf(shard)),
-            [NodeSet.Kind, _] when shards.FirstOrDefault() is { } shard => NodeSet.Of(
+            [NodeSet.Kind, _] when shards.FirstOrDefault() is { } shard => NodeSet.ToDaemonSet(
                 PrometheusRendering.StatefulSet(desired, shard.Index, desired.Replicas)
             ),
             ["Secret", var name] when live.Shards.FirstOrDefault(shard => names.Configuration(shard.Index) == name) is { } shard =>

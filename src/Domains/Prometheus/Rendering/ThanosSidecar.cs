@@ -26,7 +26,7 @@ internal static class ThanosSidecar
 
     /// <param name="data">How Prometheus has its own data mounted.</param>
     /// <returns>Null where none is asked for.</returns>
-    public static V1Container? Of(PrometheusDesired desired, V1VolumeMount data)
+    public static V1Container? Render(PrometheusDesired desired, V1VolumeMount data)
     {
         var thanos = desired.Spec["thanos"];
         if (!thanos.Exists)

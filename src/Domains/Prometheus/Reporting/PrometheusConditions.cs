@@ -11,7 +11,7 @@ internal static class PrometheusConditions
     /// <summary>Objects that a message names; how many more there are is told.</summary>
     private const int MaxNamed = 3;
 
-    public static IEnumerable<Condition> Of(PrometheusComparison situation, Decision<ServerStep> decision)
+    public static IEnumerable<Condition> Create(PrometheusComparison situation, Decision<ServerStep> decision)
     {
         var live = situation.Live;
         var (serves, files, objects) = situation.Desired.IsAgent

@@ -16,7 +16,7 @@ public static class PrometheusReport
 {
     private const int MaxFindings = 100;
 
-    public static ClusterReport Of(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision, string? note)
+    public static ClusterReport Create(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision, string? note)
     {
         var situation = new PrometheusComparison(desired, live, PrometheusHashes.Rendered);
         var phase = DecisionReport.Phase(decision, desired.Paused);
@@ -35,9 +35,9 @@ public static class PrometheusReport
                 CultureInfo.InvariantCulture,
                 $"{members.Count(member => member.Healthy)}/{desired.Shards * desired.Replicas} ready{Suffix(phase)}"
             ),
-            Conditions = [.. PrometheusConditions.Of(situation, decision)],
+            Conditions = [.. PrometheusConditions.Create(situation, decision)],
             Members = members,
-            Parts = [.. SelectedParts.Of(desired, live)],
+            Parts = [.. SelectedParts.Report(desired, live)],
             CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
             Remaining = DecisionReport.Remaining(decision, () => PrometheusForecast.Unfold(desired, live)),
             Blocker = decision.Blocker,

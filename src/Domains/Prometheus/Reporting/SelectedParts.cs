@@ -11,7 +11,7 @@ internal static partial class SelectedParts
 {
     private const int ShownDigits = 8;
 
-    public static IEnumerable<PartReport> Of(PrometheusDesired desired, PrometheusLive live)
+    public static IEnumerable<PartReport> Report(PrometheusDesired desired, PrometheusLive live)
     {
         var (atWork, files) = (live.Confirmed, live.Rendered.Files);
         var isAllAtWork = atWork is not null && atWork.Digest == files?.Digest;

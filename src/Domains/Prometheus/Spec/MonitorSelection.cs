@@ -63,7 +63,7 @@ public static class MonitorSelection
 
     /// <summary>Whether it is of a kind that can be selected at all: agents evaluate no rules.</summary>
     public static bool IsCandidate(MonitoringDocument prometheus, MonitoringDocument item) =>
-        !item.DefinesCluster && !(PrometheusMode.Of(prometheus.Key).IsAgent && item.Kind == MonitoringKind.PrometheusRule.Name);
+        !item.DefinesCluster && !(PrometheusMode.FromKey(prometheus.Key).IsAgent && item.Kind == MonitoringKind.PrometheusRule.Name);
 
     /// <summary>The selectors of namespaces that go by labels which not every namespace has; by name of the field.</summary>
     public static IEnumerable<string> FieldsByNamespaceLabels(MonitoringDocument prometheus) =>

@@ -30,9 +30,9 @@ public sealed record MonitoringDocument(
 
     /// <summary>All shards after the second have the same name but for the number.</summary>
     public override IEnumerable<string> SetNames =>
-        DefinesCluster ? Enumerable.Range(0, Spec["shards"].WholeNumber > 1 ? 2 : 1).Select(shard => ShardNames.Of(Key, shard)) : [];
+        DefinesCluster ? Enumerable.Range(0, Spec["shards"].WholeNumber > 1 ? 2 : 1).Select(shard => ShardNames.StatefulSet(Key, shard)) : [];
 
-    public override string ObjectName => DefinesCluster ? ShardNames.Of(Key, 0) : Key.Name;
+    public override string ObjectName => DefinesCluster ? ShardNames.StatefulSet(Key, 0) : Key.Name;
 
     public override OwnObject? FindObject(string suffix) => DefinesCluster ? ShardNames.FindObject(suffix, Spec) : null;
 
@@ -47,7 +47,7 @@ public sealed record MonitoringDocument(
                     : [],
                 .. ImagesOf("containers"),
                 .. ImagesOf("initContainers"),
-                .. VolumeImages.Of(Spec, "spec"),
+                .. VolumeImages.Find(Spec, "spec"),
             ];
 
     public override IEnumerable<PodPrivilege> Privileges =>
@@ -55,7 +55,7 @@ public sealed record MonitoringDocument(
             ? []
             :
             [
-                .. PodPrivileges.Of(Spec, "spec"),
+                .. PodPrivileges.Find(Spec, "spec"),
                 .. PodPrivileges.OfAnnotations(Spec["podMetadata"]["annotations"], "spec.podMetadata.annotations"),
             ];
 

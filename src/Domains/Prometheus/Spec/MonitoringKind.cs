@@ -132,7 +132,7 @@ public sealed partial class MonitoringKind : DocumentKind
         IReadOnlyCollection<ClusterDocument> all,
         IReadOnlySet<ClusterKey> broken,
         UnreadFiles unread
-    ) => PrometheusDocument.Of((MonitoringDocument)document, all, broken) with { Unread = unread };
+    ) => PrometheusDocument.Create((MonitoringDocument)document, all, broken) with { Unread = unread };
 
     /// <summary>Declared by one kind of the domain, so that each stands in the documentation once.</summary>
     public override ImmutableArray<Rule> Rules => this == Prometheus ? PrometheusRules.All : [];
@@ -244,7 +244,7 @@ public sealed partial class MonitoringKind : DocumentKind
             LogFiles.Volume => LogFiles.HaveVolume(spec),
             "web-config" => !spec["web"].IsBlank,
             "config-out" => spec["mode"].Text == "DaemonSet",
-            _ => cluster is { } key && (name == $"{ShardNames.Of(key, 0)}-db" || IsOfRules(name, key)),
+            _ => cluster is { } key && (name == $"{ShardNames.StatefulSet(key, 0)}-db" || IsOfRules(name, key)),
         };
 
     /// <summary>
@@ -252,7 +252,7 @@ public sealed partial class MonitoringKind : DocumentKind
     /// </summary>
     private static bool IsOfRules(string name, ClusterKey cluster)
     {
-        var start = $"{ShardNames.Of(cluster, 0)}-";
+        var start = $"{ShardNames.StatefulSet(cluster, 0)}-";
         return RuleVolume().IsMatch(name.StartsWith(start, StringComparison.Ordinal) ? name[start.Length..] : name);
     }
 

@@ -19,5 +19,5 @@ public sealed record PrometheusMode(string Prefix, string Application, string Go
 
     public bool IsAgent => this == Agent;
 
-    public static PrometheusMode Of(ClusterKey cluster) => cluster.Domain == MonitoringKind.PrometheusAgent.Domain ? Agent : Server;
+    public static PrometheusMode FromKey(ClusterKey cluster) => cluster.Domain == MonitoringKind.PrometheusAgent.Domain ? Agent : Server;
 }

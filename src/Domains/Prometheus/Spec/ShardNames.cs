@@ -13,16 +13,16 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 internal static partial class ShardNames
 {
     /// <summary>Returns the name of a shard's StatefulSet; the first one has no number.</summary>
-    public static string Of(ClusterKey cluster, int shard)
+    public static string StatefulSet(ClusterKey cluster, int shard)
     {
-        var first = $"{PrometheusMode.Of(cluster).Prefix}-{cluster.Name}";
+        var first = $"{PrometheusMode.FromKey(cluster).Prefix}-{cluster.Name}";
         return shard == 0 ? first : string.Create(CultureInfo.InvariantCulture, $"{first}-shard-{shard}");
     }
 
     public static void Check(Fields spec, SpecNode read, ClusterKey cluster)
     {
         var last = (int)Math.Clamp(read["shards"].WholeNumber ?? 1, 1, 1000) - 1;
-        if (StatefulSetName.Fault(Of(cluster, last), cluster.Name) is { } fault)
+        if (StatefulSetName.Fault(StatefulSet(cluster, last), cluster.Name) is { } fault)
         {
             spec.Warn("shards", $"{fault}, or fewer shards", DocumentRules.Name);
         }

@@ -18,7 +18,7 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone, stri
     private const string Mode = "Topology";
 
     /// <summary>Null where targets are divided by their address alone.</summary>
-    public static ZoneShards? Of(SpecNode spec)
+    public static ZoneShards? FromSpec(SpecNode spec)
     {
         var (strategy, zones) = (spec["shardingStrategy"], ZonesOf(spec));
         return strategy["mode"].Text == Mode && zones.Length > 0

@@ -32,7 +32,7 @@ internal static class PrometheusBlockers
     /// <remarks>See its targets and rules and fix the document, or put <c>spec.version</c> back.</remarks>
     public static readonly BlockerRule CanaryWorse = new("canary-worse");
 
-    public static readonly ServerWords Words = new("Prometheus", Live.PrometheusNames.WebPort)
+    public static readonly ServerMessages Words = new("Prometheus", Live.PrometheusNames.WebPort)
     {
         Paused = Paused,
         RenderingRefused = RenderingRefused,

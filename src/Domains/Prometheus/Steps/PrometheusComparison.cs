@@ -25,7 +25,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     public PrometheusHashes Hashes => hashes;
 
     /// <inheritdoc/>
-    public override ServerWords Words => PrometheusBlockers.Words;
+    public override ServerMessages Words => PrometheusBlockers.Words;
 
     /// <inheritdoc/>
     public override PrometheusFiles? DesiredFiles => live.Rendered.Files;
@@ -49,7 +49,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
             : null;
 
     /// <inheritdoc/>
-    public override Blocker? HeldByOtherOperator => UpstreamSets.Blocks(live);
+    public override Blocker? OtherOperatorBlocker => UpstreamSets.Blocks(live);
 
     /// <inheritdoc/>
     public override string DesiredHash => hashes.Desired(Desired);
@@ -79,7 +79,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     public override string PodManagement => PrometheusRendering.PodManagement(Desired);
 
     /// <inheritdoc/>
-    public override ImmutableArray<DataEffect> Losses => PrometheusLosses.Of(this);
+    public override ImmutableArray<DataEffect> Losses => PrometheusLosses.Find(this);
 
     /// <inheritdoc/>
     public override bool IsRestartedByHand => Desired.Spec["updateStrategy"]["type"].Text == "OnDelete";
@@ -137,7 +137,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     public override int ShardsIn(ServerFiles files) => ((PrometheusFiles)files).Shards.Length;
 
     /// <inheritdoc/>
-    public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.Of((PrometheusFiles)files);
+    public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.Digests((PrometheusFiles)files);
 
     /// <inheritdoc/>
     public override bool CanRead(FileLayout layout, ServerFiles files) => layout.Covers((PrometheusFiles)files);
@@ -228,6 +228,6 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
 
     private ShownByReplica? ShownBy(ShardLive shard, ReplicaLive replica) =>
         replica.Process() is { Shown: { } shown } server && RunsPublished(shard, replica)
-            ? new(Digests.Of([shard.ConfigurationMark()!, .. live.RuleMarks, replica.TemplateHash ?? "", server.Version]), shown)
+            ? new(Digests.Combine([shard.ConfigurationMark()!, .. live.RuleMarks, replica.TemplateHash ?? "", server.Version]), shown)
             : null;
 }

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 internal static class PrometheusLosses
 {
     /// <summary>Agents keep no history.</summary>
-    public static ImmutableArray<DataEffect> Of(PrometheusComparison s) =>
+    public static ImmutableArray<DataEffect> Find(PrometheusComparison s) =>
         s.Desired.IsAgent ? [] : [.. Retention(s), .. Replicas(s), .. Storage(s), .. Version(s)];
 
     public static bool ShortensRetention(PrometheusComparison s) => !s.Desired.IsAgent && Retention(s).Any();
@@ -35,7 +35,7 @@ internal static class PrometheusLosses
             .MaxBy(retention => (retention.Time ?? TimeSpan.MaxValue, retention.Bytes ?? long.MaxValue))!;
         var holds = longer
             .Where(entry => entry.History is not null)
-            .Select(entry => Held(entry.Name, entry.History!, desired))
+            .Select(entry => DescribeHistory(entry.Name, entry.History!, desired))
             .Distinct()
             .ToArray();
         yield return new(
@@ -47,7 +47,7 @@ internal static class PrometheusLosses
     }
 
     /// <summary>Blocks go whole, and hold about as much for each day: what goes can only be told about.</summary>
-    private static string Held(string replica, HistoryLive held, Retention desired)
+    private static string DescribeHistory(string replica, HistoryLive held, Retention desired)
     {
         var beyond = desired.Time is { } time && held.Age > time ? held.Age - time : TimeSpan.Zero;
         var bytes = Math.Max((long)(held.Bytes * (beyond / held.Age)), desired.Bytes is { } most ? held.Bytes - most : 0);

@@ -29,7 +29,7 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
         RevertedObject.Render(desired, live, target, generation);
 
     /// <inheritdoc/>
-    public override string Mask(string words, int shard) => ProcessWords.Mask(words, view, desired, live, shard);
+    public override string Mask(string words, int shard) => ProcessOutput.Mask(words, view, desired, live, shard);
 
     /// <summary>
     /// Writes rules first: a configuration that names rule files is never without them. New shards get their configuration while the others

@@ -14,7 +14,7 @@ internal static class TargetShares
     /// <summary>Whether a replica can load files without letting go of a target that nobody else has found.</summary>
     public static bool CanLoad(PrometheusComparison s, ShardLive shard, ReplicaLive replica, PrometheusFiles files)
     {
-        var (has, gets) = (Of(shard, replica), new Share(shard.Index, files.Shards[shard.Index].ScrapingShards));
+        var (has, gets) = (Find(shard, replica), new Share(shard.Index, files.Shards[shard.Index].ScrapingShards));
         if (has == gets)
         {
             return true;
@@ -23,7 +23,7 @@ internal static class TargetShares
         Share[] others =
         [
             .. s.Live.Shards.SelectMany(one =>
-                one.Staying.Where(other => other.PodUid != replica.PodUid && s.HasCaughtUp(other)).Select(other => Of(one, other))
+                one.Staying.Where(other => other.PodUid != replica.PodUid && s.HasCaughtUp(other)).Select(other => Find(one, other))
             ),
         ];
         var classes = others
@@ -33,7 +33,7 @@ internal static class TargetShares
             .Aggregate(1L, (all, share) => Multiple(all, share.Count));
         for (var remainder = 0L; remainder < classes && classes <= MaxClasses; remainder++)
         {
-            if (has.Holds(remainder) && !gets.Holds(remainder) && !others.Any(other => other.Holds(remainder)))
+            if (has.Contains(remainder) && !gets.Contains(remainder) && !others.Any(other => other.Contains(remainder)))
             {
                 return false;
             }
@@ -43,7 +43,7 @@ internal static class TargetShares
     }
 
     /// <summary>One that does not answer may have any target.</summary>
-    private static Share Of(ShardLive shard, ReplicaLive replica) =>
+    private static Share Find(ShardLive shard, ReplicaLive replica) =>
         replica.Process() is { } server ? new(shard.Index, server.ScrapingShards) : new(0, 1);
 
     private static long Multiple(long one, long other)
@@ -60,6 +60,6 @@ internal static class TargetShares
     /// <param name="Count">By which hashes are divided; 0 where it has no targets.</param>
     private readonly record struct Share(int Index, int Count)
     {
-        public bool Holds(long remainder) => Count > 0 && remainder % Count == Index;
+        public bool Contains(long remainder) => Count > 0 && remainder % Count == Index;
     }
 }

@@ -177,11 +177,11 @@ internal static class CheckCommand
     private static async Task<CheckResult> AskOperatorAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
     {
         const string Check = "operator";
-        using var running = RunningOperator.Of(configuration);
+        using var running = RunningOperator.FromConfiguration(configuration);
         try
         {
             var status = await running.ReadAsync(cancellationToken);
-            var clusters = ReviewWords.Count((status.Clusters ?? []).Count, "cluster");
+            var clusters = ReviewMessages.Count((status.Clusters ?? []).Count, "cluster");
             return status.Operator?.Stopped is { } stopped
                 ? CheckResult.Warning(Check, stopped, "Have it go on by gitops-operator resume")
                 : CheckResult.Ok(Check, $"version {status.Operator?.Version} answers and knows {clusters}");

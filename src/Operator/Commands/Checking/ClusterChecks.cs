@@ -31,7 +31,7 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
 
     public async IAsyncEnumerable<CheckResult> RunAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var running = RunningOperator.Of(configuration);
+        using var running = RunningOperator.FromConfiguration(configuration);
         var home = (running.Lease.Namespace, running.Lease.Name);
         foreach (var result in await new RightsCheck(client, configuration, home, account).RunAsync(cancellationToken))
         {

@@ -61,7 +61,7 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
             }
         }
 
-        return Judge(ReviewWords.Count(asked.Count, "cluster"), unreached);
+        return Judge(ReviewMessages.Count(asked.Count, "cluster"), unreached);
     }
 
     private CheckResult Judge(string clusters, List<string> unreached)

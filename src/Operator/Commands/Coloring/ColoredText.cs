@@ -7,10 +7,10 @@ namespace GitOpsOperator.Operator.Commands.Coloring;
 /// <summary>What commands print for people, with colours where it says how things are.</summary>
 internal static class ColoredText
 {
-    public static string Of(ClusterPhase phase, TerminalColors colors) => colors.Write(phase.ToString(), StateColor.Of(phase));
+    public static string Format(ClusterPhase phase, TerminalColors colors) => colors.Write(phase.ToString(), StateColor.ForPhase(phase));
 
     /// <summary>A plan, whose last line says what comes of it.</summary>
-    public static string Of(PlanVerdict verdict, string text, TerminalColors colors)
+    public static string Format(PlanVerdict verdict, string text, TerminalColors colors)
     {
         var end = text.TrimEnd('\n').Length;
         var begin = text.LastIndexOf('\n', Math.Max(0, end - 1)) + 1;
@@ -25,11 +25,11 @@ internal static class ColoredText
     }
 
     /// <summary>A finding, which says after its place how grave it is.</summary>
-    public static string Of(Finding finding, TerminalColors colors)
+    public static string Format(Finding finding, TerminalColors colors)
     {
         var line = finding.ToString();
         var (word, color) = finding.Severity == FindingSeverity.Error ? ("error", TextColor.Red) : ("warning", TextColor.Yellow);
-        var at = LogLine.Of($"{finding.Location}: ").Length;
+        var at = LogLine.Sanitize($"{finding.Location}: ").Length;
         return line[..at] + colors.Write(word, color) + line[(at + word.Length)..];
     }
 

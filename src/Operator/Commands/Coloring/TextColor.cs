@@ -21,7 +21,7 @@ internal enum TextColor
 /// <summary>The colour of a state.</summary>
 internal static class StateColor
 {
-    public static TextColor Of(ClusterPhase phase) =>
+    public static TextColor ForPhase(ClusterPhase phase) =>
         phase switch
         {
             ClusterPhase.Converged => TextColor.Green,

@@ -31,7 +31,7 @@ internal sealed class ClusterArgument
     }
 
     /// <exception cref="CommandException">It names no cluster.</exception>
-    public ClusterSelection Read(ParseResult parsed) => ClusterSelection.Of(parsed.GetValue(_cluster), parsed.GetValue(_namespace));
+    public ClusterSelection Read(ParseResult parsed) => ClusterSelection.Parse(parsed.GetValue(_cluster), parsed.GetValue(_namespace));
 }
 
 /// <summary>The clusters that a command is about.</summary>
@@ -42,7 +42,7 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
     public bool Has(ClusterKey cluster) => Cluster is { } one ? cluster == one : Namespace is null || cluster.Namespace == Namespace;
 
     /// <exception cref="CommandException">It names no cluster.</exception>
-    public static ClusterSelection Of(string? named, string? @namespace)
+    public static ClusterSelection Parse(string? named, string? @namespace)
     {
         if (named is null)
         {
@@ -63,7 +63,7 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
 
     /// <summary>What the operator says of them.</summary>
     /// <exception cref="CommandException">It does not know the one that is named.</exception>
-    public IEnumerable<WrittenReport> Of(WrittenStatus status)
+    public IEnumerable<WrittenReport> Select(WrittenStatus status)
     {
         var known = status.Clusters ?? [];
         if (Cluster is not { } one)

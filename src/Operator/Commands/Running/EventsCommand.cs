@@ -42,7 +42,7 @@ internal static class EventsCommand
                 var status = await running.ReadTogetherAsync(cancellationToken);
                 var events = cluster
                     .Read(parsed)
-                    .Of(status)
+                    .Select(status)
                     .SelectMany(one => (one.History ?? []).Select(entry => (Cluster: one.Cluster!, Entry: entry)))
                     .OrderBy(one => DriftTime.Read(one.Entry.Time))
                     .ToList();
@@ -54,7 +54,7 @@ internal static class EventsCommand
                 if (DriftTime.Read(status.Operator?.Started) is { } started)
                 {
                     await Console.Error.WriteLineAsync(
-                        $"The operator was started {AgeText.Of(status.At - started)} ago. Of what happened before, it shows what it had "
+                        $"The operator was started {AgeText.Format(status.At - started)} ago. Of what happened before, it shows what it had "
                             + "written to git"
                     );
                 }
@@ -83,7 +83,7 @@ internal static class EventsCommand
         );
 
     private static string Text(List<(string Cluster, WrittenEntry Entry)> events, DateTimeOffset now, TerminalColors colors) =>
-        TextTable.Of(
+        TextTable.Format(
             [
                 ["LAST SEEN", "TYPE", "REASON", "CLUSTER", "MESSAGE"],
                 .. events.Select(one =>

@@ -132,7 +132,7 @@ internal static partial class OperatorAnswers
             return null;
         }
 
-        var read = DriftTime.Read(repository.Polled) is { } polled ? $", read {AgeText.Of(now - polled)} ago" : "";
+        var read = DriftTime.Read(repository.Polled) is { } polled ? $", read {AgeText.Format(now - polled)} ago" : "";
         return isFresh && repository.Error is null
             ? $"at {PlanText.ShortCommit(revision)}, the newest commit"
             : $"at {PlanText.ShortCommit(revision)}{read}; a commit that was pushed since is not looked at";

@@ -74,7 +74,7 @@ internal sealed class OperatorLease(
             return "";
         }
 
-        var age = AgeText.Of(time.GetUtcNow() - renewed);
+        var age = AgeText.Format(time.GetUtcNow() - renewed);
         return string.IsNullOrEmpty(lease.HolderIdentity)
             ? $" Its Lease was released {age} ago"
             : $" Its Lease was renewed {age} ago by {lease.HolderIdentity}";

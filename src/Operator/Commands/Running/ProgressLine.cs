@@ -15,7 +15,7 @@ internal sealed class ProgressLine(TextWriter output, int? width, TimeProvider t
     public static ProgressLine OnConsole() =>
         new(Console.Out, Console.IsOutputRedirected ? null : Math.Max(20, Console.WindowWidth), TimeProvider.System);
 
-    public string Elapsed => AgeText.Of(time.GetElapsedTime(_begun));
+    public string Elapsed => AgeText.Format(time.GetElapsedTime(_begun));
 
     public void Show(string text)
     {

@@ -145,6 +145,6 @@ internal static class ReconcileCommand
             repository.Error is { } error
                 ? $"repository {repository.Name}: {error}"
                 : $"repository {repository.Name}: at {repository.Revision}, "
-                    + ReviewWords.Count((repository.Findings ?? []).Count, "finding")
+                    + ReviewMessages.Count((repository.Findings ?? []).Count, "finding")
         );
 }

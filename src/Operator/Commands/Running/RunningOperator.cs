@@ -58,7 +58,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
             : throw new CommandException($"--operator: '{named}' is not NAMESPACE/ID, such as gitops-operator-system/default");
 
     /// <summary>The one that a configuration is of.</summary>
-    public static RunningOperator Of(OperatorConfiguration configuration) =>
+    public static RunningOperator FromConfiguration(OperatorConfiguration configuration) =>
         new(
             (configuration.LeaderElection.Namespace is { Length: > 0 } said ? said : OperatorOptions.Namespace)
                 + $"/{configuration.OperatorId}",

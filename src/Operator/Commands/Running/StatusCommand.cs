@@ -66,21 +66,21 @@ internal static class StatusCommand
     {
         if (named.Cluster is null)
         {
-            status.Clusters = [.. named.Of(status)];
+            status.Clusters = [.. named.Select(status)];
             return output switch
             {
                 "json" => JsonSerializer.Serialize(status, Indented),
                 "yaml" => StatusFiles.Yaml.Serialize(status),
-                _ => StatusText.Of(status, [.. status.Reports], status.At, colors),
+                _ => StatusText.Format(status, [.. status.Reports], status.At, colors),
             };
         }
 
-        var found = named.Of(status).Single();
+        var found = named.Select(status).Single();
         return output switch
         {
             "json" => JsonSerializer.Serialize(found, Indented),
             "yaml" => StatusFiles.Yaml.Serialize(found),
-            _ => StatusText.Of(found.Read()!, status.At, colors),
+            _ => StatusText.Format(found.Read()!, status.At, colors),
         };
     }
 
@@ -130,7 +130,7 @@ internal static class StatusCommand
                 if (last is null || last.Phase != report.Phase || ReportChange.Describe(last, report) is not null)
                 {
                     Console.WriteLine(
-                        $"{status.Time}  {report.Cluster}  {ColoredText.Of(report.Phase, colors)}  {report.Summary}"
+                        $"{status.Time}  {report.Cluster}  {ColoredText.Format(report.Phase, colors)}  {report.Summary}"
                             + (ReportChange.Describe(last, report) is { } news ? $"  {news}" : "")
                     );
                 }

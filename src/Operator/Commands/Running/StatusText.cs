@@ -14,7 +14,7 @@ internal static class StatusText
     private static readonly TextCell Warning = new("Warning", TextColor.Yellow);
 
     /// <summary>A line a cluster, those first that somebody should look at; and what is wrong with repositories and the operator.</summary>
-    public static string Of(WrittenStatus status, IReadOnlyCollection<ClusterReport> clusters, DateTimeOffset now, TerminalColors colors)
+    public static string Format(WrittenStatus status, IReadOnlyCollection<ClusterReport> clusters, DateTimeOffset now, TerminalColors colors)
     {
         var text = new StringBuilder();
         if (status.Operator?.Stopped is { } stopped)
@@ -25,7 +25,7 @@ internal static class StatusText
         text.Append(
             clusters.Count == 0
                 ? "No clusters.\n"
-                : TextTable.Of(
+                : TextTable.Format(
                     [
                         ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", "DOING"],
                         .. clusters
@@ -34,7 +34,7 @@ internal static class StatusText
                                 (TextCell[])
                                     [
                                         report.Cluster.ToString(),
-                                        new(report.Phase.ToString(), StateColor.Of(report.Phase)),
+                                        new(report.Phase.ToString(), StateColor.ForPhase(report.Phase)),
                                         AgeText.Since(report.Since, now),
                                         report.Summary,
                                         report.Desired,
@@ -69,10 +69,10 @@ internal static class StatusText
     }
 
     /// <summary>All of one cluster on a page.</summary>
-    public static string Of(ClusterReport report, DateTimeOffset now, TerminalColors colors)
+    public static string Format(ClusterReport report, DateTimeOffset now, TerminalColors colors)
     {
-        var text = new StringBuilder($"{report.Cluster}: {ColoredText.Of(report.Phase, colors)}");
-        text.Append(report.Since is { } since ? $" for {AgeText.Of(now - since)}\n" : "\n");
+        var text = new StringBuilder($"{report.Cluster}: {ColoredText.Format(report.Phase, colors)}");
+        text.Append(report.Since is { } since ? $" for {AgeText.Format(now - since)}\n" : "\n");
         Row("current", report.Summary);
         Row("desired", report.Path is null ? report.Desired : $"{report.Desired}, {report.Path} at {Short(report.Revision)}");
         Row("doing", report.Doing is { Length: > 0 } doing && report.Blocker is null ? doing + For(report.StepSince) : null);
@@ -109,7 +109,7 @@ internal static class StatusText
             var figures = report.Members.SelectMany(member => member.Figures).Select(figure => figure.Name).Distinct().ToList();
             text.Append('\n')
                 .Append(
-                    TextTable.Of(
+                    TextTable.Format(
                         [
                             ["MEMBER", "ROLE", "VERSION", "SINCE", .. figures.Select(figure => figure.ToUpperInvariant()), "HEALTH"],
                             .. report.Members.Select(member =>
@@ -135,14 +135,14 @@ internal static class StatusText
         {
             text.Append('\n')
                 .Append(
-                    TextTable.Of(
+                    TextTable.Format(
                         [
                             ["LAST SEEN", "TYPE", "REASON", "MESSAGE"],
                             .. report
                                 .History.Reverse()
                                 .Select(entry =>
                                     (TextCell[])
-                                        [AgeText.Of(now - entry.Time), entry.IsWarning ? Warning : "Normal", entry.Reason, entry.Text]
+                                        [AgeText.Format(now - entry.Time), entry.IsWarning ? Warning : "Normal", entry.Reason, entry.Text]
                                 ),
                         ],
                         colors
@@ -152,7 +152,7 @@ internal static class StatusText
 
         return text.ToString();
 
-        string For(DateTimeOffset? from) => from is { } begun ? $" for {AgeText.Of(now - begun)}" : "";
+        string For(DateTimeOffset? from) => from is { } begun ? $" for {AgeText.Format(now - begun)}" : "";
 
         void Row(string name, string? value)
         {

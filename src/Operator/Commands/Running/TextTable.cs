@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.Commands.Running;
 internal static class TextTable
 {
     /// <param name="rows">The first has the heads.</param>
-    public static string Of(IReadOnlyList<TextCell[]> rows, TerminalColors colors)
+    public static string Format(IReadOnlyList<TextCell[]> rows, TerminalColors colors)
     {
         var shown = rows.Select(row => row.Select(cell => cell with { Text = MarkdownText.Printable(cell.Text) }).ToArray()).ToList();
         var widths = shown[0].Select((_, column) => shown.Max(row => row[column].Text.Length)).ToArray();

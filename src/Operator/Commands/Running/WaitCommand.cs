@@ -119,13 +119,13 @@ internal static class WaitCommand
                 return false;
             }
 
-            _ = cluster.Of(await ReadCertainAsync());
+            _ = cluster.Select(await ReadCertainAsync());
             return true;
         }
 
         bool Judge(WrittenStatus status)
         {
-            progress = WaitProgress.Of(status, cluster.Cluster!.Value, revision);
+            progress = WaitProgress.FromStatus(status, cluster.Cluster!.Value, revision);
             if (!progress.IsFinal)
             {
                 line.Show(progress.Text);

@@ -39,7 +39,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         (status.Clusters ?? []).Exists(one => one.Cluster == cluster.ToString());
 
     /// <param name="revision">The commit; null for whatever is followed.</param>
-    public static WaitProgress Of(WrittenStatus status, ClusterKey cluster, string? revision)
+    public static WaitProgress FromStatus(WrittenStatus status, ClusterKey cluster, string? revision)
     {
         var written = (status.Clusters ?? []).FirstOrDefault(one => one.Cluster == cluster.ToString());
         if (revision is not null && FindBehind(status.Repositories ?? [], written) is { Count: > 0 } behind)
@@ -63,7 +63,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
             return new(false, ExitCode.Progressing, $"{cluster}: not looked at yet");
         }
 
-        return Of(report);
+        return FromReport(report);
     }
 
     /// <summary>
@@ -89,7 +89,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
 
     private static string IdentityOf(WrittenRepository repository) => RepositoryUrl.IdentityOf(repository.Url ?? "");
 
-    private static WaitProgress Of(ClusterReport report)
+    private static WaitProgress FromReport(ClusterReport report)
     {
         var doing = report.Doing;
         var text = $"{report.Cluster}: {report.Phase}: {(doing.Length > 0 ? doing : report.Summary)}";
@@ -108,7 +108,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
             return new(true, ExitCode.Blocked, text, refusal.Message);
         }
 
-        return new(!isPassing, ExitRule.Of(report), text, report.Blocker?.Remediation);
+        return new(!isPassing, ExitRule.CodeFor(report), text, report.Blocker?.Remediation);
     }
 
     /// <summary>Says what is wrong all the same, such as a replica that does not serve.</summary>

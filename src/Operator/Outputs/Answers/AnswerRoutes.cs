@@ -50,7 +50,7 @@ internal sealed class AnswerRoutes(
 
     public void Map(IEndpointRouteBuilder routes)
     {
-        routes.MapGet(Settings, (HttpContext context) => Results.Text(SettingsFor(ViewerFilter.Of(context)), "application/yaml"));
+        routes.MapGet(Settings, (HttpContext context) => Results.Text(SettingsFor(ViewerFilter.GetViewer(context)), "application/yaml"));
         routes.MapGet(
             $"{Cluster}/{Explanation}",
             (HttpContext context, string domain, string @namespace, string name) =>
@@ -68,7 +68,7 @@ internal sealed class AnswerRoutes(
         routes.MapGet(
             $"{Cluster}/{Drift}",
             (HttpContext context, string domain, string @namespace, string name) =>
-                IsSeen(ViewerFilter.Of(context), new(domain, @namespace, name))
+                IsSeen(ViewerFilter.GetViewer(context), new(domain, @namespace, name))
                 && state.Clusters.Find(new(domain, @namespace, name)) is var (_, report)
                     ? Json(DriftOf(report.Cluster, report.Drifts, report.Phase == ClusterPhase.Converged))
                     : NotFound
@@ -86,13 +86,13 @@ internal sealed class AnswerRoutes(
         [
             .. repositories
                 .SelectMany(repository =>
-                    state.Clusters.Of(repository).Select(report => report.Cluster).Concat(state.Clusters.NotLookedAt(repository))
+                    state.Clusters.ListByRepository(repository).Select(report => report.Cluster).Concat(state.Clusters.NotLookedAt(repository))
                 )
                 .Select(cluster => cluster.Namespace),
         ];
 
     private IClusterDomain? Find(HttpContext context, ClusterKey cluster) =>
-        IsSeen(ViewerFilter.Of(context), cluster) ? domains.FirstOrDefault(domain => domain.Domain == cluster.Domain) : null;
+        IsSeen(ViewerFilter.GetViewer(context), cluster) ? domains.FirstOrDefault(domain => domain.Domain == cluster.Domain) : null;
 
     /// <summary>A cluster of which nothing is known is of no repository, and has no answers either.</summary>
     private bool IsSeen(Viewer viewer, ClusterKey cluster) =>

@@ -15,7 +15,7 @@ internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind
 
     public Task<CustomObject> ApplyAsync(CustomObject desired, CancellationToken cancellationToken) =>
         client.CustomObjects.PatchNamespacedCustomObjectAsync<CustomObject>(
-            ApplyPatch.Of(desired),
+            ApplyPatch.Create(desired),
             ProjectedKind.Group,
             ProjectedKind.Version,
             desired.Metadata.NamespaceProperty,
@@ -52,7 +52,7 @@ internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind
 
     public Task<CustomObject> ApplyStatusAsync(ClusterKey cluster, JsonObject status, CancellationToken cancellationToken) =>
         client.CustomObjects.PatchNamespacedCustomObjectStatusAsync<CustomObject>(
-            ApplyPatch.Of(
+            ApplyPatch.Create(
                 new CustomObject
                 {
                     ApiVersion = ProjectedKind.ApiVersion,

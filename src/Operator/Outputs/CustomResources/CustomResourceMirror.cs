@@ -126,7 +126,7 @@ internal sealed partial class CustomResourceMirror
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var hold = _copy.Hold();
+        using var hold = _copy.Watch();
         await WriteAsync(cancellationToken);
     }
 
@@ -143,7 +143,7 @@ internal sealed partial class CustomResourceMirror
             await _debouncer.WaitAsync(cancellationToken);
 
             // A standby shows nothing; what there is news of is kept for when it is the active one.
-            if (_copy.Served && _state.Leadership.Holds)
+            if (_copy.Served && _state.Leadership.IsLeader)
             {
                 await WritePendingAsync(cancellationToken);
             }
@@ -157,7 +157,7 @@ internal sealed partial class CustomResourceMirror
         var pending = any ? clusters.Union(All()) : clusters;
         foreach (var cluster in pending.Where(IsManagedHere))
         {
-            if (!_state.Leadership.Holds)
+            if (!_state.Leadership.IsLeader)
             {
                 _debouncer.Defer(pending);
                 return;
@@ -205,7 +205,7 @@ internal sealed partial class CustomResourceMirror
         {
             _unmanaged.Remove(cluster);
         }
-        else if (HandMadeObjects.Holds(live, _owner))
+        else if (HandMadeObjects.IsHandMade(live, _owner))
         {
             await RejectAsync(cluster, live, cancellationToken);
         }

@@ -17,7 +17,7 @@ internal sealed class HandMadeObjects(DocumentKind kind, ImmutableArray<(string 
     /// <summary>
     /// The operator has written nothing of its spec, and no other operator shows it. A label proves nothing: it is copied with the rest.
     /// </summary>
-    public static bool Holds(CustomObject live, OwnerId owner) =>
+    public static bool IsHandMade(CustomObject live, OwnerId owner) =>
         (live.GetLabel(ObjectLabels.Owner) ?? owner.Label) == owner.Label && !new FieldOwners(live.Metadata).IsOurs(Spec);
 
     /// <summary>Why nothing becomes of an object in this namespace, and what to do.</summary>

@@ -42,7 +42,7 @@ internal sealed class MirroredObject(
         }
 
         var seen = live;
-        if (CustomResourceRenderer.Of(report, kind, owner, repository) is { } desired)
+        if (CustomResourceRenderer.Render(report, kind, owner, repository) is { } desired)
         {
             live = await ShowSpecAsync(report.Cluster, desired, live, cancellationToken);
         }
@@ -65,7 +65,7 @@ internal sealed class MirroredObject(
         var text = desired.Spec!.ToJsonString();
 
         // One that somebody made before there was a document becomes the cluster's, which is no edit of what git says.
-        var isHandMade = live is not null && HandMadeObjects.Holds(live, owner);
+        var isHandMade = live is not null && HandMadeObjects.IsHandMade(live, owner);
         var ours = isHandMade ? null : live;
         var facts = ours is null ? [] : _ledger.Take(CustomResourceRenderer.HandEdits(desired, ours, _spec?.AsKept));
         if (ours is not null && _spec is null && SameMetadata(desired, ours) && JsonNode.DeepEquals(desired.Spec, ours.Spec))

@@ -47,7 +47,7 @@ internal sealed partial class EventWriter(
     {
         await foreach (var news in _pending.Reader.ReadAllAsync(cancellationToken))
         {
-            if (leadership.Holds)
+            if (leadership.IsLeader)
             {
                 await TryWriteAsync(news, cancellationToken);
             }

@@ -39,22 +39,22 @@ internal sealed class OperatorMetrics : IDisposable
         (_state, _time) = (state, time);
         (string, string)[] id = operatorId == "default" ? [] : [("operator_id", operatorId)];
         (string, string)[] part = shard.Count == 1 ? id : [.. id, ("shard", shard.Index.ToString(CultureInfo.InvariantCulture))];
-        _meter.CreateObservableGauge("gitops_operator.shards", () => Of(shard.Count, id), null, "Operators that share the clusters");
+        _meter.CreateObservableGauge("gitops_operator.shards", () => Measure(shard.Count, id), null, "Operators that share the clusters");
         _meter.CreateObservableGauge(
             "gitops_operator.leader",
-            () => Of(state.Leadership.Holds ? 1 : 0, part),
+            () => Measure(state.Leadership.IsLeader ? 1 : 0, part),
             null,
             "1 on the active replica"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.watch.staleness",
-            () => domains.Select(domain => Of(StalenessOf(domain), ("domain", domain.Domain))),
+            () => domains.Select(domain => Measure(StalenessOf(domain), ("domain", domain.Domain))),
             "s",
             "For how long live state has been too old to be decided on; 0 while it is fresh enough"
         );
         _meter.CreateObservableGauge(
             "gitops_operator.cache.age",
-            () => cache.Kinds.Where(kind => kind.Age is not null).Select(kind => Of(kind.Age!.Age.TotalSeconds, ("kind", kind.Kind))),
+            () => cache.Kinds.Where(kind => kind.Age is not null).Select(kind => Measure(kind.Age!.Age.TotalSeconds, ("kind", kind.Kind))),
             "s",
             "How old what is known of the kind may be"
         );
@@ -75,7 +75,7 @@ internal sealed class OperatorMetrics : IDisposable
             "gitops_operator.repository.status.error",
             () =>
                 Repositories.Select(repository =>
-                    Of(state.NotWritten.ContainsKey(repository.Name) ? 1 : 0, ("repository", repository.Name))
+                    Measure(state.NotWritten.ContainsKey(repository.Name) ? 1 : 0, ("repository", repository.Name))
                 ),
             null,
             "1 while the status of the repository's clusters is not written back"
@@ -101,7 +101,7 @@ internal sealed class OperatorMetrics : IDisposable
         _meter.CreateObservableGauge(PhaseName, Phases, null, "1 for the phase that the cluster is in, 0 for the others");
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.phase.timestamp",
-            () => from cluster in Clusters where cluster.Since is not null select Of(cluster.Since!.Value.ToUnixTimeSeconds(), cluster),
+            () => from cluster in Clusters where cluster.Since is not null select Measure(cluster.Since!.Value.ToUnixTimeSeconds(), cluster),
             "s",
             "Since when the cluster is in its phase, in seconds since 1970"
         );
@@ -163,18 +163,18 @@ internal sealed class OperatorMetrics : IDisposable
     private IEnumerable<Measurement<double>> SyncAges() =>
         from repository in Repositories
         where repository.LastPolled is not null
-        select Of(_time.GetElapsedTime(repository.LastPolled!.Value).TotalSeconds, ("repository", repository.Name));
+        select Measure(_time.GetElapsedTime(repository.LastPolled!.Value).TotalSeconds, ("repository", repository.Name));
 
     private IEnumerable<Measurement<int>> Errors() =>
-        Repositories.Select(repository => Of(repository.Report.Error is null ? 0 : 1, ("repository", repository.Name)));
+        Repositories.Select(repository => Measure(repository.Report.Error is null ? 0 : 1, ("repository", repository.Name)));
 
     private IEnumerable<Measurement<long>> MirrorSizes() =>
-        Repositories.Select(repository => Of(repository.MirrorBytes, ("repository", repository.Name)));
+        Repositories.Select(repository => Measure(repository.MirrorBytes, ("repository", repository.Name)));
 
     private IEnumerable<Measurement<int>> Revisions() =>
         from repository in Repositories
         where repository.Applied is not null
-        select Of(1, ("repository", repository.Name), ("revision", repository.Applied!.Revision));
+        select Measure(1, ("repository", repository.Name), ("revision", repository.Applied!.Revision));
 
     private IEnumerable<Measurement<int>> Waves() =>
         from repository in Repositories
@@ -187,12 +187,12 @@ internal sealed class OperatorMetrics : IDisposable
                 ("done", wave.Done),
                 ("failed", wave.Failed),
             ]
-        select Of(part.Clusters, ("repository", repository.Name), ("wave", wave.Name), ("state", part.State));
+        select Measure(part.Clusters, ("repository", repository.Name), ("wave", wave.Name), ("state", part.State));
 
     private IEnumerable<Measurement<int>> Findings() =>
         from repository in Repositories
         from severity in Enum.GetValues<Specs.FindingSeverity>()
-        select Of(
+        select Measure(
             repository.Report.Findings.Count(finding => finding.Severity == severity),
             ("repository", repository.Name),
             ("severity", Word(severity))
@@ -201,41 +201,41 @@ internal sealed class OperatorMetrics : IDisposable
     private IEnumerable<Measurement<int>> Phases() =>
         from cluster in Clusters
         from phase in Enum.GetValues<ClusterPhase>()
-        select Of(cluster.Phase == phase ? 1 : 0, cluster, ("phase", Word(phase)));
+        select Measure(cluster.Phase == phase ? 1 : 0, cluster, ("phase", Word(phase)));
 
     private IEnumerable<Measurement<double>> Events()
     {
         var since = _time.GetUtcNow() - EventShown;
         return from cluster in Clusters
             from entry in cluster.History.Where(entry => entry.Time > since).GroupBy(entry => entry.Reason)
-            select Of(entry.Max(one => one.Time).ToUnixTimeMilliseconds() / 1000.0, cluster, ("reason", entry.Key));
+            select Measure(entry.Max(one => one.Time).ToUnixTimeMilliseconds() / 1000.0, cluster, ("reason", entry.Key));
     }
 
     private IEnumerable<Measurement<int>> Members() =>
         from cluster in Clusters
         from healthy in (bool[])[true, false]
-        select Of(cluster.Members.Count(member => member.Healthy == healthy), cluster, ("healthy", healthy ? "true" : "false"));
+        select Measure(cluster.Members.Count(member => member.Healthy == healthy), cluster, ("healthy", healthy ? "true" : "false"));
 
-    private IEnumerable<Measurement<int>> Drifts() => Clusters.Select(cluster => Of(cluster.Drifts.Count(drift => drift.IsOpen), cluster));
+    private IEnumerable<Measurement<int>> Drifts() => Clusters.Select(cluster => Measure(cluster.Drifts.Count(drift => drift.IsOpen), cluster));
 
     private IEnumerable<Measurement<long>> Certificates(Func<CertificateReport, DateTimeOffset> time) =>
         from cluster in Clusters
         from certificate in cluster.Certificates
-        select Of(time(certificate).ToUnixTimeSeconds(), cluster, ("certificate", certificate.Name));
+        select Measure(time(certificate).ToUnixTimeSeconds(), cluster, ("certificate", certificate.Name));
 
     private IEnumerable<Measurement<long>> Backups(Func<BackupReport, DateTimeOffset?> time) =>
         from cluster in Clusters
         where cluster.Backup is not null && time(cluster.Backup) is not null
-        select Of(time(cluster.Backup!)!.Value.ToUnixTimeSeconds(), cluster);
+        select Measure(time(cluster.Backup!)!.Value.ToUnixTimeSeconds(), cluster);
 
     private IEnumerable<Measurement<int>> Blockers() =>
         from cluster in Clusters
         where cluster.Blocker is not null
-        select Of(1, cluster, ("rule", cluster.Blocker!.Rule));
+        select Measure(1, cluster, ("rule", cluster.Blocker!.Rule));
 
-    private static Measurement<T> Of<T>(T value, ClusterReport cluster, params (string Name, string Value)[] tags)
+    private static Measurement<T> Measure<T>(T value, ClusterReport cluster, params (string Name, string Value)[] tags)
         where T : struct =>
-        Of(
+        Measure(
             value,
             [
                 ("domain", cluster.Cluster.Domain),
@@ -245,7 +245,7 @@ internal sealed class OperatorMetrics : IDisposable
             ]
         );
 
-    private static Measurement<T> Of<T>(T value, params (string Name, string Value)[] tags)
+    private static Measurement<T> Measure<T>(T value, params (string Name, string Value)[] tags)
         where T : struct => new(value, tags.Select(tag => new KeyValuePair<string, object?>(tag.Name, tag.Value)));
 
 #pragma warning disable CA1308 // Label values are lower-case words.

@@ -22,7 +22,7 @@ internal sealed class LeadershipCheck(OperatorState state) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(
-            state.Leadership.Holds
+            state.Leadership.IsLeader
                 ? HealthCheckResult.Healthy(state.StoppedBecause is { } stopped ? $"active, and changes nothing: {stopped}" : "active")
             : state.Leadership.WasAnySeen ? HealthCheckResult.Healthy("standby: another replica is active")
             : HealthCheckResult.Unhealthy("no replica was seen to be active yet")
@@ -37,7 +37,7 @@ internal sealed class RepositoryCheck(OperatorState state, string repository) : 
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
         Task.FromResult(
-            !state.Leadership.Holds ? HealthCheckResult.Healthy("polled by the active replica")
+            !state.Leadership.IsLeader ? HealthCheckResult.Healthy("polled by the active replica")
             : state.Repositories[repository] is { IsPolled: true } polled
                 ? HealthCheckResult.Healthy(polled.Report.Error is null ? null : "cannot be followed now; the page and the log say why")
             : HealthCheckResult.Unhealthy("has not been polled yet")

@@ -24,7 +24,7 @@ public sealed record ClusterList(
     /// <summary>Fewer equal ones are no more to read than a group of them.</summary>
     private const int LeastGroup = 3;
 
-    public static ClusterList Of(ImmutableArray<ReportedCluster> clusters, OverviewFilter filter)
+    public static ClusterList Create(ImmutableArray<ReportedCluster> clusters, OverviewFilter filter)
     {
         var shown = clusters.Where(filter.Takes).OrderBy(cluster => cluster.Report, ReportOrder.ByTrouble).ToList();
         return new(

@@ -19,8 +19,8 @@ internal static class PageLinks
             var (text, phase) => $"{Overview}?phase={phase}&q={Uri.EscapeDataString(text)}",
         };
 
-    public static string Of(ClusterKey cluster) =>
+    public static string To(ClusterKey cluster) =>
         $"/clusters/{Uri.EscapeDataString(cluster.Domain)}/{Uri.EscapeDataString(cluster.Namespace)}/{Uri.EscapeDataString(cluster.Name)}";
 
-    public static string Of(OpenPull pull) => $"/pulls/{Uri.EscapeDataString(pull.Repository)}/{pull.Number}";
+    public static string To(OpenPull pull) => $"/pulls/{Uri.EscapeDataString(pull.Repository)}/{pull.Number}";
 }

@@ -66,7 +66,7 @@ internal sealed class PageRoutes(
                     renderer,
                     new()
                     {
-                        [nameof(Overview.Clusters)] = ClusterList.Of(
+                        [nameof(Overview.Clusters)] = ClusterList.Create(
                             [.. ReportedCluster.All(state).Where(cluster => Sees(context, cluster.Repository))],
                             OverviewFilter.Parse(q, phase)
                         ),
@@ -86,7 +86,7 @@ internal sealed class PageRoutes(
                         new()
                         {
                             [nameof(ClusterPage.Cluster)] = cluster,
-                            [nameof(ClusterPage.Charts)] = _figures.Of(cluster.Report.Cluster),
+                            [nameof(ClusterPage.Charts)] = _figures.GetSeries(cluster.Report.Cluster),
                         }
                     )
                     : NotFound
@@ -116,7 +116,7 @@ internal sealed class PageRoutes(
 
     private static Task<IResult> NotFound => Task.FromResult(Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound));
 
-    private static bool Sees(HttpContext context, string repository) => ViewerFilter.Of(context).Sees(repository);
+    private static bool Sees(HttpContext context, string repository) => ViewerFilter.GetViewer(context).Sees(repository);
 
     private IEnumerable<PullView> PullsOf(HttpContext context) =>
         state
@@ -180,7 +180,7 @@ internal sealed class PageRoutes(
         parameters["Operator"] = new OperatorView(
             operatorId,
             Version,
-            state.Leadership.Holds,
+            state.Leadership.IsLeader,
             state.Leadership.Holder,
             state.StoppedBecause,
             time.GetUtcNow()

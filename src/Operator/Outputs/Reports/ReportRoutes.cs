@@ -21,7 +21,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
     {
         routes.MapGet(
             Status,
-            (HttpContext context, string? revision) => Results.Json(Written(ViewerFilter.Of(context), revision), WrittenStatus.Json)
+            (HttpContext context, string? revision) => Results.Json(Written(ViewerFilter.GetViewer(context), revision), WrittenStatus.Json)
         );
     }
 
@@ -36,7 +36,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                 Id = operatorId,
                 Version = version,
                 Started = DriftTime.Shown(_started),
-                IsActive = state.Leadership.Holds,
+                IsActive = state.Leadership.IsLeader,
                 Leader = state.Leadership.Holder,
                 Stopped = state.StoppedBecause,
                 ConfigMap = configMap,
@@ -66,7 +66,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                         Polled = repository.LastPolled is { } polled ? DriftTime.Shown(now - time.GetElapsedTime(polled)) : null,
                         Error = repository.Report.Error,
                         StatusError = state.NotWritten.GetValueOrDefault(repository.Name),
-                        Rollout = WrittenRollout.Of(repository.Report.Rollout),
+                        Rollout = WrittenRollout.FromReport(repository.Report.Rollout),
                         Findings = [.. repository.Report.Findings.Select(finding => finding.ToString())],
                     }),
             ],

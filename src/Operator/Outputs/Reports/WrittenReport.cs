@@ -73,7 +73,7 @@ internal sealed class WrittenReport
     /// <summary>A newer commit was read, and the cluster was not looked at since: what is said here is of the one before.</summary>
     public bool? Pending { get; set; }
 
-    public static WrittenReport Of(ClusterReport report) =>
+    public static WrittenReport FromReport(ClusterReport report) =>
         new()
         {
             Cluster = report.Cluster.ToString(),
@@ -167,7 +167,7 @@ internal sealed class WrittenReport
     /// </summary>
     public static WrittenReport Complete(ClusterReport report)
     {
-        var written = Of(report);
+        var written = FromReport(report);
         written.LeftOut = report.LeftOut.IsEmpty ? null : [.. report.LeftOut];
         written.Backup = report.Backup is { } backup
             ? new() { Kept = DriftTime.Shown(backup.Kept), Due = DriftTime.Shown(backup.Due) }

@@ -120,7 +120,7 @@ internal sealed class WrittenRollout
 
     public List<WaveReport>? Waves { get; set; }
 
-    public static WrittenRollout? Of(RolloutReport? rollout) =>
+    public static WrittenRollout? FromReport(RolloutReport? rollout) =>
         rollout is null
             ? null
             : new()

@@ -23,7 +23,7 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
     public ImmutableArray<ClusterKey> Where(Func<ClusterKey, bool> isUnseen) => [.. _places.Keys.Where(isUnseen)];
 
     /// <summary>Returns what was written of a cluster.</summary>
-    public RenderedCluster Of(ClusterKey cluster)
+    public RenderedCluster Get(ClusterKey cluster)
     {
         var place = _places[cluster];
         string[] paths =

@@ -43,10 +43,10 @@ internal sealed class FirstSeen
     /// <summary>What is gone, and what was cured and has come again: that is another difference.</summary>
     private void Forget(ClusterReport report)
     {
-        var open = report.Drifts.Where(entry => entry.CuredAt is null).Select(entry => Difference.Of(report, entry)).ToHashSet();
+        var open = report.Drifts.Where(entry => entry.CuredAt is null).Select(entry => Difference.FromDrift(report, entry)).ToHashSet();
         var cured = report
             .Drifts.Where(entry => entry.CuredAt is not null)
-            .Select(entry => Difference.Of(report, entry))
+            .Select(entry => Difference.FromDrift(report, entry))
             .Except(open)
             .ToHashSet();
         foreach (var known in _times.Keys.Where(known => known.Cluster == report.Cluster.ToString()).ToList())
@@ -63,7 +63,7 @@ internal sealed class FirstSeen
     }
 
     private DriftEntry Earliest(ClusterReport report, DriftEntry entry) =>
-        _times.TryGetValue(Difference.Of(report, entry), out var before) && before < entry.FirstSeen
+        _times.TryGetValue(Difference.FromDrift(report, entry), out var before) && before < entry.FirstSeen
             ? entry with
             {
                 FirstSeen = before,
@@ -93,7 +93,7 @@ internal sealed class FirstSeen
 
     private sealed record Difference(string Cluster, string Target, string Path, string? Live)
     {
-        public static Difference Of(ClusterReport report, DriftEntry entry) =>
+        public static Difference FromDrift(ClusterReport report, DriftEntry entry) =>
             new(report.Cluster.ToString(), entry.Fact.Target, entry.Fact.Path, entry.Fact.Live);
     }
 

@@ -16,7 +16,7 @@ internal sealed record RenderedCluster(
     string? DriftRow
 )
 {
-    public static RenderedCluster Of(ClusterReport report, string file) =>
+    public static RenderedCluster Render(ClusterReport report, string file) =>
         new(
             report,
             file,

@@ -104,7 +104,7 @@ internal sealed partial class StatusBranchWriter
     private async Task WriteInTurnAsync(CancellationToken cancellationToken)
     {
         var repository = _state.Repositories[_repository];
-        if (!_state.Leadership.Holds || repository.Applied is not { } revision || await FirstSeenAsync(cancellationToken) is not { } seen)
+        if (!_state.Leadership.IsLeader || repository.Applied is not { } revision || await FirstSeenAsync(cancellationToken) is not { } seen)
         {
             return;
         }

@@ -35,7 +35,7 @@ internal sealed class StatusTree(string repository, KnownClusters known, Func<Cl
                 continue;
             }
 
-            _rendered[cluster] = RenderedCluster.Of(
+            _rendered[cluster] = RenderedCluster.Render(
                 seen.Apply(report with { Drifts = [.. report.Drifts, .. furtherDrifts(cluster)] }),
                 StatusFiles.FileOf(cluster, IsKnown(StatusFiles.Namesake(cluster)))
             );
@@ -48,7 +48,7 @@ internal sealed class StatusTree(string repository, KnownClusters known, Func<Cl
         var unseen = _earlier.Where(IsUnseen);
         if (_files is not var (of, without, files) || of != report || !without.SequenceEqual(unseen))
         {
-            files = Files([.. _rendered.Values.Concat(unseen.Select(_earlier.Of)).OrderBy(cluster => cluster.Report.Cluster)], report);
+            files = Files([.. _rendered.Values.Concat(unseen.Select(_earlier.Get)).OrderBy(cluster => cluster.Report.Cluster)], report);
             _files = (report, unseen, files);
         }
 

@@ -15,7 +15,7 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
     private readonly ILogger _logger = logger;
 
     /// <summary>Who asks; only behind this filter.</summary>
-    public static Viewer Of(HttpContext context) =>
+    public static Viewer GetViewer(HttpContext context) =>
         context.Features.Get<Viewer>() ?? throw new InvalidOperationException("The route is not behind the filter of viewers");
 
     public async ValueTask<object?> InvokeAsync(EndpointFilterInvocationContext context, EndpointFilterDelegate next)

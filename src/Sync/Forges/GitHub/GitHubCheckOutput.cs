@@ -25,14 +25,14 @@ internal static class GitHubCheckOutput
                     finding.Location.Line,
                     finding.Location.Line,
                     finding.Severity == FindingSeverity.Error ? CheckAnnotationLevel.Failure : CheckAnnotationLevel.Warning,
-                    $"{Shown.Of($"{(finding.Field.Length > 0 ? $"{finding.Field}: " : "")}{finding.Message}", MaxMessageLength)} "
+                    $"{Shown.Shorten($"{(finding.Field.Length > 0 ? $"{finding.Field}: " : "")}{finding.Message}", MaxMessageLength)} "
                         + $"[{finding.Rule}]"
                 )),
         ];
 
     /// <param name="lines">Those of this request.</param>
-    public static NewCheckRunOutput Of(CommitStatus status, ImmutableArray<NewCheckRunAnnotation> lines) =>
-        new(Shown.Of(status.DescriptionWithin(MaxTitleLength), MaxTitleLength), Summary(status)) { Annotations = lines };
+    public static NewCheckRunOutput Create(CommitStatus status, ImmutableArray<NewCheckRunAnnotation> lines) =>
+        new(Shown.Shorten(status.DescriptionWithin(MaxTitleLength), MaxTitleLength), Summary(status)) { Annotations = lines };
 
     private static string Summary(CommitStatus status)
     {

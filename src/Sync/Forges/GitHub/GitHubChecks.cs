@@ -41,7 +41,7 @@ internal sealed class GitHubChecks(GitHubConnection connection, string owner, st
             var sent = run?.Output?.AnnotationsCount is { } known ? (int)known : 0;
             do
             {
-                var output = GitHubCheckOutput.Of(status, [.. lines.Skip(sent).Take(PageSize)]);
+                var output = GitHubCheckOutput.Create(status, [.. lines.Skip(sent).Take(PageSize)]);
                 run = await SetAsync(run, commit, digest, status, output, cancellationToken);
                 isThere = true;
                 sent += PageSize;

@@ -14,8 +14,8 @@ internal sealed class GitLabKind : IForgeKind
     public ForgePages Pages { get; } = new("-/commit", "-/blob", "-/merge_requests");
 
     public (Uri Api, string Repository)? Implied(Uri repositoryUrl) =>
-        repositoryUrl.Scheme == Uri.UriSchemeHttps && IsRepository(ForgePath.Of(repositoryUrl))
-            ? (new($"https://{repositoryUrl.Authority}/api/v4/"), ForgePath.Of(repositoryUrl))
+        repositoryUrl.Scheme == Uri.UriSchemeHttps && IsRepository(ForgePath.FromUrl(repositoryUrl))
+            ? (new($"https://{repositoryUrl.Authority}/api/v4/"), ForgePath.FromUrl(repositoryUrl))
             : null;
 
     public bool IsRepository(string repository) =>

@@ -14,7 +14,7 @@ internal sealed class GiteaKind : IForgeKind
     public ForgePages Pages { get; } = new("commit", "src/commit", "pulls");
 
     public (Uri Api, string Repository)? Implied(Uri repositoryUrl) =>
-        repositoryUrl.Scheme == Uri.UriSchemeHttps && ForgePath.Of(repositoryUrl).Split('/') is [.. var below, var owner, var name]
+        repositoryUrl.Scheme == Uri.UriSchemeHttps && ForgePath.FromUrl(repositoryUrl).Split('/') is [.. var below, var owner, var name]
             ? (new($"https://{repositoryUrl.Authority}/{string.Concat(below.Select(part => part + "/"))}api/v1/"), $"{owner}/{name}")
             : null;
 

@@ -80,7 +80,7 @@ internal sealed partial class BareRepository : IDisposable
         }
         catch (LibGit2SharpException e)
         {
-            throw Noted(DamagedCopyException.Of(_directory, e));
+            throw Noted(DamagedCopyException.FromError(_directory, e));
         }
         catch (DamagedCopyException e)
         {

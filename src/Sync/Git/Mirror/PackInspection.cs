@@ -41,7 +41,7 @@ internal sealed class PackInspection
         }
         catch (LibGit2SharpException e)
         {
-            throw DamagedCopyException.Of(directory, e);
+            throw DamagedCopyException.FromError(directory, e);
         }
         catch (EndOfStreamException e)
         {

@@ -254,7 +254,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     {
         var options = call.Options;
         var place = _listing.PlaceOf(options.Url);
-        var address = RemoteAddress.Of(options, place?.Url ?? options.Url);
+        var address = RemoteAddress.Create(options, place?.Url ?? options.Url);
 
         // Whoever pushes is asked for a login; whoever reads over plain http need not be.
         var needsToken = place is null || place.TakesLogin || call.Request.Operation == GitNetworkOperation.Push;
@@ -298,7 +298,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         }
         catch (LibGit2SharpException e)
         {
-            throw DamagedCopyException.Of(request.Directory, e);
+            throw DamagedCopyException.FromError(request.Directory, e);
         }
     }
 

@@ -6,11 +6,11 @@ namespace GitOpsOperator.Sync.Git.Network;
 internal sealed record RemoteAddress(string Url, string Protocol)
 {
     /// <param name="url">Where a server over http has the repository now; others are as the options say.</param>
-    public static RemoteAddress Of(RepositoryOptions options, string url)
+    public static RemoteAddress Create(RepositoryOptions options, string url)
     {
         if (RepositoryUrl.IsSsh(url))
         {
-            return Command(SshCommand.Of(options));
+            return Command(SshCommand.Arguments(options));
         }
 
         return RepositoryUrl.IsLocal(url) ? Command(["git", "%s", Escaped(RepositoryUrl.FolderOf(url))]) : new(url, new Uri(url).Scheme);

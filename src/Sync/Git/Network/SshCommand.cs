@@ -10,7 +10,7 @@ namespace GitOpsOperator.Sync.Git.Network;
 internal static partial class SshCommand
 {
     /// <summary>Returns the words of the command, for <see cref="RemoteAddress"/>.</summary>
-    public static IReadOnlyList<string> Of(RepositoryOptions options)
+    public static IReadOnlyList<string> Arguments(RepositoryOptions options)
     {
         var seconds = string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1, (int)options.NetworkTimeout.TotalSeconds)}");
         var url = new Uri(options.Url);

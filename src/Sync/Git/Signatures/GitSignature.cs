@@ -22,7 +22,7 @@ internal sealed record GitSignature(string Text, string Signed)
     public bool IsWhole => !Signed.Contains(Replaced, StringComparison.Ordinal);
 
     /// <returns>Null where the commit has none.</returns>
-    public static GitSignature? Of(Repository repository, Commit commit)
+    public static GitSignature? FromCommit(Repository repository, Commit commit)
     {
         try
         {
@@ -40,7 +40,7 @@ internal sealed record GitSignature(string Text, string Signed)
     /// that were not the same, the signature would be bad, and a good one is of just this commit and name.
     /// </summary>
     /// <returns>Null where the tag has none.</returns>
-    public static GitSignature? Of(TagAnnotation tag)
+    public static GitSignature? FromTag(TagAnnotation tag)
     {
         var message = tag.Message;
         var begins = ((string[])[SshBeginning, OpenPgpBeginning]).Max(beginning => StartOfLine(message, beginning));

@@ -34,7 +34,7 @@ public sealed class ClusterTlsTests
               min_version: TLS12
 
             """,
-            ClusterTls.Of(desired.Spec, desired.Version)!.Text
+            ClusterTls.Render(desired.Spec, desired.Version)!.Text
         );
     }
 

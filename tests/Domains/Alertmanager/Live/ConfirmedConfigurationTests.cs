@@ -10,7 +10,7 @@ public sealed class ConfirmedConfigurationTests
     [Fact]
     public void What_is_written_down_is_read_again()
     {
-        var files = ConfigurationFiles.Of("route: {}\n", [new("a.tmpl", "{{ define \"a\" }}ü{{ end }}")]);
+        var files = ConfigurationFiles.Create("route: {}\n", [new("a.tmpl", "{{ define \"a\" }}ü{{ end }}")]);
         var rejected = new RejectedFiles("0123456789abcdef", "no such file");
         var secret = new V1Secret { Data = ConfirmedConfiguration.Data(files, rejected) };
 

@@ -62,7 +62,7 @@ public sealed class AlertmanagerServingTests
         live = Follow(desired, live, steps);
         Assert.DoesNotContain(steps, step => step is ServerStep.Reload);
         Assert.Contains("nobody can ask them", steps[^1].Describe(live).Sentence, StringComparison.Ordinal);
-        var report = AlertmanagerReport.Of(desired, live, AlertmanagerPlanner.Decide(desired, live).Decision, null);
+        var report = AlertmanagerReport.Create(desired, live, AlertmanagerPlanner.Decide(desired, live).Decision, null);
         Assert.Equal("NotConfirmable", Assert.Single(report.Conditions, condition => condition.Type == "Confirmed").Reason);
     }
 
@@ -92,8 +92,8 @@ public sealed class AlertmanagerServingTests
         };
         var member = new ReplicaLive(0, "uid", "template", Running: true, Ready: true, Terminating: false, Address: null);
 
-        Assert.Equal(hash, AssumedServer.Of(pod, member, 7, written, [], now)?.LoadedHash);
-        Assert.Null(AssumedServer.Of(pod, member with { Ready = false }, 7, written, [], now));
+        Assert.Equal(hash, AssumedServer.Infer(pod, member, 7, written, [], now)?.LoadedHash);
+        Assert.Null(AssumedServer.Infer(pod, member with { Ready = false }, 7, written, [], now));
     }
 
     /// <summary>All of it is so; certificates are not looked at here.</summary>

@@ -141,7 +141,7 @@ public sealed class AlertmanagerDocumentTests
     public void Every_flag_that_the_operator_gives_is_known()
     {
         var given = AlertmanagerArguments
-            .Of(
+            .Render(
                 Desired(
                     """
                     additionalPeers: ["a:1"]
@@ -173,7 +173,7 @@ public sealed class AlertmanagerDocumentTests
     [InlineData(30, "--web.timeout=30s")]
     [InlineData(0, "--web.timeout=0")]
     public void The_timeout_of_requests_is_in_seconds(int seconds, string argument) =>
-        Assert.Contains(argument, AlertmanagerArguments.Of(Desired($"web: {{timeout: {seconds}}}")));
+        Assert.Contains(argument, AlertmanagerArguments.Render(Desired($"web: {{timeout: {seconds}}}")));
 
     private static ImmutableArray<Finding> FindingsOf(string name, string spec) =>
         Read(

@@ -94,7 +94,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
         Effect() switch
         {
             Corrections.Effect.SnapshotsFail => Truth.Snapshot! with { State = SnapshotState.Failed, Fault = "store: access denied" },
-            Corrections.Effect.NotPulled => Truth.Snapshot! with { WaitingReason = "ErrImagePull", HeldUp = true, IsNotServed = true },
+            Corrections.Effect.NotPulled => Truth.Snapshot! with { WaitingReason = "ErrImagePull", CannotStart = true, IsNotServed = true },
             _ => null,
         };
 
@@ -134,7 +134,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
             return member;
         }
 
-        var (pod, heldUp) = (member.Pod, new EndpointLive.Unreachable(false) { HeldUp = true });
+        var (pod, heldUp) = (member.Pod, new EndpointLive.Unreachable(false) { CannotStart = true });
         return effectOf(spec) switch
         {
             Corrections.Effect.OnNoNode when pod is not null => member with
@@ -180,7 +180,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
                     && effectOf(spec) == Corrections.Effect.OutOfReach
                         ? member with
                         {
-                            Endpoint = new EndpointLive.Unreachable(false) { HeldUp = true },
+                            Endpoint = new EndpointLive.Unreachable(false) { CannotStart = true },
                         }
                         : member
                 ),

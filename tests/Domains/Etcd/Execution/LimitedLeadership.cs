@@ -7,5 +7,5 @@ internal sealed class LimitedLeadership : ILeadership
 {
     public int Left { get; set; } = int.MaxValue;
 
-    public bool Holds => Left-- > 0;
+    public bool IsLeader => Left-- > 0;
 }

@@ -25,7 +25,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     public void A_plan_says_whether_one_more_failure_stops_writes_and_when(int from, int to, string version, string verdict)
     {
         var found = Walk(from, to, version, Scene.Next);
-        var words = FaultWords.Of(found);
+        var words = FaultMessages.Summarize(found);
 
         output.WriteLine($"{words.Verdict}\n{string.Join('\n', words.Details)}");
         Assert.True(found.IsComplete);
@@ -41,7 +41,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         Assert.Contains("a later step stops them", Verdict(Mutants.HealthyFirst), StringComparison.Ordinal);
         Assert.Contains(FaultFindings.Never, Walk(3, 5, Version, Mutants.ForgetsItsIntent).Ends.Keys);
 
-        static string Verdict(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next) => FaultWords.Of(Walk(3, 5, Version, next)).Verdict;
+        static string Verdict(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next) => FaultMessages.Summarize(Walk(3, 5, Version, next)).Verdict;
     }
 
     [Fact]
@@ -84,14 +84,14 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
     public void What_a_loss_would_mean_now_is_said_of_each_member_and_each_place()
     {
         var live = Scene.Running(3);
-        var alone = LossForecast.Of(Scene.Desired(3), live, places: null, Scene.Hashes);
+        var alone = LossForecast.Unfold(Scene.Desired(3), live, places: null, Scene.Hashes);
         var zones = new Dictionary<int, string>
         {
             [0] = "zone a",
             [1] = "zone b",
             [2] = "zone b",
         };
-        var together = LossForecast.Of(Scene.Desired(3), live, zones, Scene.Hashes);
+        var together = LossForecast.Unfold(Scene.Desired(3), live, zones, Scene.Hashes);
 
         Assert.Equal(3, alone.Length);
         Assert.Equal("if orders-1 were lost now: writes go on", alone[1].Change[0]);
@@ -153,7 +153,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         var faulty = (
             from live in moments
             from member in live.Members
-            from fault in MemberFaults.Of(member)
+            from fault in MemberFaults.Enumerate(member)
             where fault.What is "is killed" or "is wiped" or "loses its node"
             select new World(
                 desired,

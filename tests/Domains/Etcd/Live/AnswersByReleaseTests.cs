@@ -25,7 +25,7 @@ public sealed class AnswersByReleaseTests
     [InlineData("3.7", StatusCode.Unavailable, "etcdserver: unhealthy cluster", EtcdFailure.UnhealthyCluster)]
     public void A_refusal_means_the_same_in_each_release(string release, StatusCode code, string words, EtcdFailure meaning)
     {
-        var failed = EtcdCallException.Of($"etcd {release}", "call", new RpcException(new Status(code, words)), passed: null);
+        var failed = EtcdCallException.FromError($"etcd {release}", "call", new RpcException(new Status(code, words)), passed: null);
 
         Assert.Equal((meaning, words), (failed.Failure, failed.Detail));
     }

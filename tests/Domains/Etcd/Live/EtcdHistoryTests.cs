@@ -12,7 +12,7 @@ public sealed class EtcdHistoryTests
     private static readonly EndpointStatus Status = new(1, 2, 2, 3, 4, 4, false, true, "3.5.16", 1, []);
 
     private static readonly EtcdRun Running = new("u", 0, new(2026, 1, 1, 0, 0, 0, DateTimeKind.Utc));
-    private static readonly EndpointLive HeldUp = new EndpointLive.Unreachable(false) { HeldUp = true };
+    private static readonly EndpointLive HeldUp = new EndpointLive.Unreachable(false) { CannotStart = true };
 
     private readonly SteppedTime _time = new();
     private readonly EtcdHistory _history = New();
@@ -60,12 +60,12 @@ public sealed class EtcdHistoryTests
     public void While_the_kubelet_finds_a_member_ready_it_is_not_silent()
     {
         var pod = new PodLive("u", PodPhase.Running, Ready: true, 0, true, Terminating: false, DataLost: false);
-        Evaluate(null, EtcdRun.Of(pod, null));
+        Evaluate(null, EtcdRun.FromPod(pod, null));
         _time.Advance(TimeSpan.FromHours(1));
-        Assert.Equal(HeldUp, Evaluate(null, EtcdRun.Of(pod, null)));
-        Assert.Equal(HeldUp, Evaluate(null, EtcdRun.Of(pod with { Ready = false }, null)));
+        Assert.Equal(HeldUp, Evaluate(null, EtcdRun.FromPod(pod, null)));
+        Assert.Equal(HeldUp, Evaluate(null, EtcdRun.FromPod(pod with { Ready = false }, null)));
         _time.Advance(Grace);
-        Assert.Equal(new EndpointLive.Unreachable(true), Evaluate(null, EtcdRun.Of(pod with { Ready = false }, null)));
+        Assert.Equal(new EndpointLive.Unreachable(true), Evaluate(null, EtcdRun.FromPod(pod with { Ready = false }, null)));
     }
 
     /// <summary>A drained node: no node takes the pod for an hour, then it is back and etcd needs a moment to start.</summary>

@@ -122,7 +122,7 @@ public sealed class EtcdRecordJsonTests
                 records++;
                 try
                 {
-                    EtcdReport.Of(
+                    EtcdReport.Create(
                         Scene.Desired(3),
                         live with
                         {

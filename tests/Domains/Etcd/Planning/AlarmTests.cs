@@ -27,7 +27,7 @@ public sealed class AlarmTests
         var decision = Scene.Next(Scene.Desired(3), live);
 
         Assert.Equal(rule, Assert.IsType<Decision<EtcdStep>.Blocked>(decision).By.Rule);
-        var report = EtcdReport.Of(Scene.Desired(3), live, decision, note: null);
+        var report = EtcdReport.Create(Scene.Desired(3), live, decision, note: null);
         Assert.Equal((false, true), (Condition(report, "Ready"), Condition(report, "Degraded")));
         Assert.Contains(alarm, report.Conditions.First(condition => condition.Type == "Ready").Message, StringComparison.Ordinal);
     }
@@ -99,7 +99,7 @@ public sealed class AlarmTests
 
         Assert.Equal("corrupt", blocked.By.Rule);
         Assert.Contains("etcdctl member remove", blocked.By.Remediation, StringComparison.Ordinal);
-        var ready = EtcdReport.Of(Scene.Desired(size), live, blocked, note: null).Conditions.First(condition => condition.Type == "Ready");
+        var ready = EtcdReport.Create(Scene.Desired(size), live, blocked, note: null).Conditions.First(condition => condition.Type == "Ready");
         Assert.Equal((false, "Corrupt"), (ready.Status, ready.Reason));
         Assert.Contains("a member that etcd does not name", ready.Message, StringComparison.Ordinal);
     }

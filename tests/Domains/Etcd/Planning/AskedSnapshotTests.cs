@@ -179,7 +179,7 @@ public sealed class AskedSnapshotTests
         var ending = Asked with { Snapshot = new("pod", Due, SnapshotState.Verified, Terminating: true) };
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), ending));
 
-        var stuck = ending with { Snapshot = ending.Snapshot with { HeldUp = true } };
+        var stuck = ending with { Snapshot = ending.Snapshot with { CannotStart = true } };
 
         Assert.Equal(new EtcdStep.EndSnapshot("pod") { IsForced = true }, Act(stuck));
     }
@@ -193,7 +193,7 @@ public sealed class AskedSnapshotTests
             SnapshotClaim = new("claim", Terminating: false),
             Snapshot = new("pod", Due, SnapshotState.UnderWay, Terminating: false)
             {
-                HeldUp = true,
+                CannotStart = true,
                 WaitingReason = "no node takes its pod",
             },
         };
@@ -230,7 +230,7 @@ public sealed class AskedSnapshotTests
                 newer,
                 waiting with
                 {
-                    Snapshot = waiting.Snapshot! with { HeldUp = true, IsNotServed = true, WaitingReason = "ErrImagePull" },
+                    Snapshot = waiting.Snapshot! with { CannotStart = true, IsNotServed = true, WaitingReason = "ErrImagePull" },
                 }
             ),
             "a version that is waited for" => (newer, waiting),

@@ -193,7 +193,7 @@ public sealed class AuthPlanningTests
     [InlineData(null, true)]
     public void Applications_are_cut_off_as_well_where_their_user_may_do_nothing(string? role, bool isRefused)
     {
-        var auth = EtcdAuth.Of([new(EtcdAuth.Client, role is null ? [] : [role])], [Billing, new("nothing", [])]);
+        var auth = EtcdAuth.Create([new(EtcdAuth.Client, role is null ? [] : [role])], [Billing, new("nothing", [])]);
 
         var refused = Decide(auth, AtRest(null, Nothing)).Decision.Blocker?.Rule == "clients-cut-off";
 

@@ -17,7 +17,7 @@ public sealed class BootstrapTests
                 m with
                 {
                     Pod = m.Pod! with { Phase = PodPhase.Pending, WaitingReason = "its image cannot be pulled", Fault = "ErrImagePull" },
-                    Endpoint = new EndpointLive.Unreachable(false) { HeldUp = true },
+                    Endpoint = new EndpointLive.Unreachable(false) { CannotStart = true },
                 }
         );
 

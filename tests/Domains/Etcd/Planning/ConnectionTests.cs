@@ -33,7 +33,7 @@ public sealed class ConnectionTests
 
         var decision = Scene.Next(Scene.Desired(5, ephemeral), live with { Record = live.Record! with { Reconnects = before } });
 
-        Assert.StartsWith(answer, DecisionText.Of(decision, step => step.Describe(live).Sentence), StringComparison.Ordinal);
+        Assert.StartsWith(answer, DecisionText.Format(decision, step => step.Describe(live).Sentence), StringComparison.Ordinal);
     }
 
     /// <summary>The cure is known, and costs what only people may decide on.</summary>

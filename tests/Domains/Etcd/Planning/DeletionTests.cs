@@ -48,7 +48,7 @@ public sealed class DeletionTests
         Assert.Equal(["orders-0", "orders-1", "orders-2"], end.Record!.Deleted!.Members);
         Assert.Equal(["data-orders-0-0", "data-orders-1-0", "data-orders-2-0"], end.Record.Deleted.Volumes);
 
-        var report = EtcdReport.Of(Dead(3, volumes: true), end, new Decision<EtcdStep>.Converged(), null);
+        var report = EtcdReport.Create(Dead(3, volumes: true), end, new Decision<EtcdStep>.Converged(), null);
         Assert.Equal("deleted", report.Summary);
         Assert.Contains(
             report.Conditions,
@@ -66,7 +66,7 @@ public sealed class DeletionTests
         Assert.All(end.Members, member => Assert.NotNull(member.Claim));
         Assert.Equal(
             "deleted, its volumes are kept",
-            EtcdReport.Of(Dead(3, volumes: false), end, new Decision<EtcdStep>.Converged(), null).Summary
+            EtcdReport.Create(Dead(3, volumes: false), end, new Decision<EtcdStep>.Converged(), null).Summary
         );
 
         var (back, restored) = Walk(Scene.Desired(3), end);

@@ -980,7 +980,7 @@ public sealed class EtcdPlannerTests
     {
         var desired = Scene.Desired(size);
         var accepted = Recorded(Scene.Running(3), r => change(r with { Accepted = desired.Source }));
-        return accepted with { Shared = Scene.Hashes.Shared(desired, Quorum.Of(Math.Max(3, size))) };
+        return accepted with { Shared = Scene.Hashes.Shared(desired, Quorum.Majority(Math.Max(3, size))) };
     }
 
     /// <summary>The member's pod has been told to end, and its process answers still.</summary>

@@ -128,7 +128,7 @@ public sealed class HibernationTests
         };
         var asleep = Scene.AtRest(backed, Scene.Running(3));
 
-        Assert.Null(EtcdReport.Of(backed, asleep, new Decision<EtcdStep>.Converged(), null).Backup);
+        Assert.Null(EtcdReport.Create(backed, asleep, new Decision<EtcdStep>.Converged(), null).Backup);
     }
 
     [Theory]
@@ -146,7 +146,7 @@ public sealed class HibernationTests
         // As an earlier operator has left it.
         asleep = asleep with
         {
-            Record = asleep.Record with { DowngradedFrom = FormerRelease.Of(newer.Spec) },
+            Record = asleep.Record with { DowngradedFrom = FormerRelease.FromSpec(newer.Spec) },
         };
         var started = SeenWalk.Until(older, asleep, Scene.Hashes, live => live.Members.All(member => member.StatefulSet is not null));
         Assert.All(started.Members, member => Assert.Equal(older.Spec.Image, member.StatefulSet!.Image));

@@ -280,7 +280,7 @@ public sealed class ImportTests
 
         static (string, string) Status(EtcdLive live)
         {
-            var report = EtcdReport.Of(Three, live, new Decision<EtcdStep>.Progress("a step"), null);
+            var report = EtcdReport.Create(Three, live, new Decision<EtcdStep>.Progress("a step"), null);
             return (report.Summary, report.Conditions.Single(condition => condition.Type == "TakenOver").Message);
         }
     }

@@ -100,7 +100,7 @@ public sealed partial class RestoreTests
     public void A_newer_document_corrects_what_keeps_the_first_members_data_from_being_restored(SnapshotState state)
     {
         var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
-        var stuck = restoring with { Restore = restoring.Restore! with { State = state, WaitingReason = "no node fits", HeldUp = true } };
+        var stuck = restoring with { Restore = restoring.Restore! with { State = state, WaitingReason = "no node fits", CannotStart = true } };
 
         var steps = Steps(Restoring(3), stuck, out var end);
 
@@ -140,7 +140,7 @@ public sealed partial class RestoreTests
         var lost = WithoutMajority(Scene.Running(3));
         var approved = Scene.Desired(3) with { Approvals = [Digest(Reason(Scene.Desired(3), lost))], NewIncarnation = "incarnation-2" };
         var restoring = Scene.Until(approved, lost, live => live.Restore is not null);
-        var stuck = restoring with { Restore = restoring.Restore! with { WaitingReason = "no node fits", HeldUp = true } };
+        var stuck = restoring with { Restore = restoring.Restore! with { WaitingReason = "no node fits", CannotStart = true } };
 
         var steps = Steps(approved with { Source = Scene.Desired(5).Source }, stuck, out var end);
 

@@ -63,7 +63,7 @@ public sealed class ReviewedChangeTests
         var live = Scene.Running(3);
         var desired = Scene.Desired(3, version: "3.5.30") with
         {
-            Reviewed = PlanReview.Of(EtcdForecast.Unfold(Scene.Desired(5), live, Scene.Hashes), Where),
+            Reviewed = PlanReview.Summarize(EtcdForecast.Unfold(Scene.Desired(5), live, Scene.Hashes), Where),
         };
 
         var write = Assert.IsType<EtcdStep.WriteRecord>(Act(desired, live));
@@ -77,7 +77,7 @@ public sealed class ReviewedChangeTests
         Assert.Contains(Where, blocked.By.Reason, StringComparison.Ordinal);
         Assert.Equal(
             ReconcileBlockers.WorseThanReviewed.Id,
-            EtcdReport.Of(desired, live with { Record = write.Record }, decision, null).Blocker!.Rule
+            EtcdReport.Create(desired, live with { Record = write.Record }, decision, null).Blocker!.Rule
         );
     }
 
@@ -140,12 +140,12 @@ public sealed class ReviewedChangeTests
     private static EtcdDesired Reviewed(EtcdDesired desired, EtcdLive at) =>
         desired with
         {
-            Reviewed = PlanReview.Of(EtcdForecast.Unfold(desired, at, Scene.Hashes), Where),
+            Reviewed = PlanReview.Summarize(EtcdForecast.Unfold(desired, at, Scene.Hashes), Where),
         };
 
     private static EtcdLive Held(EtcdLive live, EtcdDesired desired)
     {
-        var reviewed = PlanReview.Of(EtcdForecast.Unfold(Scene.Desired(3), live, Scene.Hashes), Where);
+        var reviewed = PlanReview.Summarize(EtcdForecast.Unfold(Scene.Desired(3), live, Scene.Hashes), Where);
         return live with { Record = live.Record! with { Held = new(desired.Spec, reviewed) } };
     }
 

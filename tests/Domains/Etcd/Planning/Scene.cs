@@ -178,7 +178,7 @@ internal static class Scene
         member with
         {
             Pod = member.Silent().Pod is { } pod && reason is not null ? reason(pod) : null,
-            Endpoint = new EndpointLive.Unreachable(false) { HeldUp = true },
+            Endpoint = new EndpointLive.Unreachable(false) { CannotStart = true },
         };
 
     public static MemberLive Wiped(this MemberLive member) =>

@@ -193,7 +193,7 @@ public sealed class SnapshotFirstTests
             {
                 Place = "snapshot-1.db",
                 WaitingReason = NoNode,
-                HeldUp = heldUp,
+                CannotStart = heldUp,
             },
         };
     }

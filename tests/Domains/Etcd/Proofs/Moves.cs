@@ -30,7 +30,7 @@ internal static class Moves
             {
                 // One that never starts is a thing gone wrong of its own, which may come three times in a row. Where there is no majority,
                 // nobody knows who is listed, and whatever is there and silent is so for long at some time.
-                case EndpointLive.Unreachable { BeyondGrace: false, HeldUp: false }
+                case EndpointLive.Unreachable { BeyondGrace: false, CannotStart: false }
                     when member.Entry is { Started: true }
                         || !world.HasQuorum
                         || (
@@ -189,7 +189,7 @@ internal static class Moves
 
         foreach (var member in Representatives(world))
         {
-            foreach (var (what, change) in MemberFaults.Of(member).Concat(Evictions(member)))
+            foreach (var (what, change) in MemberFaults.Enumerate(member).Concat(Evictions(member)))
             {
                 var truth = EtcdModel.Change(world.Truth, member.Index, change) with { Settled = false };
                 foreach (var to in Elections(world with { Truth = truth, Wrong = world.Wrong + 1 }))
@@ -222,9 +222,9 @@ internal static class Moves
         member is { Pod: not null, Entry.Started: true, StatefulSet: not null } ? [("is evicted and finds no node", OnNoNode)] : [];
 
     private static MemberLive OnNoNode(MemberLive member) =>
-        SilentMember.Of(member) with
+        SilentMember.Silence(member) with
         {
-            Pod = SilentMember.Of(member).Pod! with { Phase = PodPhase.Pending, Node = null, NodeNotReadyReason = "no node takes its pod" },
+            Pod = SilentMember.Silence(member).Pod! with { Phase = PodPhase.Pending, Node = null, NodeNotReadyReason = "no node takes its pod" },
         };
 
     /// <summary>Somebody enables a downgrade with etcdctl, or cancels one; null where etcd takes neither.</summary>
@@ -460,7 +460,7 @@ internal static class Moves
 
     /// <summary>A step whose first half only was done.</summary>
     public static IEnumerable<World> HalfDone(World world, EtcdStep step) =>
-        HalfStep.Of(world.Truth, step, Carried(world, step).First().Truth).Select(truth => world with { Truth = truth });
+        HalfStep.Enumerate(world.Truth, step, Carried(world, step).First().Truth).Select(truth => world with { Truth = truth });
 
     /// <summary>The worlds that a step may lead to: etcd takes no change without a majority, and any voter may lead after it.</summary>
     public static IEnumerable<World> Carried(World world, EtcdStep step)

@@ -94,7 +94,7 @@ internal static class Properties
                 when Truly(i) is { Entry.IsLearner: false, Pod.NodeNotReadyReason: not null } member
                     && !before.IsReplacementApproved(member) => "none-whose-node-may-come-back-is-replaced",
             EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Remove { Reason: RemovalReason.Lost, Index: var i } }
-                when Truly(i) is { Entry.IsLearner: false, Endpoint: EndpointLive.Unreachable { HeldUp: true } } member
+                when Truly(i) is { Entry.IsLearner: false, Endpoint: EndpointLive.Unreachable { CannotStart: true } } member
                     && !before.IsReplacementApproved(member) => "none-that-could-not-answer-is-replaced",
             EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Remove { Reason: RemovalReason.Wiped, Index: var i } }
                 when Truly(i) is { Entry.IsLearner: false } member && !MemberHealth.IsWiped(member) => "only-lost-data-is-taken-for-lost",

@@ -42,7 +42,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
         foreach (var pass in passes)
         {
             var (decision, rule) = EtcdPlanner.Decide(pass.Facts.Desired, pass.Facts.Live, EtcdHashes.Rendered);
-            var words = DecisionText.Of(decision, rule, step => step.Describe(pass.Facts.Live).Sentence);
+            var words = DecisionText.Format(decision, rule, step => step.Describe(pass.Facts.Live).Sentence);
             if (words != pass.Decision)
             {
                 yield return $"{pass.At:O}: decided was '{pass.Decision}', and on the same facts it is '{words}'";
@@ -140,7 +140,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
                 .Members.Where(m => m.Entry is not null)
                 .Select(m => model.ApplyTo(live, new EtcdStep.RemoveMember(m.Index, m.Entry!.Id))),
             .. live.Members.SelectMany(m =>
-                MemberFaults.Of(m).Select(fault => live with { Members = live.Members.Replace(m, fault.Change(m)) })
+                MemberFaults.Enumerate(m).Select(fault => live with { Members = live.Members.Replace(m, fault.Change(m)) })
             ),
             live with
             {

@@ -208,7 +208,7 @@ public sealed class RecordedRunTests
         return new(
             default,
             desired.Cluster.ToString(),
-            DecisionText.Of(decision, rule, step => step.Describe(live).Sentence),
+            DecisionText.Format(decision, rule, step => step.Describe(live).Sentence),
             new(desired, live)
         );
     }

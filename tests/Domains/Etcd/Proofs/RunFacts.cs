@@ -47,7 +47,7 @@ internal static class RunFacts
             }
 
             // A leader that has just been elected knows what is replicated only once it has replicated something itself.
-            if (live.Settled && live.Record is not null && LogPosition.Of(live) is { } now)
+            if (live.Settled && live.Record is not null && LogPosition.FromCluster(live) is { } now)
             {
                 if (reached is { } was && now.IsBehind(was))
                 {

@@ -242,7 +242,7 @@ internal sealed record World(
                 m.Endpoint switch
                 {
                     EndpointLive.Unreachable { BeyondGrace: true } => 'g',
-                    EndpointLive.Unreachable { HeldUp: true } => 'h',
+                    EndpointLive.Unreachable { CannotStart: true } => 'h',
                     EndpointLive.Unreachable => 'd',
                     EndpointLive.Reachable { Status.RaftIndex: < EtcdModel.FirstLog / 2 } => 'b',
                     EndpointLive.Reachable { Status.RaftIndex: < EtcdModel.FirstLog } => 'm',

@@ -34,7 +34,7 @@ internal sealed class LaggingKind<T> : ILaggingKind, IObjectSource
             },
             time
         );
-        Copy.Hold();
+        Copy.Watch();
         _ = ((ICachedKind)Copy).RunAsync(CancellationToken.None);
         _changes = store.Subscribe(kind, null, null);
         foreach (var present in _changes.Present)

@@ -85,7 +85,7 @@ internal sealed class SimulatedOperator : IDisposable
 
             var decision = _flaw.Decide(live, EtcdPlanner.Decide(desired, live, EtcdHashes.Rendered, _flaw.Gate).Decision);
             SaysReady =
-                EtcdReport.Of(desired, live, decision, null).Conditions.Single(condition => condition.Type == "Ready").Status == true;
+                EtcdReport.Create(desired, live, decision, null).Conditions.Single(condition => condition.Type == "Ready").Status == true;
             if (decision is not Decision<EtcdStep>.Act { Step: var step })
             {
                 return (live, decision, null);

@@ -15,16 +15,16 @@ internal sealed class SimulatedUsers(SimulatedEtcd etcd, Func<Func<AuthLive, Aut
     }
 
     public Task ApplyAsync(EtcdRole role, CancellationToken cancellationToken) =>
-        GrantAsync(auth => EtcdAuth.Of(auth.Users, [.. auth.Roles.Where(one => one.Name != role.Name), role]));
+        GrantAsync(auth => EtcdAuth.Create(auth.Users, [.. auth.Roles.Where(one => one.Name != role.Name), role]));
 
     public Task ApplyAsync(EtcdUser user, CancellationToken cancellationToken) =>
-        GrantAsync(auth => EtcdAuth.Of([.. auth.Users.Where(one => one.Name != user.Name), user], auth.Roles));
+        GrantAsync(auth => EtcdAuth.Create([.. auth.Users.Where(one => one.Name != user.Name), user], auth.Roles));
 
     public Task RemoveUserAsync(string name, CancellationToken cancellationToken) =>
-        GrantAsync(auth => EtcdAuth.Of(auth.Users.Where(one => one.Name != name), auth.Roles));
+        GrantAsync(auth => EtcdAuth.Create(auth.Users.Where(one => one.Name != name), auth.Roles));
 
     public Task RemoveRoleAsync(string name, CancellationToken cancellationToken) =>
-        GrantAsync(auth => EtcdAuth.Of(auth.Users, auth.Roles.Where(one => one.Name != name)));
+        GrantAsync(auth => EtcdAuth.Create(auth.Users, auth.Roles.Where(one => one.Name != name)));
 
     public Task EnableAsync(CancellationToken cancellationToken) => ask(auth => auth with { IsOn = true, Revision = auth.Revision + 1 });
 

@@ -16,7 +16,7 @@ public sealed class KeyRangeTests
         var range = KeyRange.Below(prefix);
 
         Assert.Equal((key, end, prefix), (range.Key, range.End, range.Prefix));
-        Assert.Equal(range, KeyRange.Of(KeyRange.Bytes(key), KeyRange.Bytes(end)));
+        Assert.Equal(range, KeyRange.FromBytes(KeyRange.Bytes(key), KeyRange.Bytes(end)));
     }
 
     [Fact]
@@ -30,7 +30,7 @@ public sealed class KeyRangeTests
     [Fact]
     public void Neither_one_key_nor_a_few_are_a_prefix()
     {
-        Assert.Equal((null, "/a"), (KeyRange.Of("/a").Prefix, KeyRange.Of("/a").Display));
+        Assert.Equal((null, "/a"), (KeyRange.FromKey("/a").Prefix, KeyRange.FromKey("/a").Display));
         Assert.Equal((null, "a to c"), (KeyRange.Between("a", "c").Prefix, KeyRange.Between("a", "c").Display));
     }
 }

@@ -51,7 +51,7 @@ public sealed class BindingWriterTests
         var objects = new ClusterObjects(cache, [(MonitoringKind.InCluster[0], MonitoringKind.InCluster[0].Resource)], () => { });
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var running = cache.RunAsync(stop.Token);
-        using var hold = objects.Hold(takesFromCluster: null);
+        using var hold = objects.Watch(takesFromCluster: null);
         await Eventually.TrueAsync(() => objects.Items.Any(), "the monitor", Token);
         var log = new KeptLog<BindingWriter>();
         var writer = new BindingWriter(connection.Client, objects, Leadership.Unconditional, TimeProvider.System, log);

@@ -10,7 +10,7 @@ public sealed class KubeletAddressTests
     [Fact]
     public void Inside_the_cluster_goes_before_outside_and_a_node_without_an_address_is_named()
     {
-        var (addresses, without) = KubeletAddress.Of([
+        var (addresses, without) = KubeletAddress.FromNodes([
             Node("c", "True", ("ExternalIP", "198.51.100.3"), ("Hostname", "c")),
             Node("b", "True", ("ExternalIP", "198.51.100.2"), ("InternalIP", "10.0.0.2"), ("InternalIP", "fd00::2")),
             Node("a", "True", ("Hostname", "a"), ("InternalIP", "nowhere")),
@@ -24,7 +24,7 @@ public sealed class KubeletAddressTests
     [Fact]
     public void Of_two_nodes_with_one_address_the_one_that_reports_has_it_and_a_silent_one_alone_stays()
     {
-        var (addresses, _) = KubeletAddress.Of([
+        var (addresses, _) = KubeletAddress.FromNodes([
             Node("a", "Unknown", ("InternalIP", "10.0.0.1")),
             Node("b", "False", ("InternalIP", "10.0.0.1")),
             Node("c", "Unknown", ("InternalIP", "10.0.0.3")),

@@ -33,7 +33,7 @@ public sealed class ClusterObjectsTests
         );
         using var stop = new CancellationTokenSource();
         var running = cache.RunAsync(stop.Token);
-        var hold = objects.Hold(takesFromCluster: null);
+        var hold = objects.Watch(takesFromCluster: null);
         var watches = await AnswerListsAsync(
             api,
             new()

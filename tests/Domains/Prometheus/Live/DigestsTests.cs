@@ -9,7 +9,7 @@ public sealed class DigestsTests
 {
     [Fact]
     public void A_digest_is_that_of_the_parts_with_their_lengths() =>
-        Assert.Equal(Whole("5:first\n0:\n6:second\n"), Digests.Of(["first", "", "second"]));
+        Assert.Equal(Whole("5:first\n0:\n6:second\n"), Digests.Combine(["first", "", "second"]));
 
     /// <summary>A letter of two chars stands at every place near the end of what is read at once.</summary>
     [Fact]
@@ -19,7 +19,7 @@ public sealed class DigestsTests
             before =>
             {
                 var text = $"{new string('a', before)}😀{new string('é', 5000)}";
-                Assert.Equal(Whole($"{text.Length}:{text}\n"), Digests.Of([text]));
+                Assert.Equal(Whole($"{text.Length}:{text}\n"), Digests.Combine([text]));
             }
         );
 

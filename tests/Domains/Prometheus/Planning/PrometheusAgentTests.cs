@@ -87,7 +87,7 @@ public sealed class PrometheusAgentTests
     {
         var (before, after) = (Agents(OnEachNode), Agents($"{OnEachNode}\nlogLevel: debug"));
         var live = await RunningAsync(before);
-        var reviewed = PlanReview.Of(PrometheusForecast.Unfold(after, await live.SeenByAsync(after), Hashes), "pull request 7");
+        var reviewed = PlanReview.Summarize(PrometheusForecast.Unfold(after, await live.SeenByAsync(after), Hashes), "pull request 7");
         var larger = PrometheusModel.With(live, 0, shard => shard with { Set = shard.Set! with { Replicas = 3 } });
         (larger, _) = Walk(before, larger);
 

@@ -24,7 +24,7 @@ public sealed class PrometheusLocalTests
             steps.Select(step => step.GetType().Name).Where(name => name != nameof(ServerStep.Begin))
         );
         Assert.Contains("nobody can ask", steps[^1].Describe(end).Sentence, StringComparison.Ordinal);
-        var report = PrometheusReport.Of(after, end, PrometheusPlanner.Next(after, end), null);
+        var report = PrometheusReport.Create(after, end, PrometheusPlanner.Next(after, end), null);
         var confirmed = Assert.Single(report.Conditions, condition => condition.Type == "Confirmed");
         Assert.Equal((null, "NotConfirmable"), (confirmed.Status, confirmed.Reason));
         Assert.All(report.Members, member => Assert.Contains("nobody outside its pod can ask it", member.Detail, StringComparison.Ordinal));
@@ -56,7 +56,7 @@ public sealed class PrometheusLocalTests
         };
         var replica = new ReplicaLive(0, "uid", "template", Running: true, Ready: true, Terminating: false, null);
 
-        Assert.Equal(digest, AssumedServer.Of(pod, replica, new("new", null, [], written), now)?.ConfigurationDigest);
-        Assert.Null(AssumedServer.Of(pod, replica with { Ready = false }, new("new", null, [], written), now));
+        Assert.Equal(digest, AssumedServer.Infer(pod, replica, new("new", null, [], written), now)?.ConfigurationDigest);
+        Assert.Null(AssumedServer.Infer(pod, replica with { Ready = false }, new("new", null, [], written), now));
     }
 }

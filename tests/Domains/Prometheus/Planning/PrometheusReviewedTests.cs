@@ -108,6 +108,6 @@ public sealed class PrometheusReviewedTests
     private static PrometheusDesired ReviewedOn(PrometheusLive live) =>
         Desired with
         {
-            Reviewed = PlanReview.Of(PrometheusForecast.Unfold(Desired, live), Where),
+            Reviewed = PlanReview.Summarize(PrometheusForecast.Unfold(Desired, live), Where),
         };
 }

@@ -201,7 +201,7 @@ public sealed class TakeoverTests
             PrometheusServer.Container.AddressOf(pod)
         );
 
-        var server = AssumedServer.Of(pod, replica, new("new", null, [], null), DateTimeOffset.UnixEpoch.AddHours(1));
+        var server = AssumedServer.Infer(pod, replica, new("new", null, [], null), DateTimeOffset.UnixEpoch.AddHours(1));
 
         Assert.Null(replica.Address);
         Assert.False(PrometheusServer.Container.CanBeAsked(pod));

@@ -43,7 +43,7 @@ public sealed class ThanosAdviceTests
         Assert.Empty(Warnings(Desired(Uploading), live));
     }
 
-    private static IEnumerable<string> Warnings(PrometheusDesired desired, PrometheusLive live) => ThanosAdvice.Of(desired, live);
+    private static IEnumerable<string> Warnings(PrometheusDesired desired, PrometheusLive live) => ThanosAdvice.List(desired, live);
 
     private static PrometheusLive Uploads(PrometheusLive live) =>
         live.With(0, 0, replica => replica with { Arguments = ["--objstore.config=text"] });

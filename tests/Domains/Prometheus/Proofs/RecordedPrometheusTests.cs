@@ -60,7 +60,7 @@ public sealed class RecordedPrometheusTests
                             default,
                             desired.Cluster.ToString(),
                             decision.ToString() ?? "",
-                            PrometheusFacts.Of(desired, live, decision, PrometheusScene.Hashes)
+                            PrometheusFacts.Capture(desired, live, decision, PrometheusScene.Hashes)
                         )
                     );
                 }

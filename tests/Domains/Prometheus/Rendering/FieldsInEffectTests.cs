@@ -170,7 +170,7 @@ public sealed class FieldsInEffectTests
     /// <summary>The same without what only a server has.</summary>
     private static JsonObject AsAgents(JsonObject server)
     {
-        var fields = MonitoringFields.Table.Of("PrometheusAgentSpec").Select(field => field.Name).ToHashSet();
+        var fields = MonitoringFields.Table.GetFields("PrometheusAgentSpec").Select(field => field.Name).ToHashSet();
         var spec = ((JsonObject)server["spec"]!).Where(field => fields.Contains(field.Key));
         return Document("v1alpha1", "PrometheusAgent", new JsonObject(spec.Select(One)).ToJsonString());
 

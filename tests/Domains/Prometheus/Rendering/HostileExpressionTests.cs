@@ -37,7 +37,7 @@ public sealed class HostileExpressionTests
 
     [Fact]
     public void An_expression_is_scoped_in_a_time_that_its_length_explains() =>
-        HostileText.Read(text => ScopedExpression.Of(text, "namespace", "shop"), Pieces, LongTests.Chosen ? 1_000_000 : 100_000);
+        HostileText.Read(text => ScopedExpression.Rewrite(text, "namespace", "shop"), Pieces, LongTests.Chosen ? 1_000_000 : 100_000);
 
     [Fact]
     public void So_is_a_duration() =>

@@ -40,7 +40,7 @@ public sealed class ScopedExpressionTests
     {
         var expected = await PromqlAsync("label-matchers", "set", expression, "namespace", "team-a");
 
-        Assert.Equal(expected, await PromqlAsync("format", ScopedExpression.Of(expression, "namespace", "team-a")));
+        Assert.Equal(expected, await PromqlAsync("format", ScopedExpression.Rewrite(expression, "namespace", "team-a")));
     }
 
     /// <summary>The promtool at hand does not know the modifier yet.</summary>
@@ -49,14 +49,14 @@ public sealed class ScopedExpressionTests
     [InlineData("a + on(c) FILL_LEFT (-1) fill_right(1) b", "a{n=\"x\"} + on(c) FILL_LEFT (-1) fill_right(1) b{n=\"x\"}")]
     [InlineData("fill - fill_left", "fill{n=\"x\"} - fill_left{n=\"x\"}")]
     public void What_follows_a_value_for_missing_series_is_an_operand(string expression, string scoped) =>
-        Assert.Equal(scoped, ScopedExpression.Of(expression, "n", "x"));
+        Assert.Equal(scoped, ScopedExpression.Rewrite(expression, "n", "x"));
 
     [Theory]
     [InlineData("up{job=\"x\" ")]
     [InlineData("up{job=\"x\" # }")]
     public async Task What_Prometheus_refuses_stays_refused(string expression)
     {
-        var (exitCode, _, errors) = await RunAsync("format", ScopedExpression.Of(expression, "n", "x"));
+        var (exitCode, _, errors) = await RunAsync("format", ScopedExpression.Rewrite(expression, "n", "x"));
 
         Assert.NotEqual(0, exitCode);
         Assert.Contains("inside braces", errors, StringComparison.Ordinal);

@@ -17,7 +17,7 @@ public sealed class ZoneShardsTests
         {
             for (var perZone = 1; perZone <= 5; perZone++)
             {
-                var shards = ZoneShards.Of(Spec(zones, zones * perZone))!;
+                var shards = ZoneShards.FromSpec(Spec(zones, zones * perZone))!;
                 Assert.Equal(perZone, shards.PerZone);
                 Assert.Equal(
                     zones * perZone,

@@ -30,7 +30,7 @@ public sealed class SelectedPartsTests
                 new PartReport("ServiceMonitor monitoring/api", "objects.yaml:1", true, "at work since 0123abcd"),
                 new("ServiceMonitor monitoring/web", "objects.yaml:6", true, "at work since 0123abcd"),
             ],
-            SelectedParts.Of(Before, live)
+            SelectedParts.Report(Before, live)
         );
     }
 
@@ -43,7 +43,7 @@ public sealed class SelectedPartsTests
 
         Assert.Equal(
             ["not selected: ruleSelector wants team=pay", "not at work yet", "not at work yet", "at work since 0123abcd"],
-            SelectedParts.Of(after, seen).Select(part => part.State)
+            SelectedParts.Report(after, seen).Select(part => part.State)
         );
     }
 
@@ -54,8 +54,8 @@ public sealed class SelectedPartsTests
         var fault = live.Rendered.Selection[0] with { Reason = "as it was last at work: a slip", Fault = "a slip" };
         live = live with { Rendered = live.Rendered with { Selection = live.Rendered.Selection.SetItem(0, fault) } };
 
-        Assert.Equal("as it was last at work: a slip", SelectedParts.Of(Before, live).First().State);
-        var report = PrometheusReport.Of(Before, live, PrometheusPlanner.Next(Before, live), null);
+        Assert.Equal("as it was last at work: a slip", SelectedParts.Report(Before, live).First().State);
+        var report = PrometheusReport.Create(Before, live, PrometheusPlanner.Next(Before, live), null);
         foreach (var (type, status) in (ImmutableArray<(string, bool)>)[("Selected", false), ("Degraded", true), ("Ready", true)])
         {
             var condition = Assert.Single(report.Conditions, one => one.Type == type);
@@ -73,7 +73,7 @@ public sealed class SelectedPartsTests
         var live = await PrometheusScene.RunningAsync(Before);
         live = live with { Rendered = live.Rendered with { Notes = [.. Enumerable.Range(0, 5000).Select(number => $"fault {number}")] } };
 
-        var findings = PrometheusReport.Of(Before, live, PrometheusPlanner.Next(Before, live), null).Findings;
+        var findings = PrometheusReport.Create(Before, live, PrometheusPlanner.Next(Before, live), null).Findings;
 
         Assert.Equal((101, "and 4900 more, in the file of its parts"), (findings.Length, findings[^1]));
     }

@@ -140,7 +140,7 @@ public sealed class AdditionalArgumentTests
             $"{Uploading}\nversion: v3.9.0",
         ];
         var given = documents
-            .SelectMany(document => PrometheusArguments.Of(PrometheusScene.Desired(document), "a", "b"))
+            .SelectMany(document => PrometheusArguments.Render(PrometheusScene.Desired(document), "a", "b"))
             .Select(argument => PrometheusFlags.Prometheus.NameOf(argument.Split('=')[0][2..]))
             .ToHashSet();
 

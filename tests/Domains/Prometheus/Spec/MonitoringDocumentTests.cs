@@ -370,7 +370,7 @@ public sealed class MonitoringDocumentTests
     {
         Assert.All(MonitoringKind.All, kind => Assert.True(MonitoringFields.Table.Has($"{kind.Name}Spec")));
         var named = MonitoringFields
-            .Table.Names.SelectMany(name => MonitoringFields.Table.Of(name))
+            .Table.Names.SelectMany(name => MonitoringFields.Table.GetFields(name))
             .Select(field => Innermost(field.Type))
             .OfType<FieldType.Structure>();
         Assert.All(named, type => Assert.True(MonitoringFields.Table.Has(type.Name), type.Name));
@@ -398,7 +398,7 @@ public sealed class MonitoringDocumentTests
                     foreach (var step in path.Split('.')[1..])
                     {
                         var field = Assert.Single(
-                            MonitoringFields.Table.Of(Assert.IsType<FieldType.Structure>(type).Name),
+                            MonitoringFields.Table.GetFields(Assert.IsType<FieldType.Structure>(type).Name),
                             field => field.Name == step.Replace("[]", "", StringComparison.Ordinal)
                         );
                         type = step.EndsWith("[]", StringComparison.Ordinal)

@@ -116,7 +116,7 @@ public sealed class EventWriterTests
 
     private sealed class Lost : ILeadership
     {
-        public bool Holds => false;
+        public bool IsLeader => false;
     }
 
     private sealed class Refusing(Func<bool> refuses) : DelegatingHandler

@@ -176,7 +176,7 @@ public sealed partial class HttpEndpointTests
         var clusters = host.Services.GetRequiredService<OperatorState>().Clusters;
         foreach (var known in (int[])[900, 1_500, 3_100])
         {
-            for (var number = clusters.Of("fleet").Length; number < known; number++)
+            for (var number = clusters.ListByRepository("fleet").Length; number < known; number++)
             {
                 clusters.Report("fleet", ClusterReport.Orphan(new("etcd", "default", $"c{number}")));
             }

@@ -29,7 +29,7 @@ public sealed class LeadershipCheckTests
         leadership.Renewed(_time.GetTimestamp());
         _time.Advance(TimeSpan.FromMinutes(1));
 
-        Assert.False(leadership.Holds);
+        Assert.False(leadership.IsLeader);
         Assert.Equal(HealthStatus.Healthy, await StatusAsync(leadership));
     }
 

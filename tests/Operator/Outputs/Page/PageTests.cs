@@ -92,7 +92,7 @@ public sealed class PageTests
     {
         await using var world = await OperatorWorld.StartAsync();
         var leader = await world.StartOperatorAsync("leader");
-        await OperatorWorld.UntilAsync(() => Task.FromResult(OperatorWorld.State(leader).Leadership.Holds), "the first replica acts");
+        await OperatorWorld.UntilAsync(() => Task.FromResult(OperatorWorld.State(leader).Leadership.IsLeader), "the first replica acts");
         var standby = await world.StartOperatorAsync("standby");
         await OperatorWorld.UntilAsync(
             async () =>
@@ -119,7 +119,7 @@ public sealed class PageTests
         await using var world = await OperatorWorld.StartAsync();
         var file = world.Write("token", "of-all");
         var leader = await world.StartOperatorAsync("leader", configure: Guard);
-        await OperatorWorld.UntilAsync(() => Task.FromResult(OperatorWorld.State(leader).Leadership.Holds), "the first replica acts");
+        await OperatorWorld.UntilAsync(() => Task.FromResult(OperatorWorld.State(leader).Leadership.IsLeader), "the first replica acts");
         var standby = await world.StartOperatorAsync("standby", configure: Guard);
         using var client = new HttpClient { BaseAddress = standby.Services.GetRequiredService<HttpEndpoint>().Address };
         client.DefaultRequestHeaders.Authorization = new("Bearer", "of-all");

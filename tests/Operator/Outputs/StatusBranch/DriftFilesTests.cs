@@ -144,7 +144,7 @@ public sealed class DriftFilesTests
     private static ImmutableSortedDictionary<string, string> Files(params ClusterReport[] reports) =>
         StatusTree
             .Files(
-                [.. reports.Select(report => RenderedCluster.Of(report, StatusFiles.FileOf(report.Cluster)))],
+                [.. reports.Select(report => RenderedCluster.Render(report, StatusFiles.FileOf(report.Cluster)))],
                 new("platform", null, null, [])
             )
             .Where(file => file.Key.StartsWith("drift/", StringComparison.Ordinal))

@@ -46,7 +46,7 @@ public sealed class StatusTreeTests
         Written(Etcd);
         var known = WrittenStatuses.In(Written(Prometheus));
 
-        Assert.Equal(["etcd", "prometheus"], new[] { Etcd, Prometheus }.Select(cluster => known.Of(cluster)?.Uid));
+        Assert.Equal(["etcd", "prometheus"], new[] { Etcd, Prometheus }.Select(cluster => known.Find(cluster)?.Uid));
         Assert.Equal([Etcd, Prometheus], new[] { Etcd, Prometheus }.Select(cluster => known.ReportOf(cluster)?.Cluster));
     }
 

@@ -16,8 +16,8 @@ public sealed class WrittenStatusesTests
     {
         var known = WrittenStatuses.In(Rendered(Report("00ab34cd56ef7890")));
 
-        Assert.Equal("00ab34cd56ef7890", known.Of(Orders)?.Uid);
-        Assert.Null(known.Of(Orders with { Name = "orders-2" }));
+        Assert.Equal("00ab34cd56ef7890", known.Find(Orders)?.Uid);
+        Assert.Null(known.Find(Orders with { Name = "orders-2" }));
     }
 
     [Theory]
@@ -25,7 +25,7 @@ public sealed class WrittenStatusesTests
     [InlineData("12e4567890123456")]
     [InlineData("0x34567890123456")]
     public void One_that_looks_like_a_number_stays_as_it_is(string uid) =>
-        Assert.Equal(uid, WrittenStatuses.In(Rendered(Report(uid))).Of(Orders)?.Uid);
+        Assert.Equal(uid, WrittenStatuses.In(Rendered(Report(uid))).Find(Orders)?.Uid);
 
     [Theory]
     [InlineData("")]
@@ -45,13 +45,13 @@ public sealed class WrittenStatusesTests
     [InlineData("orders-5")]
     [InlineData(null)]
     public void The_name_of_the_next_member_is_known_again(string? next) =>
-        Assert.Equal(next, WrittenStatuses.In(Rendered(Report("abc") with { NextMember = next })).Of(Orders)!.NextMember);
+        Assert.Equal(next, WrittenStatuses.In(Rendered(Report("abc") with { NextMember = next })).Find(Orders)!.NextMember);
 
     [Fact]
     public void A_file_without_a_uid_has_none()
     {
         Assert.DoesNotContain("uid", Rendered(Report(null)).Values.Single(), StringComparison.Ordinal);
-        Assert.Null(WrittenStatuses.In(Rendered(Report(null))).Of(Orders));
+        Assert.Null(WrittenStatuses.In(Rendered(Report(null))).Find(Orders));
     }
 
     private static ImmutableSortedDictionary<string, string> Rendered(ClusterReport report) =>

@@ -12,5 +12,5 @@ internal static class AlertmanagerServer
     public static readonly LocalServer Local = new(AlertmanagerNames.WebPort);
 
     /// <summary>Null where the document says nothing of it. The folder is prometheus-operator's.</summary>
-    public static PodFile? Web(SpecNode spec) => WebConfiguration.Of(spec, "/etc/alertmanager/web_config");
+    public static PodFile? Web(SpecNode spec) => WebConfiguration.Render(spec, "/etc/alertmanager/web_config");
 }

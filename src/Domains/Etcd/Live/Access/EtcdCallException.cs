@@ -46,7 +46,7 @@ public sealed class EtcdCallException(string endpoint, string call, EtcdFailure 
     public string Detail { get; } = detail;
 
     /// <param name="passed">The deadline where it has passed.</param>
-    internal static EtcdCallException Of(string endpoint, string call, Exception cause, TimeSpan? passed)
+    internal static EtcdCallException FromError(string endpoint, string call, Exception cause, TimeSpan? passed)
     {
         var (failure, detail) = Classify(cause, passed);
         return new(endpoint, call, failure, detail, cause);

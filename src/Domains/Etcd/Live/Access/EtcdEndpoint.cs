@@ -351,7 +351,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
         }
         catch (Exception e) when (e is RpcException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            var failed = EtcdCallException.Of(Url, call, e, deadline.IsCancellationRequested ? limit : null);
+            var failed = EtcdCallException.FromError(Url, call, e, deadline.IsCancellationRequested ? limit : null);
             EtcdMetrics.Count(call, failed.Failure.ToString(), _time.GetElapsedTime(begun));
             throw failed;
         }

@@ -30,7 +30,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
             users.Add(new(user, await RolesOfAsync(user, cancellationToken)));
         }
 
-        return new(status.AuthRevision, status.Enabled, EtcdAuth.Of(users, roles));
+        return new(status.AuthRevision, status.Enabled, EtcdAuth.Create(users, roles));
     }
 
     public async Task ApplyAsync(EtcdRole role, CancellationToken cancellationToken)
@@ -137,12 +137,12 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
         ];
 
     private async Task<EtcdRole> RoleAsync(string name, CancellationToken cancellationToken) =>
-        EtcdRole.Of(
+        EtcdRole.Create(
             name,
             (await AskAsync("RoleGet", options => client.RoleGetAsync(new() { Role = name }, options), cancellationToken)).Perm.Select(
                 permission => new EtcdPermission(
                     Enum.Parse<PermissionType>(permission.PermType.ToString(), ignoreCase: true),
-                    KeyRange.Of(permission.Key.Span, permission.RangeEnd.Span)
+                    KeyRange.FromBytes(permission.Key.Span, permission.RangeEnd.Span)
                 )
             )
         );

@@ -46,7 +46,7 @@ internal static class DiscoveryParts
 
     /// <summary>Always there, since the document must have it.</summary>
     public static DiscoveryPart Required(string field, string key) =>
-        entry => entry.Rendered.Add(key, CopiedFields.Of(entry.Source[field]));
+        entry => entry.Rendered.Add(key, CopiedFields.Copy(entry.Source[field]));
 
     public static DiscoveryPart RequiredText(string field, string key) => entry => entry.Rendered.Add(key, entry.Source[field].Text ?? "");
 

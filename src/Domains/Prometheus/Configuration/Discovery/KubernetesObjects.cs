@@ -81,7 +81,7 @@ internal static class KubernetesObjects
         }
         else if (entry.Context.Admits(gate))
         {
-            entry.Rendered.Add(gate.Name, new ConfigMapping { { "node", CopiedFields.Of(attached["node"]) } });
+            entry.Rendered.Add(gate.Name, new ConfigMapping { { "node", CopiedFields.Copy(attached["node"]) } });
         }
     }
 }

@@ -55,5 +55,5 @@ internal sealed record ServiceDiscovery(string Field, string Key, params Immutab
     }
 
     private static ConfigNode Labels(DiscoveryEntry entry) =>
-        entry.Source["labels"].Exists ? CopiedFields.Of(entry.Source["labels"]) : new ConfigMapping();
+        entry.Source["labels"].Exists ? CopiedFields.Copy(entry.Source["labels"]) : new ConfigMapping();
 }

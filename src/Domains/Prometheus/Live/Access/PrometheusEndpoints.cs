@@ -170,7 +170,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     private static string? Mark(JsonElement rule) =>
         rule.TryGetProperty("labels", out var labels) && labels.ValueKind == JsonValueKind.Object
-            ? PrometheusMarkers.Of(Text(labels, PrometheusMarkers.RuleLabel), Text(labels, PrometheusMarkers.GenerationLabel))
+            ? PrometheusMarkers.Combine(Text(labels, PrometheusMarkers.RuleLabel), Text(labels, PrometheusMarkers.GenerationLabel))
             : null;
 
     private static string? Text(JsonElement data, string name) => data.TryGetProperty(name, out var value) ? value.GetString() : null;

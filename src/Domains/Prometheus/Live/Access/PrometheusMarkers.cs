@@ -64,7 +64,7 @@ public static class PrometheusMarkers
         string.Create(CultureInfo.InvariantCulture, $"{JobPrefix}{index}-{digest}{(generation is null ? "" : "-")}{generation}");
 
     /// <summary>Digest and generation together; null where there is no digest.</summary>
-    public static string? Of(string? digest, string? generation) =>
+    public static string? Combine(string? digest, string? generation) =>
         digest is null || generation is null ? digest : $"{digest} {generation}";
 
     /// <summary>

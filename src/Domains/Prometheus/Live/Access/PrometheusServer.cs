@@ -15,5 +15,5 @@ internal static class PrometheusServer
     public const string WebFolder = "/etc/prometheus/web_config";
 
     /// <summary>Null where the document says nothing of it.</summary>
-    public static PodFile? Web(SpecNode spec) => WebConfiguration.Of(spec, WebFolder);
+    public static PodFile? Web(SpecNode spec) => WebConfiguration.Render(spec, WebFolder);
 }

@@ -70,7 +70,7 @@ internal sealed class FigureHistory
     }
 
     /// <summary>None of a cluster that was not seen yet.</summary>
-    public ImmutableArray<FigureSeries> Of(ClusterKey cluster)
+    public ImmutableArray<FigureSeries> GetSeries(ClusterKey cluster)
     {
         lock (_lock)
         {

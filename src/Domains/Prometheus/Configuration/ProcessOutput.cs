@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// <summary>
 /// What a process says of its configuration, which may quote it, without the secrets of every configuration that it may be about.
 /// </summary>
-internal static class ProcessWords
+internal static class ProcessOutput
 {
     public static string Mask(string words, KubernetesView view, PrometheusDesired desired, PrometheusLive live, int shard)
     {

@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>Describes the risk of a change in a few words.</summary>
-internal static class RiskWords
+internal static class RiskMessages
 {
     private const int MaxNamed = 3;
 
@@ -59,7 +59,7 @@ internal static class RiskWords
                 + (
                     AboutTime.Describe(weak) is { } time
                         ? $"for {time}"
-                        : $"during {weak.Count()} of {ReviewWords.Count(figures.Length, "step")}"
+                        : $"during {weak.Count()} of {ReviewMessages.Count(figures.Length, "step")}"
                 );
         }
 
@@ -69,7 +69,7 @@ internal static class RiskWords
         }
     }
 
-    private static string Less(int before, int now) => now == 0 ? "no failure" : $"{ReviewWords.Count(before - now, "failure")} less";
+    private static string Less(int before, int now) => now == 0 ? "no failure" : $"{ReviewMessages.Count(before - now, "failure")} less";
 
     private static string Named(string[] subjects) =>
         MarkdownText.Escape(string.Join(", ", subjects.Take(MaxNamed)))

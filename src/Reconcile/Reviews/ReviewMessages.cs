@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>Summarizes a review for the first line of a comment and for a commit status.</summary>
-public static class ReviewWords
+public static class ReviewMessages
 {
     /// <summary>
     /// Returns the verdict as a sentence without a full stop. The only words from documents are names, which are validated, and paths,

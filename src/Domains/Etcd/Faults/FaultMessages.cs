@@ -5,9 +5,9 @@ using GitOpsOperator.Reconcile.Plans;
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
 /// <summary>What a walk has found, for people.</summary>
-internal static class FaultWords
+internal static class FaultMessages
 {
-    public static FaultCheck Of(FaultFindings found) =>
+    public static FaultCheck Summarize(FaultFindings found) =>
         new(
             Headline(found)
                 + (found.StoppedByRepair > 0 ? $"; after {Count(found.StoppedByRepair, "fault")} a later step stops them for a while" : ""),

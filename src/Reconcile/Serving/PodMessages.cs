@@ -9,7 +9,7 @@ namespace GitOpsOperator.Reconcile.Serving;
 /// Why a replica is not ready, in Kubernetes' words and its own. As long as the cause is the same the words are: what changes by itself,
 /// such as times and the kubelet's pauses between two attempts, would be news with each of them.
 /// </summary>
-public static partial class PodWords
+public static partial class PodMessages
 {
     /// <summary>From this exit code on a process was ended by a signal, as where its node had no memory left for it.</summary>
     private const int Signal = 128;
@@ -25,10 +25,10 @@ public static partial class PodWords
     /// </summary>
     public static bool IsNodeSilent(V1Pod pod) =>
         !IsReady(pod)
-        && !IsHeldByGate(pod)
+        && !IsGated(pod)
         && pod.Status?.Conditions?.Any(condition => condition is { Type: "ContainersReady", Status: "True" }) == true;
 
-    private static bool IsHeldByGate(V1Pod pod) =>
+    private static bool IsGated(V1Pod pod) =>
         pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Reason: "ReadinessGatesNotReady" }) == true;
 
     /// <summary>Null where it is ready, or on its way without a fault.</summary>
@@ -40,14 +40,14 @@ public static partial class PodWords
         }
 
         // A process that ends at start is running, has ended and waits by turns; how it ended is true of all three.
-        return EndOf(container) is { } end ? HowItEnded(end)
+        return EndOf(container) is { } end ? DescribeTermination(end)
             : container?.State?.Waiting is { Reason: { Length: > 0 } } waiting ? Words(waiting, ImageOf(pod, container.Name))
             : pod.Status?.InitContainerStatuses?.FirstOrDefault(status =>
                 EndOf(status) is not null || status.State?.Waiting?.Message is not null
             )
                 is { } initial
                 ? $"init container {initial.Name}: "
-                    + (EndOf(initial) is { } failed ? HowItEnded(failed) : Words(initial.State.Waiting, ImageOf(pod, initial.Name)))
+                    + (EndOf(initial) is { } failed ? DescribeTermination(failed) : Words(initial.State.Waiting, ImageOf(pod, initial.Name)))
             : pod.Status?.Conditions?.FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" })
                 is { Message: { Length: > 0 } unscheduled }
                 ? $"no node takes its pod: {Cut(unscheduled)}"
@@ -80,7 +80,7 @@ public static partial class PodWords
             : Cut(Plain(lines.LastOrDefault() ?? ""));
     }
 
-    private static string HowItEnded(V1ContainerStateTerminated end)
+    private static string DescribeTermination(V1ContainerStateTerminated end)
     {
         var how = string.Create(CultureInfo.InvariantCulture, $"its process ended with {end.ExitCode}");
         return end.Reason is { Length: > 0 } reason and not "Error" ? $"{how}, {reason}"

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Live;
 /// <summary>
 /// What a process says of its configuration, which may quote it, without the secrets of every configuration that it may be about.
 /// </summary>
-internal static class ProcessWords
+internal static class ProcessOutput
 {
     /// <param name="published">The configuration that lies in Kubernetes; null where there is none.</param>
     public static string Mask(string words, AlertmanagerLive live, string? published)

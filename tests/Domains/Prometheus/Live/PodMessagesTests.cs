@@ -5,7 +5,7 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
 /// <summary>A status changes with the cause, not with each attempt.</summary>
-public sealed class PodWordsTests
+public sealed class PodMessagesTests
 {
     // As Prometheus 2.42.0 and 3.5.3 wrote them.
     private const string Older =
@@ -36,7 +36,7 @@ public sealed class PodWordsTests
     )]
     [InlineData("2026/12/21 14:59:15 killed", "killed")]
     public void Of_what_a_process_says_at_its_end_the_first_error_counts_without_its_time(string words, string expected) =>
-        Assert.Equal(expected, PodWords.ErrorIn(words));
+        Assert.Equal(expected, PodMessages.ErrorIn(words));
 
     private const string WhenAllIsWell =
         "time=2026-12-21T14:59:15.1Z level=INFO source=main.go:1500 msg=\"Loading configuration file\" filename=/a.yml\n"
@@ -55,7 +55,7 @@ public sealed class PodWordsTests
     public void Only_an_Alertmanager_that_ended_because_of_its_configuration_has_refused_it(string words, bool isRefusal) =>
         Assert.Equal(
             isRefusal,
-            PodWords.ConfigurationError(
+            PodMessages.ConfigurationError(
                 new()
                 {
                     State = new()
@@ -75,7 +75,7 @@ public sealed class PodWordsTests
     public void Only_who_ended_because_of_its_configuration_has_refused_it(int exitCode, string words, string? expected) =>
         Assert.Equal(
             expected,
-            PodWords.ConfigurationError(
+            PodMessages.ConfigurationError(
                 new()
                 {
                     State = new()
@@ -156,7 +156,7 @@ public sealed class PodWordsTests
             State = state,
             LastState = new() { Terminated = last },
         };
-        return PodWords.NotReadyReason(
+        return PodMessages.NotReadyReason(
             new()
             {
                 Spec = new() { Containers = [new() { Name = "prometheus", Image = "prometheus:v9" }] },

@@ -6,7 +6,7 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Live;
 
-public sealed class ProcessWordsTests
+public sealed class ProcessOutputTests
 {
     /// <summary>After a roll-back another configuration is published than the one that a process speaks of.</summary>
     [Theory]
@@ -33,7 +33,7 @@ public sealed class ProcessWordsTests
                 }
         );
 
-        var member = ProcessWords
+        var member = ProcessOutput
             .Mask(
                 live,
                 new V1Secret
@@ -53,5 +53,5 @@ public sealed class ProcessWordsTests
     private static string UrlOf(string source) => $"ftp://{source}.example/token";
 
     private static ConfigurationFiles Files(string source) =>
-        ConfigurationFiles.Of($"receivers: [{{name: web, webhook_configs: [{{url: '{UrlOf(source)}'}}]}}]\n", []);
+        ConfigurationFiles.Create($"receivers: [{{name: web, webhook_configs: [{{url: '{UrlOf(source)}'}}]}}]\n", []);
 }

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Servers.Steps;
 /// <summary>What people call the servers of a domain, and the blockers by which they know them.</summary>
 /// <param name="Name">Such as Prometheus.</param>
 /// <param name="Port">Where servers are asked.</param>
-public sealed record ServerWords(string Name, int Port)
+public sealed record ServerMessages(string Name, int Port)
 {
     /// <summary>The document says <c>spec.paused: true</c>.</summary>
     public required BlockerRule Paused { get; init; }
