@@ -117,7 +117,8 @@ internal static class DemoCommands
             (parsed, cancellationToken) =>
             {
                 var folder = Path.GetFullPath(parsed.GetRequiredValue(directory));
-                var (start, manifests) = (parsed.GetRequiredValue(example), parsed.GetRequiredValue(deploy));
+                var start = parsed.GetRequiredValue(example);
+                var manifests = parsed.GetRequiredValue(deploy);
                 return parsed.GetValue(kubeconfig) is { } file
                     ? InClusterDemo.RunAsync(
                         ForeignCluster.With(

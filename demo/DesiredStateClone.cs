@@ -86,7 +86,8 @@ internal sealed partial class DesiredStateClone(string folder, string repository
     {
         // The repository lies on this machine, so whether its branch is there and has moved is seen without asking: those who wait look
         // several times a second.
-        var (tip, fetched) = (await TipAsync(cancellationToken), _fetched);
+        var tip = await TipAsync(cancellationToken);
+        var fetched = _fetched;
         if (tip is null)
         {
             return null;

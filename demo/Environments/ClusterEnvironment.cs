@@ -164,7 +164,8 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Deadline);
-        var (first, result) = ((int?)null, new ProgramRun.Result(0, "", ""));
+        var first = (int?)null;
+        var result = new ProgramRun.Result(0, "", "");
         try
         {
             while (true)

@@ -88,7 +88,9 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        var (programs, folder, kubeAssets) = (options.Programs, options.Folder, options.KubeAssets);
+        var programs = options.Programs;
+        var folder = options.Folder;
+        var kubeAssets = options.KubeAssets;
         if (Directory.Exists(folder))
         {
             Directory.Delete(folder, recursive: true);

@@ -29,7 +29,12 @@ public sealed class ApiServer : IApiServer
 
     private ApiServer(WebApplication web, X509Certificate2 certificate, string authorityPem, string token, ApiHandler handler, Holds holds)
     {
-        (_web, _certificate, _authorityPem, _token, _handler, Holds) = (web, certificate, authorityPem, token, handler, holds);
+        _web = web;
+        _certificate = certificate;
+        _authorityPem = authorityPem;
+        _token = token;
+        _handler = handler;
+        Holds = holds;
     }
 
     /// <summary>Writes that are to stand still.</summary>

@@ -61,7 +61,8 @@ internal sealed partial class LabelSelector(IReadOnlyList<Func<IReadOnlyDictiona
     private static IEnumerable<string> Terms(string text)
     {
         // Commas inside the parentheses of in (...) separate values, the others separate terms.
-        var (start, depth) = (0, 0);
+        var start = 0;
+        var depth = 0;
         for (var i = 0; i < text.Length; i++)
         {
             depth += text[i] switch

@@ -154,7 +154,8 @@ internal static class Validation
             faults.Add(InvalidField.Forbidden("data", "field is immutable when `immutable` is set"));
         }
 
-        var (texts, binary) = (node["data"] as JsonObject ?? [], node["binaryData"] as JsonObject ?? []);
+        var texts = node["data"] as JsonObject ?? [];
+        var binary = node["binaryData"] as JsonObject ?? [];
         foreach (var (key, _) in texts.Concat(binary).Where(entry => !Names.IsDataKey(entry.Key)))
         {
             faults.Add(InvalidField.Value($"data[{key}]", key, Names.DataKeyAllowed));
@@ -288,7 +289,8 @@ internal static class Validation
             return;
         }
 
-        var (was, now) = (before.Object("spec").DeepClone().AsObject(), node.Object("spec").DeepClone().AsObject());
+        var was = before.Object("spec").DeepClone().AsObject();
+        var now = node.Object("spec").DeepClone().AsObject();
         was.Remove("volumeName");
         now.Remove("volumeName");
         if (before.Text("status", "phase") == "Bound" && Storage(was) is { } old && Storage(now) is { } asked)

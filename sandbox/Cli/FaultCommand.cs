@@ -43,10 +43,8 @@ internal static class FaultCommand
         });
         command.Validators.Add(result =>
         {
-            var (given, lasts) = (
-                result.GetValue(seconds),
-                Faults.Find(result.GetResult(kind)?.Tokens is [var first, ..] ? first.Value : null)?.Lasts == true
-            );
+            var given = result.GetValue(seconds);
+            var lasts = Faults.Find(result.GetResult(kind)?.Tokens is [var first, ..] ? first.Value : null)?.Lasts == true;
             if (lasts != given is not null)
             {
                 result.AddError(

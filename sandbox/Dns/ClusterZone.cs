@@ -41,8 +41,11 @@ internal sealed class ClusterZone(ServiceRecords records)
 
         // A name that exists but has no record of this type (IPv6) is no error: resolvers ask for both and give up where the name is
         // unknown.
-        return records.Addresses(query.Name) is not { } addresses ? nothing with { Code = DnsCode.NameError }
-            : query.Type == DnsType.Address ? nothing with { Addresses = addresses }
-            : nothing;
+        if (records.Addresses(query.Name) is not { } addresses)
+        {
+            return nothing with { Code = DnsCode.NameError };
+        }
+
+        return query.Type == DnsType.Address ? nothing with { Addresses = addresses } : nothing;
     }
 }

@@ -37,24 +37,26 @@ internal sealed record DnsQuery(
             return null;
         }
 
-        var (id, flags) = (BinaryPrimitives.ReadUInt16BigEndian(bytes), BinaryPrimitives.ReadUInt16BigEndian(bytes[2..]));
+        var id = BinaryPrimitives.ReadUInt16BigEndian(bytes);
+        var flags = BinaryPrimitives.ReadUInt16BigEndian(bytes[2..]);
         if ((flags & ResponseBit) != 0)
         {
             return null;
         }
 
         var malformed = new DnsQuery(id, flags, default, "", default, 0, null);
-        var (questions, answers, authorities, additional) = (Count(bytes, 4), Count(bytes, 6), Count(bytes, 8), Count(bytes, 10));
+        var questions = Count(bytes, 4);
+        var answers = Count(bytes, 6);
+        var authorities = Count(bytes, 8);
+        var additional = Count(bytes, 10);
         var at = HeaderSize;
         if (questions != 1 || ReadName(bytes, ref at) is not { } name || bytes.Length - at < 4)
         {
             return malformed;
         }
 
-        var (type, @class) = (
-            (DnsType)BinaryPrimitives.ReadUInt16BigEndian(bytes[at..]),
-            BinaryPrimitives.ReadUInt16BigEndian(bytes[(at + 2)..])
-        );
+        var type = (DnsType)BinaryPrimitives.ReadUInt16BigEndian(bytes[at..]);
+        var @class = BinaryPrimitives.ReadUInt16BigEndian(bytes[(at + 2)..]);
         at += 4;
         var question = message[HeaderSize..at];
         return TryReadExtension(bytes, at, answers + authorities, additional, out var extension)

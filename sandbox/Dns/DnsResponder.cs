@@ -27,7 +27,9 @@ internal sealed class DnsResponder : IDisposable
     /// <param name="port">0 takes a free one.</param>
     public DnsResponder(ClusterZone zone, IPAddress address, TimeProvider time, ILogger logger, int port = Port)
     {
-        (_zone, _time, _logger) = (zone, time, logger);
+        _zone = zone;
+        _time = time;
+        _logger = logger;
         _streams.Bind(new IPEndPoint(address, port));
         _streams.Listen(Backlog);
         _datagrams.Bind(Endpoint);

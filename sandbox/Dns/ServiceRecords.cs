@@ -98,16 +98,21 @@ internal sealed class ServiceRecords(ObjectCache<V1Service> services, ObjectCach
     }
 
     /// <summary>Pods that a Service's selector names and that have an address, ready or not.</summary>
-    internal static IEnumerable<V1Pod> Selected(V1Service service, IEnumerable<V1Pod> pods) =>
-        service.Spec.Selector is not { Count: > 0 } selector
-            ? []
-            : pods.Where(pod =>
-                    pod.Metadata.NamespaceProperty == service.Metadata.NamespaceProperty
-                    && pod.Status?.PodIP is not null
-                    && pod.Status.Phase is not ("Failed" or "Succeeded")
-                    && selector.All(wanted => pod.Metadata.Labels?.TryGetValue(wanted.Key, out var value) == true && value == wanted.Value)
-                )
-                .OrderBy(pod => pod.Metadata.Name, StringComparer.Ordinal);
+    internal static IEnumerable<V1Pod> Selected(V1Service service, IEnumerable<V1Pod> pods)
+    {
+        if (service.Spec.Selector is not { Count: > 0 } selector)
+        {
+            return [];
+        }
+
+        return pods.Where(pod =>
+                pod.Metadata.NamespaceProperty == service.Metadata.NamespaceProperty
+                && pod.Status?.PodIP is not null
+                && pod.Status.Phase is not ("Failed" or "Succeeded")
+                && selector.All(wanted => pod.Metadata.Labels?.TryGetValue(wanted.Key, out var value) == true && value == wanted.Value)
+            )
+            .OrderBy(pod => pod.Metadata.Name, StringComparer.Ordinal);
+    }
 
     /// <summary>Whether a Service sends anybody to the pod.</summary>
     internal static bool Serves(V1Service service, V1Pod pod) =>

@@ -133,7 +133,8 @@ internal static class GitHttpBackend
                 throw new IOException("git http-backend sent a head that is not of the form 'name: value'.");
             }
 
-            var (name, value) = (line[..colon], line[(colon + 1)..].Trim());
+            var name = line[..colon];
+            var value = line[(colon + 1)..].Trim();
             if (name.Equals("Status", StringComparison.OrdinalIgnoreCase))
             {
                 response.StatusCode = int.Parse(value.AsSpan(0, 3));

@@ -145,7 +145,8 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
     private async Task<LeaseOutcome> LogAsync(LeaseCall call, Func<DateTime, Task<(LeaseOutcome Outcome, ResponseHeader? Header)>> askAsync)
     {
         var sent = Now();
-        var (outcome, header) = (LeaseOutcome.Unknown, (ResponseHeader?)null);
+        var outcome = LeaseOutcome.Unknown;
+        var header = (ResponseHeader?)null;
         try
         {
             (outcome, header) = await askAsync(time.GetUtcNow().UtcDateTime + Deadline);

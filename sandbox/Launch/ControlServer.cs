@@ -17,7 +17,9 @@ internal sealed class ControlServer : IDisposable
     /// <param name="holds">Null where the API server is a real one, which holds nothing.</param>
     public ControlServer(string socketPath, SandboxNodes nodes, Holds? holds, ILogger logger)
     {
-        (_nodes, _holds, _logger) = (nodes, holds, logger);
+        _nodes = nodes;
+        _holds = holds;
+        _logger = logger;
         _listener.Bind(new UnixDomainSocketEndPoint(socketPath));
         _listener.Listen();
     }
@@ -127,12 +129,20 @@ internal sealed class ControlServer : IDisposable
         }
     }
 
-    private async Task<string> PartitionAsync(string @namespace, string name, string from, CancellationToken cancellationToken) =>
-        PartitionTarget.Parse(from) is not { } target
-            ? $"error '{from}' names no addresses; give for example 10.128.0.12, 10.128.0.1:6443 or 10.128.0.0/16:2379"
-        : _nodes.Pod(@namespace, name) is not { } pod ? NoPod(@namespace, name)
-        : await pod.PartitionFromAsync(target, cancellationToken) ? "ok"
-        : $"error pod {@namespace}/{name} is not on the network";
+    private async Task<string> PartitionAsync(string @namespace, string name, string from, CancellationToken cancellationToken)
+    {
+        if (PartitionTarget.Parse(from) is not { } target)
+        {
+            return $"error '{from}' names no addresses; give for example 10.128.0.12, 10.128.0.1:6443 or 10.128.0.0/16:2379";
+        }
+
+        if (_nodes.Pod(@namespace, name) is not { } pod)
+        {
+            return NoPod(@namespace, name);
+        }
+
+        return await pod.PartitionFromAsync(target, cancellationToken) ? "ok" : $"error pod {@namespace}/{name} is not on the network";
+    }
 
     private async Task<string> NodeFaultAsync(string kind, string name, CancellationToken cancellationToken)
     {

@@ -67,7 +67,8 @@ internal sealed class Tunnel(Stream input, Stream output) : IDisposable
         {
             while (await input.ReadAtLeastAsync(header, HeaderSize, throwOnEndOfStream: false, cancellationToken) == HeaderSize)
             {
-                var (number, length) = (BinaryPrimitives.ReadInt32BigEndian(header), BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(4)));
+                var number = BinaryPrimitives.ReadInt32BigEndian(header);
+                var length = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(4));
                 if (length is < Opened or > BufferSize)
                 {
                     throw new InvalidDataException($"A frame of {length} bytes: what arrives is not of a tunnel");

@@ -86,20 +86,25 @@ internal sealed partial class ContainerEnvironment(ClusterView view)
         if (source.ConfigMapRef is { } configMap)
         {
             var found = view.ConfigMaps.Get(@namespace, configMap.Name);
-            return found is not null ? found.Data ?? new Dictionary<string, string>()
-                : configMap.Optional == true ? []
-                : throw Missing("configmap", configMap.Name);
+            if (found is not null)
+            {
+                return found.Data ?? new Dictionary<string, string>();
+            }
+
+            return configMap.Optional == true ? [] : throw Missing("configmap", configMap.Name);
         }
 
         if (source.SecretRef is { } secret)
         {
             var found = view.Secrets.Get(@namespace, secret.Name);
-            return found is not null
-                    ? (found.Data ?? new Dictionary<string, byte[]>()).Select(entry =>
-                        KeyValuePair.Create(entry.Key, Encoding.UTF8.GetString(entry.Value))
-                    )
-                : secret.Optional == true ? []
-                : throw Missing("secret", secret.Name);
+            if (found is not null)
+            {
+                return (found.Data ?? new Dictionary<string, byte[]>()).Select(entry =>
+                    KeyValuePair.Create(entry.Key, Encoding.UTF8.GetString(entry.Value))
+                );
+            }
+
+            return secret.Optional == true ? [] : throw Missing("secret", secret.Name);
         }
 
         return [];
@@ -115,17 +120,22 @@ internal sealed partial class ContainerEnvironment(ClusterView view)
 
         if (from.ConfigMapKeyRef is { } configMap)
         {
-            return view.ConfigMaps.Get(@namespace, configMap.Name)?.Data?.TryGetValue(configMap.Key, out var value) == true ? value
-                : configMap.Optional == true ? null
-                : throw Missing("configmap", $"{configMap.Name}, key {configMap.Key},");
+            if (view.ConfigMaps.Get(@namespace, configMap.Name)?.Data?.TryGetValue(configMap.Key, out var value) == true)
+            {
+                return value;
+            }
+
+            return configMap.Optional == true ? null : throw Missing("configmap", $"{configMap.Name}, key {configMap.Key},");
         }
 
         if (from.SecretKeyRef is { } secret)
         {
-            return view.Secrets.Get(@namespace, secret.Name)?.Data?.TryGetValue(secret.Key, out var value) == true
-                    ? Encoding.UTF8.GetString(value)
-                : secret.Optional == true ? null
-                : throw Missing("secret", $"{secret.Name}, key {secret.Key},");
+            if (view.Secrets.Get(@namespace, secret.Name)?.Data?.TryGetValue(secret.Key, out var value) == true)
+            {
+                return Encoding.UTF8.GetString(value);
+            }
+
+            return secret.Optional == true ? null : throw Missing("secret", $"{secret.Name}, key {secret.Key},");
         }
 
         throw new ContainerConfigException(ConfigError, "the sandbox knows env from fieldRef, configMapKeyRef and secretKeyRef only");

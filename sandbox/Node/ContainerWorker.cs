@@ -230,7 +230,10 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
         Change(() =>
         {
             _process = null;
-            (_state, _ready, _started, Done) = (ended, false, false, over);
+            _state = ended;
+            _ready = false;
+            _started = false;
+            Done = over;
             _lastState = over ? _lastState : ended;
         });
         if (!over)
@@ -261,7 +264,8 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
             {
                 _process = process;
                 _starts++;
-                (_runBefore, _run) = (_run, run);
+                _runBefore = _run;
+                _run = run;
                 _state = new V1ContainerState { Running = new V1ContainerStateRunning { StartedAt = startedAt } };
                 _started = container.StartupProbe is null;
                 _ready = _started && container.ReadinessProbe is null;

@@ -47,9 +47,12 @@ internal sealed class PodStatus(NodeOptions options, TimeProvider time)
     private static string QosClass(V1PodSpec spec)
     {
         var resources = spec.Containers.Concat(spec.InitContainers ?? []).Select(container => container.Resources).ToList();
-        return resources.TrueForAll(one => one?.Requests is not { Count: > 0 } && one?.Limits is not { Count: > 0 }) ? "BestEffort"
-            : resources.TrueForAll(IsGuaranteed) ? "Guaranteed"
-            : "Burstable";
+        if (resources.TrueForAll(one => one?.Requests is not { Count: > 0 } && one?.Limits is not { Count: > 0 }))
+        {
+            return "BestEffort";
+        }
+
+        return resources.TrueForAll(IsGuaranteed) ? "Guaranteed" : "Burstable";
 
         static bool IsGuaranteed(V1ResourceRequirements? one) => IsFixed(one, "cpu") && IsFixed(one, "memory");
 
@@ -67,9 +70,12 @@ internal sealed class PodStatus(NodeOptions options, TimeProvider time)
 
         if (pod.Spec.RestartPolicy is "Never" or "OnFailure" && containers.All(container => container.State.Terminated is not null))
         {
-            return containers.All(container => container.State.Terminated.ExitCode == 0) ? "Succeeded"
-                : pod.Spec.RestartPolicy == "Never" ? "Failed"
-                : "Running";
+            if (containers.All(container => container.State.Terminated.ExitCode == 0))
+            {
+                return "Succeeded";
+            }
+
+            return pod.Spec.RestartPolicy == "Never" ? "Failed" : "Running";
         }
 
         return "Running";

@@ -105,14 +105,16 @@ internal sealed class PodVolumes(V1Pod pod, ClusterView view, NodeOptions option
     private string Annotation(string volume, V1DownwardAPIVolumeFile file)
     {
         const string Prefix = "metadata.annotations['";
-        return
+        if (
             file.FieldRef?.FieldPath is { } path
             && path.StartsWith(Prefix, StringComparison.Ordinal)
             && path.EndsWith("']", StringComparison.Ordinal)
-            ? pod.Metadata.Annotations?.TryGetValue(path[Prefix.Length..^2], out var value) == true
-                ? value
-                : ""
-            : throw Unknown(volume);
+        )
+        {
+            return pod.Metadata.Annotations?.TryGetValue(path[Prefix.Length..^2], out var value) == true ? value : "";
+        }
+
+        throw Unknown(volume);
     }
 
     private static ContainerConfigException Unknown(string volume) =>

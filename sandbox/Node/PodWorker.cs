@@ -58,7 +58,8 @@ internal sealed partial class PodWorker : IPodOfContainer
 
     public PodWorker(V1Pod pod, NodeServices node)
     {
-        (_pod, _node) = (pod, node);
+        _pod = pod;
+        _node = node;
         _folder = node.Options.PodFolder(pod.Metadata.Uid);
         _volumes = new PodVolumes(pod, node.View, node.Options);
         _status = new PodStatus(node.Options, node.Time);
@@ -127,15 +128,21 @@ internal sealed partial class PodWorker : IPodOfContainer
             cancellationToken
         );
 
-    private ContainerWorker Named(string? container, List<ContainerWorker> among) =>
-        container is not null
-            ? among.Find(one => one.Name == container)
-                ?? throw ApiException.BadRequest($"container {container} is not valid for pod {Pod.Metadata.Name}")
-        : among is [var only] ? only
-        : throw ApiException.BadRequest(
-            $"a container name must be specified for pod {Pod.Metadata.Name}, choose one of: "
-                + $"[{string.Join(' ', among.Select(one => one.Name))}]"
-        );
+    private ContainerWorker Named(string? container, List<ContainerWorker> among)
+    {
+        if (container is not null)
+        {
+            return among.Find(one => one.Name == container)
+                ?? throw ApiException.BadRequest($"container {container} is not valid for pod {Pod.Metadata.Name}");
+        }
+
+        return among is [var only]
+            ? only
+            : throw ApiException.BadRequest(
+                $"a container name must be specified for pod {Pod.Metadata.Name}, choose one of: "
+                    + $"[{string.Join(' ', among.Select(one => one.Name))}]"
+            );
+    }
 
     /// <summary>Brings projected ConfigMaps and Secrets up to date.</summary>
     public void RefreshVolumes()

@@ -18,7 +18,8 @@ internal sealed class ProbeLoop(V1Probe probe, Func<CancellationToken, Task<stri
         {
             if (await ask(cancellationToken) is { } reason)
             {
-                (successes, failures) = (0, failures + 1);
+                successes = 0;
+                failures = failures + 1;
                 if (failures >= (probe.FailureThreshold ?? 3) && !verdict(reason))
                 {
                     return;
@@ -26,7 +27,8 @@ internal sealed class ProbeLoop(V1Probe probe, Func<CancellationToken, Task<stri
             }
             else
             {
-                (successes, failures) = (successes + 1, 0);
+                successes = successes + 1;
+                failures = 0;
                 if (successes >= (probe.SuccessThreshold ?? 1) && !verdict(null))
                 {
                     return;

@@ -227,7 +227,8 @@ internal sealed class SandboxNode
     // The folder of a deleted claim goes with it (reclaim policy Delete), but never from under a running pod.
     private async Task<bool> DropVolumesAsync(CancellationToken cancellationToken)
     {
-        var (root, whole) = (_services.Options.VolumesFolder, true);
+        var root = _services.Options.VolumesFolder;
+        var whole = true;
         if (!Directory.Exists(root))
         {
             return whole;

@@ -168,7 +168,8 @@ public sealed class ObjectServer : IAsyncDisposable
 
     private static XElement List(string folder, IQueryCollection query)
     {
-        var (prefix, after) = (query["prefix"].ToString(), query["continuation-token"].ToString());
+        var prefix = query["prefix"].ToString();
+        var after = query["continuation-token"].ToString();
         string[] names =
         [
             .. Directory

@@ -15,7 +15,8 @@ internal sealed class OperatorClock
     /// <param name="file">Which the library reads once a second.</param>
     public OperatorClock(string binaries, string file)
     {
-        (_library, _file) = (LibraryIn(binaries), file);
+        _library = LibraryIn(binaries);
+        _file = file;
         Jump(TimeSpan.Zero);
     }
 

@@ -27,10 +27,17 @@ internal sealed class StormCommits(StormScene scene, IReadOnlyList<string> versi
     ];
 
     /// <returns>What was committed; null where it stands there already.</returns>
-    public Task<string?> DoAsync(StormEvent drawn, CancellationToken cancellationToken) =>
-        drawn.Action == StormAction.Slip ? CommitForAWhileAsync(drawn, Slips, cancellationToken)
-        : drawn.Action == StormAction.Setting ? CommitForAWhileAsync(drawn, Settings, cancellationToken)
-        : CommitAsync(drawn, cancellationToken);
+    public Task<string?> DoAsync(StormEvent drawn, CancellationToken cancellationToken)
+    {
+        if (drawn.Action == StormAction.Slip)
+        {
+            return CommitForAWhileAsync(drawn, Slips, cancellationToken);
+        }
+
+        return drawn.Action == StormAction.Setting
+            ? CommitForAWhileAsync(drawn, Settings, cancellationToken)
+            : CommitAsync(drawn, cancellationToken);
+    }
 
     private async Task<string?> CommitAsync(StormEvent drawn, CancellationToken cancellationToken)
     {

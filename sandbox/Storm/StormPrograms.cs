@@ -27,7 +27,10 @@ internal sealed partial class StormPrograms : IAsyncDisposable
 
     private StormPrograms(StormOptions options, TimeProvider time, Action<string> heard, BackgroundProgram sandbox, SandboxState state)
     {
-        (_options, _time, _heard, _sandbox) = (options, time, heard, sandbox);
+        _options = options;
+        _time = time;
+        _heard = heard;
+        _sandbox = sandbox;
         _clocks = [.. Enumerable.Range(0, 2).Select(which => new OperatorClock(options.Binaries, OfOperator(which, "clock")))];
         ControlSocket = state.ControlSocket;
     }

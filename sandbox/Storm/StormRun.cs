@@ -121,7 +121,8 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
 
         scene.Journal.Tell("the storm is over");
         await scene.HealAsync(but: null, cancellationToken);
-        (scene.Desired.Size, scene.Desired.Version) = (3, versions[^1]);
+        scene.Desired.Size = 3;
+        scene.Desired.Version = versions[^1];
         await scene.Desired.PushAsync("After the storm", cancellationToken);
         var left = await UntilConvergedAsync(scene, person, options.Settling, cancellationToken);
         var verdict = await JudgeAsync(scene, answers, versions, left, cancellationToken);
@@ -166,7 +167,8 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         var begun = time.GetTimestamp();
         using var events = StormSchedule.Of(options.Seed).GetEnumerator();
         events.MoveNext();
-        var (next, look) = (time.GetUtcNow(), time.GetUtcNow());
+        var next = time.GetUtcNow();
+        var look = time.GetUtcNow();
         while (time.GetElapsedTime(begun) < options.Duration && scene.Programs.WriterRuns)
         {
             await scene.EndDueAsync(cancellationToken);

@@ -85,7 +85,8 @@ internal sealed class VolumeWatch(IKubernetes client, ClusterSight sight, Member
 
     private async Task NoteAsync(string claim, CancellationToken cancellationToken)
     {
-        var (at, member) = (time.GetUtcNow(), claim["data-".Length..^2]);
+        var at = time.GetUtcNow();
+        var member = claim["data-".Length..^2];
         var others = (await sight.MembersAsync(cancellationToken)).Where(one => one.Name != member && one.Address is not null).ToList();
         var lists = await Task.WhenAll(
             others.Select(async one => (one.Name, List: await answers.ListAsync(one.Address!, agreed: false, cancellationToken)))

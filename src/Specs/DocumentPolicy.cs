@@ -228,8 +228,11 @@ public sealed record DocumentPolicy
     {
         var slash = image.IndexOf('/', StringComparison.Ordinal);
         var host = slash < 0 ? "" : image[..slash];
-        return host.Any(letter => letter is '.' or ':' || char.IsAsciiLetterUpper(letter)) || host == "localhost" ? image
-            : slash < 0 ? $"docker.io/library/{image}"
-            : $"docker.io/{image}";
+        if (host.Any(letter => letter is '.' or ':' || char.IsAsciiLetterUpper(letter)) || host == "localhost")
+        {
+            return image;
+        }
+
+        return slash < 0 ? $"docker.io/library/{image}" : $"docker.io/{image}";
     }
 }

@@ -28,12 +28,22 @@ public static partial class Duration
     }
 
     /// <summary>Formats a duration in the largest unit that divides it, down to milliseconds.</summary>
-    public static string Write(TimeSpan duration) =>
-        duration.TotalMilliseconds % 1000 != 0 ? string.Create(CultureInfo.InvariantCulture, $"{duration.TotalMilliseconds:0}ms")
-        : duration == TimeSpan.Zero || duration.TotalSeconds % 60 != 0
-            ? string.Create(CultureInfo.InvariantCulture, $"{duration.TotalSeconds:0}s")
-        : duration.TotalMinutes % 60 != 0 ? string.Create(CultureInfo.InvariantCulture, $"{duration.TotalMinutes:0}m")
-        : string.Create(CultureInfo.InvariantCulture, $"{duration.TotalHours:0}h");
+    public static string Write(TimeSpan duration)
+    {
+        if (duration.TotalMilliseconds % 1000 != 0)
+        {
+            return string.Create(CultureInfo.InvariantCulture, $"{duration.TotalMilliseconds:0}ms");
+        }
+
+        if (duration == TimeSpan.Zero || duration.TotalSeconds % 60 != 0)
+        {
+            return string.Create(CultureInfo.InvariantCulture, $"{duration.TotalSeconds:0}s");
+        }
+
+        return duration.TotalMinutes % 60 != 0
+            ? string.Create(CultureInfo.InvariantCulture, $"{duration.TotalMinutes:0}m")
+            : string.Create(CultureInfo.InvariantCulture, $"{duration.TotalHours:0}h");
+    }
 
     [GeneratedRegex(
         @"\A(?:(?<d>[0-9]{1,4})d)?(?:(?<h>[0-9]{1,5})h)?(?:(?<m>[0-9]{1,6})m)?(?:(?<s>[0-9]{1,7})s)?(?:(?<ms>[0-9]{1,7})ms)?\z"

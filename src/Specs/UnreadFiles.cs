@@ -44,7 +44,8 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
             return now;
         }
 
-        var (there, files) = (now.Select(one => one.Key).ToHashSet(), before.Select(one => one.Location.Path).ToHashSet());
+        var there = now.Select(one => one.Key).ToHashSet();
+        var files = before.Select(one => one.Location.Path).ToHashSet();
         var kept = before.Where(one => !there.Contains(one.Key) && (broken.Contains(one.Key) || MayContain(one.Location.Path, files)));
         return [.. now.Concat(kept).OrderBy(one => one.Key)];
     }

@@ -12,12 +12,22 @@ public static class ProxyChoice
     public const string None = "none";
 
     /// <summary>What is wrong with a configured proxy, as a sentence that begins with <c>proxy</c>, or null.</summary>
-    public static string? Error(string configured) =>
-        configured is "" or None ? null
-        : !TryParse(configured, out var proxy) ? "proxy is no http:// URL with a host; give one such as http://proxy.example:3128, or none"
-        : proxy.UserInfo.Length > 0
+    public static string? Error(string configured)
+    {
+        if (configured is "" or None)
+        {
+            return null;
+        }
+
+        if (!TryParse(configured, out var proxy))
+        {
+            return "proxy is no http:// URL with a host; give one such as http://proxy.example:3128, or none";
+        }
+
+        return proxy.UserInfo.Length > 0
             ? "proxy holds credentials; give them by the environment variable HTTPS_PROXY, which a Secret can fill, so that they never show"
-        : null;
+            : null;
+    }
 
     /// <summary>The proxy, or null where the URL is reached directly.</summary>
     /// <param name="configured">Its URL, <see cref="None"/>, or empty for what the environment says.</param>
@@ -46,11 +56,17 @@ public static class ProxyChoice
     }
 
     /// <summary>For a client of .NET, which would ask the environment by itself, in its own way.</summary>
-    public static IWebProxy? ClientFor(Uri url, string configured) =>
-        For(url, configured, Environment.GetEnvironmentVariable) is not { } proxy ? null
-        : proxy.UserInfo.Split(':', 2) is [{ Length: > 0 } user, var password]
+    public static IWebProxy? ClientFor(Uri url, string configured)
+    {
+        if (For(url, configured, Environment.GetEnvironmentVariable) is not { } proxy)
+        {
+            return null;
+        }
+
+        return proxy.UserInfo.Split(':', 2) is [{ Length: > 0 } user, var password]
             ? new WebProxy(proxy) { Credentials = new NetworkCredential(Uri.UnescapeDataString(user), Uri.UnescapeDataString(password)) }
-        : new WebProxy(proxy);
+            : new WebProxy(proxy);
+    }
 
     /// <summary>Returns the proxy as the environment names it; null where it names none for this URL.</summary>
     private static string? FromEnvironment(Uri url, Func<string, string?> environment)
@@ -76,8 +92,13 @@ public static class ProxyChoice
 
         if (IPAddress.TryParse(host, out var address))
         {
-            return IPNetwork.TryParse(entry, out var network) ? network.Contains(address)
-                : IPAddress.TryParse(entry, out var one) ? one.Equals(address)
+            if (IPNetwork.TryParse(entry, out var network))
+            {
+                return network.Contains(address);
+            }
+
+            return IPAddress.TryParse(entry, out var one)
+                ? one.Equals(address)
                 : IPEndPoint.TryParse(entry, out var endpoint) && endpoint.Address.Equals(address) && endpoint.Port == url.Port;
         }
 

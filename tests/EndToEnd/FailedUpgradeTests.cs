@@ -40,7 +40,8 @@ public sealed class FailedUpgradeTests
             );
             var names = (await run.ResizeAsync(size, Token)).Members.Select(member => member.Name).Order().ToArray();
             await run.StartWriterAsync(Token);
-            var (listed, before) = (await run.MembersAsync(Token), await run.IdentitiesAsync(Token));
+            var listed = await run.MembersAsync(Token);
+            var before = await run.IdentitiesAsync(Token);
 
             await run.CommitAsync(size, version, Token, further);
             var stopped = await run.UntilAsync("a change that has stopped", status => status.Blocked?.Rule == rule, Token);

@@ -47,7 +47,8 @@ public sealed partial class NodeLostTests
         await run.StartWriterAsync(Token);
         var listed = await run.MembersAsync(Token);
         var volumes = await run.VolumesAsync(Token);
-        var (first, second) = (await run.NodeAsync("orders-1", Token), await run.NodeAsync("orders-2", Token));
+        var first = await run.NodeAsync("orders-1", Token);
+        var second = await run.NodeAsync("orders-2", Token);
 
         var drained = await run.KubectlAsync(["drain", first, "--ignore-daemonsets", "--delete-emptydir-data", Patience.Argument], Token);
         Assert.Contains("pod/orders-1-0 evicted", drained, StringComparison.Ordinal);

@@ -26,7 +26,8 @@ public sealed class OperatorCutOffTests
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newest), Token, inPod: true);
         var before = await run.ResizeAsync(3, Token);
         await run.StartWriterAsync(Token);
-        var (identities, members) = (await run.IdentitiesAsync(Token), await run.MembersAsync(Token));
+        var identities = await run.IdentitiesAsync(Token);
+        var members = await run.MembersAsync(Token);
 
         var leader = before.Members.Single(member => member.Role == "leader").Name;
         await run.CutOperatorAsync(await run.AddressAsync(leader, Token), Token);
@@ -106,7 +107,8 @@ public sealed class OperatorCutOffTests
     /// <summary>By the API server's word: the lease is as it was for longer than its holder may act.</summary>
     private static async Task UntilUnrenewedAsync(EtcdRun run)
     {
-        var (seen, since) = ("", Stopwatch.StartNew());
+        var seen = "";
+        var since = Stopwatch.StartNew();
         while (since.Elapsed < Unrenewed)
         {
             var lease = await run.KubectlAsync(
@@ -115,7 +117,8 @@ public sealed class OperatorCutOffTests
             );
             if (lease != seen)
             {
-                (seen, since) = (lease, Stopwatch.StartNew());
+                seen = lease;
+                since = Stopwatch.StartNew();
             }
 
             await Task.Delay(500, Token);

@@ -10,7 +10,8 @@ public sealed class PodTemplateTests
     {
         LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
-        var (old, @new) = (Binaries.Etcd(Binaries.Newer), Binaries.Etcd(Binaries.Newest));
+        var old = Binaries.Etcd(Binaries.Newer);
+        var @new = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(old, cancellationToken);
         await run.ConvergedAsync(await run.CommitAsync(1, old, cancellationToken, Pods($"{old}-0")), 1, cancellationToken);
         await run.StartWriterAsync(cancellationToken);

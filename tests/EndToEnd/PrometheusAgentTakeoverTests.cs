@@ -21,10 +21,12 @@ public sealed class PrometheusAgentTakeoverTests
     public async Task Agents_go_over_and_back_one_after_the_other_and_the_store_misses_nothing(bool onEachNode, int count)
     {
         LongTests.Only();
-        var (upstream, kind) = (new UpstreamAgent(onEachNode), onEachNode ? "daemonset" : "statefulset");
+        var upstream = new UpstreamAgent(onEachNode);
+        var kind = onEachNode ? "daemonset" : "statefulset";
         await using var run = await PrometheusRun.StartAsync(Token);
         await MakeAsync(run, upstream, count);
-        var (since, claims) = (TimeProvider.System.GetUtcNow(), await run.KubectlAsync(["get", "pvc", "-o", Claims], Token));
+        var since = TimeProvider.System.GetUtcNow();
+        var claims = await run.KubectlAsync(["get", "pvc", "-o", Claims], Token);
         var pods = await PodsAsync(run);
 
         // Nothing is touched while the other operator looks after them.
@@ -154,7 +156,8 @@ public sealed class PrometheusAgentTakeoverTests
     /// <summary>At each second the store knows what an agent had scraped at most ten seconds before.</summary>
     private static async Task HasAllSinceAsync(PrometheusRun run, DateTimeOffset since)
     {
-        var (start, end) = (since.ToUnixTimeSeconds(), TimeProvider.System.GetUtcNow().ToUnixTimeSeconds());
+        var start = since.ToUnixTimeSeconds();
+        var end = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         var query = Uri.EscapeDataString("count(last_over_time(up{prometheus=\"default/edge\"}[10s]))");
         await run.UntilAsync(
             "samples of every moment",

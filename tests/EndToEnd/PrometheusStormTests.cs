@@ -31,7 +31,8 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
         var wanted = new Wanted(Binaries.Prometheus(Binaries.Newer), 1, 1, ["a"], new() { ["a"] = 1 }, 0);
         await ReachAsync(run, wanted);
 
-        var (end, rounds) = (TimeProvider.System.GetUtcNow().AddMinutes(minutes), 0);
+        var end = TimeProvider.System.GetUtcNow().AddMinutes(minutes);
+        var rounds = 0;
         for (; TimeProvider.System.GetUtcNow() < end; rounds++)
         {
             wanted = wanted.Next(random);
@@ -188,7 +189,8 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
 
         public Wanted Next(Random random)
         {
-            var (monitors, recorded) = (new SortedSet<string>(Monitors), new SortedDictionary<string, int>(Recorded));
+            var monitors = new SortedSet<string>(Monitors);
+            var recorded = new SortedDictionary<string, int>(Recorded);
             var name = Letters[random.Next(Letters.Length)].ToString();
             var next = this with { Monitors = monitors, Recorded = recorded, Round = Round + 1 };
             switch (random.Next(8))

@@ -20,7 +20,8 @@ public sealed class PrometheusTakeoverTests
         var version = Binaries.Prometheus(Binaries.Newest);
         await MakeAsync(run, version, cancellationToken);
         await run.UntilAsync("history", token => HasAsync(run, "test:upstream", TimeProvider.System.GetUtcNow(), token), cancellationToken);
-        var (then, claims) = (TimeProvider.System.GetUtcNow(), await run.KubectlAsync(["get", "pvc", "-o", Claims], cancellationToken));
+        var then = TimeProvider.System.GetUtcNow();
+        var claims = await run.KubectlAsync(["get", "pvc", "-o", Claims], cancellationToken);
         var pods = await PodsAsync(run, cancellationToken);
 
         // Nothing is touched while the other operator looks after it.
@@ -105,7 +106,8 @@ public sealed class PrometheusTakeoverTests
             token => HasAsync(run, "test:ours", TimeProvider.System.GetUtcNow(), token),
             cancellationToken
         );
-        var (then, claims) = (TimeProvider.System.GetUtcNow(), await run.KubectlAsync(["get", "pvc", "-o", Claims], cancellationToken));
+        var then = TimeProvider.System.GetUtcNow();
+        var claims = await run.KubectlAsync(["get", "pvc", "-o", Claims], cancellationToken);
 
         // As docs/migrating.md says; the last is what prometheus-operator does once its object is not paused.
         await run.CommitAsync("main.yaml", null, cancellationToken);

@@ -68,10 +68,8 @@ public sealed class ReshardingTests(ITestOutputHelper output)
         await stop.CancelAsync();
         var seen = await looks;
 
-        var (unscraped, twice) = (
-            seen.Sum(look => Targets.Length - look.Count),
-            seen.Sum(look => look.Count(target => target.Count() > 1))
-        );
+        var unscraped = seen.Sum(look => Targets.Length - look.Count);
+        var twice = seen.Sum(look => look.Count(target => target.Count() > 1));
         output.WriteLine(
             $"resharding 1 to 3 to 1: {seen.Count} looks at {Targets.Length} targets, unscraped {unscraped}, scraped twice {twice}"
         );

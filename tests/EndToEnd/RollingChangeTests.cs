@@ -17,7 +17,8 @@ public sealed class RollingChangeTests
               podAnnotations: {example.com/note: "yes"}
             """;
         var cancellationToken = TestContext.Current.CancellationToken;
-        var (old, @new) = (Binaries.Etcd(Binaries.Newer), Binaries.Etcd(Binaries.Newest));
+        var old = Binaries.Etcd(Binaries.Newer);
+        var @new = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(old, cancellationToken);
         await run.ResizeAsync(3, cancellationToken);
         await run.StartWriterAsync(cancellationToken);

@@ -52,7 +52,8 @@ public sealed class TlsTests
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, Tls), 1, Token);
         await run.TakeCertificatesAsync(Token);
         await run.StartWriterAsync(Token);
-        var (before, serial) = (await run.IdentitiesAsync(Token), await run.SerialAsync("orders-tls-0", Token));
+        var before = await run.IdentitiesAsync(Token);
+        var serial = await run.SerialAsync("orders-tls-0", Token);
         await run.UntilShownAsync(serial, Token);
 
         await run.KubectlAsync(["delete", "secret", "orders-tls-0"], Token);
@@ -72,7 +73,8 @@ public sealed class TlsTests
     public async Task An_encrypted_cluster_is_upgraded_and_repaired()
     {
         LongTests.Only();
-        var (from, to) = (Binaries.Etcd(Binaries.Newer), Binaries.Etcd(Binaries.Newest));
+        var from = Binaries.Etcd(Binaries.Newer);
+        var to = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(from, Token);
         await run.ConvergedAsync(await run.CommitAsync(3, from, Token, Tls), 3, Token);
         await run.TakeCertificatesAsync(Token);
@@ -315,7 +317,8 @@ public sealed class TlsTests
 
     private static async Task PutCertificatesAsync(EtcdRun run, CompanyAuthority authority, params string[] names)
     {
-        var (member, client) = (authority.Issue(names), authority.Issue());
+        var member = authority.Issue(names);
+        var client = authority.Issue();
         await run.PutSecretAsync("company-client", client.Certificate, client.Key, Token, authority.Certificate);
         await run.PutSecretAsync("company-member", member.Certificate, member.Key, Token, authority.Certificate);
     }

@@ -26,7 +26,8 @@ public sealed partial class UpgradeTests
     {
         LongTests.OnlyUnless(from == Binaries.Old && size == 3);
         var cancellationToken = TestContext.Current.CancellationToken;
-        var (old, @new) = (Binaries.Etcd(from), Binaries.Etcd(to));
+        var old = Binaries.Etcd(from);
+        var @new = Binaries.Etcd(to);
         await using var run = await EtcdRun.StartAsync(old, cancellationToken);
         var before = await run.ResizeAsync(size, cancellationToken);
         await run.StartWriterAsync(cancellationToken);

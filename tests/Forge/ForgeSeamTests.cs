@@ -65,7 +65,8 @@ public sealed partial class ForgeSeamTests : IDisposable
 
         pulls.Repository = "clusters";
         Assert.Equal("at.repository: 'clusters' is not of the form GROUP/…/NAME", Assert.Single(Errors()));
-        (pulls.Repository, repository.Url) = ("", "/srv/git/clusters.git");
+        pulls.Repository = "";
+        repository.Url = "/srv/git/clusters.git";
         Assert.Contains(
             "give api, such as https://forge.example/api/v4/, and repository, as GROUP/…/NAME",
             Assert.Single(Errors()),
@@ -115,13 +116,18 @@ public sealed partial class ForgeSeamTests : IDisposable
 
         public ForgePages Pages => new("commit", "file", "change");
 
-        public (Uri Api, string Repository)? Implied(Uri repositoryUrl) =>
-            repositoryUrl.Scheme != Uri.UriSchemeHttps
-                ? null
-                : (
-                    new($"https://{repositoryUrl.Authority}/api/v4/"),
-                    repositoryUrl.AbsolutePath.Trim('/').Replace(".git", "", StringComparison.Ordinal)
-                );
+        public (Uri Api, string Repository)? Implied(Uri repositoryUrl)
+        {
+            if (repositoryUrl.Scheme != Uri.UriSchemeHttps)
+            {
+                return null;
+            }
+
+            return (
+                new($"https://{repositoryUrl.Authority}/api/v4/"),
+                repositoryUrl.AbsolutePath.Trim('/').Replace(".git", "", StringComparison.Ordinal)
+            );
+        }
 
         public bool IsRepository(string repository) => repository.Split('/').Length > 1;
 

@@ -22,7 +22,9 @@ public sealed class ForgeSoakTests(ITestOutputHelper output)
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
         await using var repository = await ReviewedRepository.StartAsync(time);
         var heads = new Dictionary<int, string>();
-        var (failing, lost, refused) = (false, 0, 0);
+        var failing = false;
+        var lost = 0;
+        var refused = 0;
         repository.Forge.Before = _ =>
         {
             if (!failing || random.Next(3) > 0)

@@ -77,7 +77,8 @@ public sealed class GitAsAppTests : IAsyncLifetime
         using var mirror = Open(await StartAsync());
         _mayRead = false;
         var error = Assert.IsType<PollResult.Failed>(await mirror.PollAsync(Token)).Error;
-        var (refused, requests) = (Forge.InstallationToken!, _server!.Requests);
+        var refused = Forge.InstallationToken!;
+        var requests = _server!.Requests;
         Assert.Contains("the GitHub App 4711 (installation 1) did not get in", error.Message, StringComparison.Ordinal);
         Assert.Contains("contents: read", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain(refused, error.Message, StringComparison.Ordinal);

@@ -126,7 +126,8 @@ internal sealed class ReviewedRepository : IAsyncDisposable
         var repository = await StartAsync(time);
         var file = repository.Git.Folder("app.pem");
         await System.IO.File.WriteAllTextAsync(file, used.ExportRSAPrivateKeyPem(), TestContext.Current.CancellationToken);
-        (repository.Forge.AppKey, repository.Forge.TokenEnds) = (known, time.GetUtcNow().AddHours(1));
+        repository.Forge.AppKey = known;
+        repository.Forge.TokenEnds = time.GetUtcNow().AddHours(1);
         repository.App = new("4711", 1, file);
         repository.Forget();
         repository.Propose(7, files: (File, Document(5)));
@@ -230,7 +231,10 @@ internal sealed class ReviewedRepository : IAsyncDisposable
 
     private PullRequestPass NewPass() =>
         new(
-            new("default", "clusters", "main", [.. Trusted]) { Links = ForgeLinks.FromUrl("https://github.com/acme/clusters.git", kind: null) },
+            new("default", "clusters", "main", [.. Trusted])
+            {
+                Links = ForgeLinks.FromUrl("https://github.com/acme/clusters.git", kind: null),
+            },
             NewForge(),
             _mirror,
             new(_mirror, Modules.AllKinds, DocumentPolicy.Everything),

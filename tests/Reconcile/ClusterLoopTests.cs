@@ -141,7 +141,8 @@ public sealed class ClusterLoopTests
     [Fact]
     public async Task Cancelling_ends_the_loop_after_the_step_and_never_within_it()
     {
-        var (entered, leave) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var entered = new TaskCompletionSource();
+        var leave = new TaskCompletionSource();
         var torn = true;
         var loop = Start(
             (_, _) => Task.FromResult(0),
@@ -370,7 +371,8 @@ public sealed class ClusterLoopTests
     [Theory, InlineData(1, 0), InlineData(2, 0), InlineData(3, 1), InlineData(5, 3)]
     public async Task A_cluster_gives_its_turn_away_only_after_it_has_failed_for_long(int failures, int releases)
     {
-        var (live, looks) = (0, 0);
+        var live = 0;
+        var looks = 0;
         var released = -1;
         await using var loop = Start(
             (_, _) =>
@@ -413,7 +415,8 @@ public sealed class ClusterLoopTests
     [Fact]
     public async Task Only_a_step_that_is_done_lets_a_cluster_keep_its_turn_for_longer()
     {
-        var (live, tries) = (0, 0);
+        var live = 0;
+        var tries = 0;
         await using var loop = Start(
             (_, _) => Task.FromResult(live),
             (_, now) => now == 1 ? new Converged() : new Act(new("evict")),

@@ -24,10 +24,17 @@ internal static partial class KubernetesLimits
     public static string? FaultOf(V1ConfigMap map) =>
         FaultOf(map.Metadata, map.Data.ToDictionary(entry => entry.Key, entry => System.Text.Encoding.UTF8.GetByteCount(entry.Value)));
 
-    private static string? FaultOf(V1ObjectMeta metadata, Dictionary<string, int> data) =>
-        data.Values.Sum() > MaxDataBytes ? $"{metadata.Name} has {data.Values.Sum()} bytes"
-        : data.Keys.FirstOrDefault(key => key.Length > 253 || !DataKey().IsMatch(key)) is { } key ? $"{metadata.Name} has the key {key}"
-        : Faults(metadata).FirstOrDefault();
+    private static string? FaultOf(V1ObjectMeta metadata, Dictionary<string, int> data)
+    {
+        if (data.Values.Sum() > MaxDataBytes)
+        {
+            return $"{metadata.Name} has {data.Values.Sum()} bytes";
+        }
+
+        return data.Keys.FirstOrDefault(key => key.Length > 253 || !DataKey().IsMatch(key)) is { } key
+            ? $"{metadata.Name} has the key {key}"
+            : Faults(metadata).FirstOrDefault();
+    }
 
     private static IEnumerable<string> Faults(V1StatefulSet set)
     {

@@ -62,7 +62,8 @@ public sealed class DocumentReaderTests
     [Fact]
     public void A_cluster_is_withdrawn_only_when_no_document_can_be_it()
     {
-        var (orders, stock) = (Documents.Etcd("orders"), Documents.Etcd("stock"));
+        var orders = Documents.Etcd("orders");
+        var stock = Documents.Etcd("stock");
         Assert.True(Documents.Read(Documents.Minimal("stock")).IsWithdrawn(orders));
         Assert.False(Documents.Read(Documents.Minimal("stock")).IsWithdrawn(stock));
         Assert.True(new DesiredState([], []).IsWithdrawn(orders));
@@ -84,7 +85,8 @@ public sealed class DocumentReaderTests
     {
         var kind = new CountingKind();
         var reader = new DocumentReader([kind]);
-        var (a, b) = (Documents.File("a.yaml", Redis("a")), Documents.File("b.yaml", Redis("b")));
+        var a = Documents.File("a.yaml", Redis("a"));
+        var b = Documents.File("b.yaml", Redis("b"));
 
         var first = reader.Read([a, b]);
         var second = reader.Read([a, b]);

@@ -102,7 +102,8 @@ public sealed class FuzzTests
         var random = new Random(seed);
         var valid = Encoding.UTF8.GetBytes(text);
         var clock = TimeProvider.System.GetTimestamp();
-        var (taken, refused) = (0, 0);
+        var taken = 0;
+        var refused = 0;
         for (var round = 0; round < 5_000; round++)
         {
             var damaged = Damage(valid, random);

@@ -145,7 +145,8 @@ public sealed class OpenPgpSignatureTests : IDisposable
     public async Task A_subkey_has_an_end_and_a_revocation_of_its_own()
     {
         var ours = Generate("ours", "ed25519");
-        var (ending, revoked) = (AddSubkey(ours, "ed25519", "2d"), AddSubkey(ours, "ed25519", "never"));
+        var ending = AddSubkey(ours, "ed25519", "2d");
+        var revoked = AddSubkey(ours, "ed25519", "never");
         await File.WriteAllTextAsync(Keys, Gpg("--export", "--armor", ours), Token);
         var one = Signed("one", $"{ending}!");
         var two = Signed("two", $"{revoked}!");
@@ -204,7 +205,8 @@ public sealed class OpenPgpSignatureTests : IDisposable
     [Fact]
     public async Task A_subkey_that_somebody_else_has_put_below_a_key_counts_for_nothing()
     {
-        var (ours, theirs) = (Generate("ours", "ed25519"), Generate("theirs", "ed25519"));
+        var ours = Generate("ours", "ed25519");
+        var theirs = Generate("theirs", "ed25519");
         Gpg("--quick-add-key", theirs, "ed25519", "sign", "never");
         var foreign = Ring(theirs).GetPublicKeys().Last();
         using (var file = File.Create(Keys))

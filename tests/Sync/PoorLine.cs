@@ -21,7 +21,8 @@ internal sealed class PoorLine(Uri server)
         await onward.ConnectAsync(IPAddress.Loopback, server.Port, cancellationToken);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var questions = client.CopyToAsync(onward.GetStream(), end.Token);
-        var (buffer, carried) = (new byte[4096], 0L);
+        var buffer = new byte[4096];
+        var carried = 0L;
         int read;
         while ((read = await onward.GetStream().ReadAsync(buffer, cancellationToken)) > 0 && (carried += read) <= Length)
         {

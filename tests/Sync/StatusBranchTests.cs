@@ -324,7 +324,8 @@ public sealed class StatusBranchTests : IDisposable
             var known = StatusCommitBuilder.Build(repository, tip, status, new(), before);
 
             Assert.Equal(whole?.Sha, known?.Sha);
-            (tip, before) = (known ?? tip, status);
+            tip = known ?? tip;
+            before = status;
         }
     }
 

@@ -11,7 +11,8 @@ public static class GeneratedPage
     public static void PartMatches(string text, params string[] path)
     {
         var page = File.ReadAllText(Checkout.File(path));
-        var (begin, end) = (page.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length, page.IndexOf(End, StringComparison.Ordinal));
+        var begin = page.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length;
+        var end = page.IndexOf(End, StringComparison.Ordinal);
         Matches($"{page[..begin]}{text}{page[end..]}", path);
     }
 

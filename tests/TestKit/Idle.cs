@@ -75,7 +75,8 @@ public sealed class Idle : DelegatingHandler
     /// <summary>Runs code up to its next wait, and lets no request be answered before that: who waits for it would go on later.</summary>
     private static void RunThrough(Action code)
     {
-        var (before, ended) = (_run, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var before = _run;
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _run = ended.Task;
         try
         {

@@ -40,7 +40,8 @@ internal sealed class AccessReview(Store store, DefinedKinds kinds)
     private AccessRequest Request(JsonNode spec)
     {
         string Text(string name) => spec[name]?.ToString() ?? "";
-        var (group, plural) = (Text("group"), Text("resource"));
+        var group = Text("group");
+        var plural = Text("resource");
         var kind =
             kinds.All.FirstOrDefault(one => one.Group == group && one.Plural == plural)
             ?? Kinds.Pod with

@@ -40,14 +40,18 @@ internal static class BoundRules
 
     private static IEnumerable<AccessRule> Rules(Store store, JsonObject binding, string? @namespace)
     {
-        var (kind, name) = (binding.Text("roleRef", "kind"), binding.Text("roleRef", "name") ?? "");
+        var kind = binding.Text("roleRef", "kind");
+        var name = binding.Text("roleRef", "name") ?? "";
         var role =
             kind == "ClusterRole"
                 ? store.Get(Kinds.Find(RbacGroup, "v1", "clusterroles")!, "", name)
                 : store.Get(Kinds.Find(RbacGroup, "v1", "roles")!, @namespace ?? "", name);
-        return role is null
-            ? []
-            : from rule in role.ToNode().Items("rules")
+        if (role is null)
+        {
+            return [];
+        }
+
+        return from rule in role.ToNode().Items("rules")
             from @group in Texts(rule, "apiGroups")
             from resource in Texts(rule, "resources")
             from verb in Texts(rule, "verbs")

@@ -11,7 +11,8 @@ internal sealed record DefinedKind(FieldRules Rules, IReadOnlyList<PrinterColumn
     public static ResourceKind Read(JsonObject definition)
     {
         var spec = definition.Object("spec");
-        var (group, names) = (spec.Text("group") ?? "", spec.Object("names"));
+        var group = spec.Text("group") ?? "";
+        var names = spec.Object("names");
         var name = definition.Text("metadata", "name") ?? "";
         var faults = new List<InvalidField>();
         foreach (var field in (string[])["kind", "plural"])

@@ -67,8 +67,10 @@ internal sealed class FieldRules
         _each = (schema["items"] ?? schema["additionalProperties"]) is JsonObject each ? new(each, $"{path}[*]") : null;
         _required = Texts(schema["required"]);
         _allowed = [.. (schema["enum"] as JsonArray ?? []).Select(value => value?.ToJsonString() ?? "null")];
-        (_minimum, _maximum) = (schema["minimum"]?.GetValue<double>(), schema["maximum"]?.GetValue<double>());
-        (_shortest, _longest) = (schema.Number("minLength"), schema.Number("maxLength"));
+        _minimum = schema["minimum"]?.GetValue<double>();
+        _maximum = schema["maximum"]?.GetValue<double>();
+        _shortest = schema.Number("minLength");
+        _longest = schema.Number("maxLength");
         _pattern = schema.Text("pattern") is { } pattern ? Pattern(pattern, path) : null;
         _merge = schema.Text("x-kubernetes-list-type") switch
         {

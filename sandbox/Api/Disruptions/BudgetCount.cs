@@ -15,7 +15,8 @@ internal sealed record BudgetCount(long Expected, long Healthy, long Desired, st
         var selector = LabelSelector.From(budget.At("spec", "selector"));
         var pods = store.List(Kinds.Pod, @namespace).Objects.Where(pod => selector.Matches(pod.Labels)).ToList();
         var healthy = pods.Count(pod => !pod.IsDeleting && IsReady(pod.ToNode()));
-        var (most, least) = (budget.At("spec", "maxUnavailable"), budget.At("spec", "minAvailable"));
+        var most = budget.At("spec", "maxUnavailable");
+        var least = budget.At("spec", "minAvailable");
         if (most is null && Whole(least) is { } number)
         {
             return new(pods.Count, healthy, number);

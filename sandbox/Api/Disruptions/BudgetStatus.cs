@@ -18,7 +18,8 @@ internal sealed class BudgetStatus(Store store, TimeProvider time)
             Count(_ => true);
             while (await changes.Changes.WaitToReadAsync(cancellationToken))
             {
-                var (budgets, namespaces) = (new HashSet<string>(StringComparer.Ordinal), new HashSet<string>(StringComparer.Ordinal));
+                var budgets = new HashSet<string>(StringComparer.Ordinal);
+                var namespaces = new HashSet<string>(StringComparer.Ordinal);
                 while (changes.Changes.TryRead(out var change))
                 {
                     if (change.Object.Kind == Kinds.PodDisruptionBudget)

@@ -74,8 +74,10 @@ internal sealed class ManagedFields
     /// <summary>An update: what it changed is its own from now on, and nobody else's.</summary>
     public void Update(FieldManager manager, JsonObject? before, JsonObject after, Schema schema, string time)
     {
-        var (old, now) = (before is null ? null : Owned(before), Owned(after));
-        var (oldSet, nowSet) = (old is null ? new FieldSet() : FieldSet.Of(old, schema), FieldSet.Of(now, schema));
+        var old = before is null ? null : Owned(before);
+        var now = Owned(after);
+        var oldSet = old is null ? new FieldSet() : FieldSet.Of(old, schema);
+        var nowSet = FieldSet.Of(now, schema);
         var changed = nowSet.Minus(oldSet).Union(old is null ? new FieldSet() : FieldSet.Modified(old, now, schema));
         var removed = oldSet.Minus(nowSet);
         if (changed.IsEmpty && removed.IsEmpty)

@@ -20,7 +20,8 @@ internal static class ServerSideApply
         var desiredSet = FieldSet.Of(wanted, schema);
         var merged = FieldMerge.Merge(live, wanted, schema).AsObject();
 
-        var (old, after) = (ManagedFields.Owned(live), ManagedFields.Owned(merged));
+        var old = ManagedFields.Owned(live);
+        var after = ManagedFields.Owned(merged);
         var changed = FieldSet.Of(after, schema).Minus(FieldSet.Of(old, schema)).Union(FieldSet.Modified(old, after, schema));
         var conflicts = managed.Conflicts(manager, changed);
         if (conflicts.Count > 0 && !force)

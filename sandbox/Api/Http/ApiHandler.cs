@@ -22,7 +22,9 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
 
     public async Task HandleAsync(HttpContext context)
     {
-        var (request, response, cancellationToken) = (context.Request, context.Response, context.RequestAborted);
+        var request = context.Request;
+        var response = context.Response;
+        var cancellationToken = context.RequestAborted;
         try
         {
             if (await _discovery.TryAnswerAsync(request, response, cancellationToken))

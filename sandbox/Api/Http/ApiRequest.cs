@@ -18,12 +18,20 @@ internal sealed record ApiRequest(ResourceKind Kind, string? Namespace, string? 
     public Selection Selection => new(LabelSelector.Parse(Query("labelSelector")), FieldSelector.Parse(Kind, Query("fieldSelector")));
 
     /// <summary>Null: not given.</summary>
-    public long? ResourceVersion =>
-        Query("resourceVersion") is { Length: > 0 } text
-            ? long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var version)
-                ? version
-                : throw ApiException.BadRequest($"Invalid value: \"{text}\": resourceVersion is not a number")
-            : null;
+    public long? ResourceVersion
+    {
+        get
+        {
+            if (Query("resourceVersion") is { Length: > 0 } text)
+            {
+                return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var version)
+                    ? version
+                    : throw ApiException.BadRequest($"Invalid value: \"{text}\": resourceVersion is not a number");
+            }
+
+            return null;
+        }
+    }
 
     public WriteOptions WriteOptions(string subresource = "") =>
         new(
@@ -69,7 +77,8 @@ internal sealed record ApiRequest(ResourceKind Kind, string? Namespace, string? 
         string? ns = null;
         if (rest is ["namespaces", var inside, var plural, ..] && plural is not ("status" or "finalize"))
         {
-            (ns, rest) = (inside, rest[2..]);
+            ns = inside;
+            rest = rest[2..];
         }
 
         var kind = kinds.Find(group, version, rest[0]) ?? throw Missing(http.Method, group, version, rest[0]);
@@ -100,8 +109,11 @@ internal sealed record ApiRequest(ResourceKind Kind, string? Namespace, string? 
     {
         var agent = Http.Headers.UserAgent.ToString();
         var end = agent.IndexOfAny(['/', ' ']);
-        return agent.Length == 0 ? "unknown"
-            : end > 0 ? agent[..end]
-            : agent;
+        if (agent.Length == 0)
+        {
+            return "unknown";
+        }
+
+        return end > 0 ? agent[..end] : agent;
     }
 }

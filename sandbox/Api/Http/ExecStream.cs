@@ -31,7 +31,8 @@ internal sealed class ExecStream : IDisposable
     /// <exception cref="ApiException">The request asks for what is not known here, or names no running container.</exception>
     public static async Task ServeAsync(IContainers containers, ApiRequest request, CancellationToken cancellationToken)
     {
-        var (http, sockets) = (request.Http, request.Http.HttpContext.WebSockets);
+        var http = request.Http;
+        var sockets = request.Http.HttpContext.WebSockets;
         var shell = containers.Find(
             request.NamespaceOrNone,
             request.Name!,
@@ -100,13 +101,15 @@ internal sealed class ExecStream : IDisposable
         var buffer = new byte[BufferSize];
         try
         {
-            var (channel, first) = (Input, true);
+            var channel = Input;
+            var first = true;
             while (await _socket.ReceiveAsync(buffer.AsMemory(), running.Token) is { MessageType: not WebSocketMessageType.Close } message)
             {
                 var content = buffer.AsMemory(0, message.Count);
                 if (first && content.Length > 0)
                 {
-                    (channel, content) = (content.Span[0], content[1..]);
+                    channel = content.Span[0];
+                    content = content[1..];
                 }
 
                 first = message.EndOfMessage;

@@ -30,7 +30,8 @@ internal sealed class LogStream(ContainerRun run, TimeProvider time)
             }
         }
 
-        var (tail, limit) = (Number(request, "tailLines", least: 0), Number(request, "limitBytes", least: 1));
+        var tail = Number(request, "tailLines", least: 0);
+        var limit = Number(request, "limitBytes", least: 1);
         var container = request.Query("container") is { Length: > 0 } name ? name : null;
         var run = containers.Run(request.NamespaceOrNone, request.Name!, container, previous: request.Query("previous") is "true" or "1");
         response.ContentType = "text/plain";
@@ -51,9 +52,13 @@ internal sealed class LogStream(ContainerRun run, TimeProvider time)
             return null;
         }
 
-        return !long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-                ? throw ApiException.BadRequest($"{name}=\"{text}\" is not a number")
-            : number >= least ? number
+        if (!long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
+        {
+            throw ApiException.BadRequest($"{name}=\"{text}\" is not a number");
+        }
+
+        return number >= least
+            ? number
             : throw ApiException.InvalidOptions(
                 $"PodLogOptions \"\" is invalid: {name}: Invalid value: {number}: must be greater than or equal to {least}"
             );

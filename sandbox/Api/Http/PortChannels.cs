@@ -27,7 +27,10 @@ internal sealed class PortChannels : IDisposable
 
     private PortChannels(IContainers containers, ApiRequest request, WebSocket socket, int[] ports)
     {
-        (_containers, _request, _socket, _ports) = (containers, request, socket, ports);
+        _containers = containers;
+        _request = request;
+        _socket = socket;
+        _ports = ports;
         _inputs = [.. ports.Select(_ => new Pipe())];
     }
 
@@ -113,13 +116,15 @@ internal sealed class PortChannels : IDisposable
         var buffer = new byte[BufferSize];
         try
         {
-            var (channel, isBegun) = (0, false);
+            var channel = 0;
+            var isBegun = false;
             while (await _socket.ReceiveAsync(buffer.AsMemory(), over.Token) is { MessageType: not WebSocketMessageType.Close } message)
             {
                 var content = buffer.AsMemory(0, message.Count);
                 if (!isBegun && !content.IsEmpty)
                 {
-                    (channel, content) = (content.Span[0], content[1..]);
+                    channel = content.Span[0];
+                    content = content[1..];
                 }
 
                 isBegun = !message.EndOfMessage;

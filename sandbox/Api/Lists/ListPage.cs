@@ -50,7 +50,8 @@ internal sealed record ListPage(IReadOnlyList<StoredObject> Objects, long Revisi
     /// <summary>The state to show; null: the present one.</summary>
     private static long? Wanted(Store store, ListQuery query)
     {
-        var (current, oldest) = (store.Revision, store.Compacted);
+        var current = store.Revision;
+        var oldest = store.Compacted;
         if (query.Continue is { } token)
         {
             return token.Revision switch
@@ -67,8 +68,11 @@ internal sealed record ListPage(IReadOnlyList<StoredObject> Objects, long Revisi
             throw ApiException.TooNew(query.ResourceVersion.Value, current);
         }
 
-        return !query.Exact ? null
-            : query.ResourceVersion < oldest ? throw ApiException.Expired(query.ResourceVersion.Value, oldest + 1)
-            : query.ResourceVersion;
+        if (!query.Exact)
+        {
+            return null;
+        }
+
+        return query.ResourceVersion < oldest ? throw ApiException.Expired(query.ResourceVersion.Value, oldest + 1) : query.ResourceVersion;
     }
 }

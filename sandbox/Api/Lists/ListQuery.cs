@@ -19,7 +19,9 @@ internal sealed record ListQuery(
     /// <exception cref="ApiException">400 or 422: the query asks for what does not go together.</exception>
     public static ListQuery Of(ApiRequest request)
     {
-        var (limit, token, version) = (LimitOf(request), request.Query("continue"), request.ResourceVersion);
+        var limit = LimitOf(request);
+        var token = request.Query("continue");
+        var version = request.ResourceVersion;
         var match = MatchOf(request, version, token);
         if (token is { Length: > 0 } && version > 0)
         {

@@ -29,7 +29,8 @@ internal static class ProtobufBody
         try
         {
             var envelope = Message(body[Magic.Length..], MessageType.Find("runtime.Unknown")!);
-            var (apiVersion, kind) = (envelope.Text("typeMeta", "apiVersion") ?? "", envelope.Text("typeMeta", "kind") ?? "");
+            var apiVersion = envelope.Text("typeMeta", "apiVersion") ?? "";
+            var kind = envelope.Text("typeMeta", "kind") ?? "";
             var type =
                 MessageType.OfKind(apiVersion, kind)
                 ?? throw ApiException.UnsupportedMediaType($"application/json for {kind} of {apiVersion}");
@@ -92,7 +93,8 @@ internal static class ProtobufBody
 
     private static (string Key, JsonNode? Value) Entry(ReadOnlySpan<byte> bytes, MessageField field)
     {
-        var (key, value) = ("", (JsonNode?)null);
+        var key = "";
+        var value = (JsonNode?)null;
         var reader = new WireReader(bytes);
         while (reader.Next() is > 0 and var number)
         {

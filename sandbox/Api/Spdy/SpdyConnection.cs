@@ -47,8 +47,10 @@ internal sealed class SpdyConnection(Stream transport) : IDisposable
         {
             while (await transport.ReadAtLeastAsync(head, FrameHead, throwOnEndOfStream: false, cancellationToken) == FrameHead)
             {
-                var (first, rest) = (BinaryPrimitives.ReadUInt32BigEndian(head), BinaryPrimitives.ReadUInt32BigEndian(head.AsSpan(4)));
-                var (flags, length) = ((byte)(rest >> 24), (int)(rest & 0xffffff));
+                var first = BinaryPrimitives.ReadUInt32BigEndian(head);
+                var rest = BinaryPrimitives.ReadUInt32BigEndian(head.AsSpan(4));
+                var flags = (byte)(rest >> 24);
+                var length = (int)(rest & 0xffffff);
                 if (first >> 31 == 0)
                 {
                     await ReceiveDataAsync((int)first, flags, length, cancellationToken);

@@ -26,7 +26,9 @@ internal sealed class DaemonSetController
 
     public DaemonSetController(IKubernetes client, ClusterView view, TimeProvider time, ILogger logger)
     {
-        (_client, _view, _time) = (client, view, time);
+        _client = client;
+        _view = view;
+        _time = time;
         _loop = new ControllerLoop<V1DaemonSet>(view, view.DaemonSets, time, logger)
             .WokenBy(view.Pods)
             .WokenBy(view.Nodes)

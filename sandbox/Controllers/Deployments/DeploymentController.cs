@@ -26,7 +26,9 @@ internal sealed class DeploymentController
 
     public DeploymentController(IKubernetes client, ClusterView view, TimeProvider time, ILogger logger)
     {
-        (_client, _view, _time) = (client, view, time);
+        _client = client;
+        _view = view;
+        _time = time;
         _loop = new ControllerLoop<V1Deployment>(view, view.Deployments, time, logger).WokenBy(view.Pods).WokenBy(view.Deployments);
     }
 

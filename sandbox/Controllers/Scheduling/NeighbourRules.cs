@@ -15,13 +15,23 @@ internal sealed class NeighbourRules(V1Pod pod, IReadOnlyCollection<V1Node> node
     public string? Against(V1Node node)
     {
         var affinity = pod.Spec.Affinity;
-        return (affinity?.PodAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? []).Any(term => !HasCompany(term, node))
-                ? "node(s) didn't match pod affinity rules"
-            : (affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? []).Any(term => Meant(pod, term, node).Any())
-                ? "node(s) didn't match pod anti-affinity rules"
-            : placed.Any(other => Shuns(other, node)) ? "node(s) didn't satisfy existing pods anti-affinity rules"
-            : Spreads("DoNotSchedule").Any(spread => Skew(spread, node) > spread.MaxSkew)
-                ? "node(s) didn't match pod topology spread constraints"
+        if ((affinity?.PodAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? []).Any(term => !HasCompany(term, node)))
+        {
+            return "node(s) didn't match pod affinity rules";
+        }
+
+        if ((affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? []).Any(term => Meant(pod, term, node).Any()))
+        {
+            return "node(s) didn't match pod anti-affinity rules";
+        }
+
+        if (placed.Any(other => Shuns(other, node)))
+        {
+            return "node(s) didn't satisfy existing pods anti-affinity rules";
+        }
+
+        return Spreads("DoNotSchedule").Any(spread => Skew(spread, node) > spread.MaxSkew)
+            ? "node(s) didn't match pod topology spread constraints"
             : null;
     }
 

@@ -12,11 +12,20 @@ internal static class NodeRules
     /// Why a node is not for a pod, in kube-scheduler's words; null where it is. Taints and selectors:
     /// https://kubernetes.io/docs/concepts/scheduling-eviction/.
     /// </summary>
-    public static string? Against(V1Pod pod, V1Node node) =>
-        node.Spec?.Unschedulable == true && !Tolerates(pod, Cordoned) ? "node(s) were unschedulable"
-        : Untolerated(pod, node) is { } taint ? $"node(s) had untolerated taint {{{taint.Key}: {taint.Value}}}"
-        : !Selects(pod, node) ? "node(s) didn't match Pod's node affinity/selector"
-        : null;
+    public static string? Against(V1Pod pod, V1Node node)
+    {
+        if (node.Spec?.Unschedulable == true && !Tolerates(pod, Cordoned))
+        {
+            return "node(s) were unschedulable";
+        }
+
+        if (Untolerated(pod, node) is { } taint)
+        {
+            return $"node(s) had untolerated taint {{{taint.Key}: {taint.Value}}}";
+        }
+
+        return !Selects(pod, node) ? "node(s) didn't match Pod's node affinity/selector" : null;
+    }
 
     /// <summary>Whether a pod that is there goes on: taints that keep others away do not end it.</summary>
     public static bool MayStay(V1Pod pod, V1Node node) =>
@@ -52,7 +61,8 @@ internal static class NodeRules
 
     private static bool Matches(V1NodeSelectorTerm term, V1Node node)
     {
-        var (labels, fields) = (term.MatchExpressions ?? [], term.MatchFields ?? []);
+        var labels = term.MatchExpressions ?? [];
+        var fields = term.MatchFields ?? [];
 
         // A term that asks for nothing selects no node.
         return labels.Count + fields.Count > 0

@@ -23,7 +23,9 @@ internal sealed class Scheduler
 
     public Scheduler(IKubernetes client, ClusterView view, TimeProvider time, ILogger logger)
     {
-        (_client, _view, _time) = (client, view, time);
+        _client = client;
+        _view = view;
+        _time = time;
         _loop = new ControllerLoop<V1Pod>(view, view.Pods, time, logger).WokenBy(view.Pods).WokenBy(view.Claims).WokenBy(view.Nodes);
     }
 

@@ -21,7 +21,8 @@ internal sealed class EndpointsController
 
     public EndpointsController(IKubernetes client, ClusterView view, TimeProvider time, ILogger logger)
     {
-        (_client, _view) = (client, view);
+        _client = client;
+        _view = view;
         _loop = new ControllerLoop<V1Service>(view, view.Services, time, logger).WokenBy(view.Pods).WokenBy(view.Services);
     }
 
@@ -34,7 +35,8 @@ internal sealed class EndpointsController
             return;
         }
 
-        var (endpoints, slice) = (ServiceEndpoints.Endpoints(service, _view.Pods.All), ServiceEndpoints.Slice(service, _view.Pods.All));
+        var endpoints = ServiceEndpoints.Endpoints(service, _view.Pods.All);
+        var slice = ServiceEndpoints.Slice(service, _view.Pods.All);
         var key = $"{service.Metadata.Uid}";
         var text = KubernetesJson.Serialize(endpoints) + KubernetesJson.Serialize(slice);
         if (_written.GetValueOrDefault(key) == text)
@@ -42,7 +44,8 @@ internal sealed class EndpointsController
             return;
         }
 
-        var (name, @namespace) = (service.Metadata.Name, service.Metadata.NamespaceProperty);
+        var name = service.Metadata.Name;
+        var @namespace = service.Metadata.NamespaceProperty;
         try
         {
             await _client.CoreV1.PatchNamespacedEndpointsAsync(

@@ -24,7 +24,10 @@ internal sealed class StatefulSetController
 
     public StatefulSetController(IKubernetes client, ClusterView view, TimeProvider time, ILogger logger)
     {
-        (_client, _view, _time, _logger) = (client, view, time, logger);
+        _client = client;
+        _view = view;
+        _time = time;
+        _logger = logger;
         _loop = new ControllerLoop<V1StatefulSet>(view, view.StatefulSets, time, logger).WokenBy(view.Pods).WokenBy(view.StatefulSets);
     }
 

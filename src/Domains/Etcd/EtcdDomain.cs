@@ -91,7 +91,9 @@ public sealed class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
     internal EtcdDomain(DomainServices services, KubernetesView view, EtcdEndpoints endpoints, EtcdObserver observer, EtcdExecutor executor)
         : base(services, view)
     {
-        (_endpoints, _observer, _executor) = (endpoints, observer, executor);
+        _endpoints = endpoints;
+        _observer = observer;
+        _executor = executor;
         _detection = new(view);
         _records = new(services.Kubernetes, "");
         _faults = new(services.Time);
@@ -181,15 +183,18 @@ public sealed class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
         // What is not known must not wake anybody.
         var wasSuspended = source.StatusUnread is not null || source.Known is { IsSuspended: true };
         var desired = EtcdDesired.FromRecord(cluster, Services.Owner, source.Repository, record, wasSuspended, NewIncarnation());
-        return desired is null
-            ? null
-            : desired with
-            {
-                RepositoryMode = source.Mode,
-                RepositoryApprovals = source.Approvals,
-                KnownUid = source.Known?.Uid,
-                OperatorNamespace = Services.Namespace,
-            };
+        if (desired is null)
+        {
+            return null;
+        }
+
+        return desired with
+        {
+            RepositoryMode = source.Mode,
+            RepositoryApprovals = source.Approvals,
+            KnownUid = source.Known?.Uid,
+            OperatorNamespace = Services.Namespace,
+        };
     }
 
     /// <summary>The last accepted document stays in force as if it were suspended.</summary>

@@ -157,7 +157,9 @@ public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, Promethe
 
     internal static PrometheusDocument DocumentOf(ClusterKey cluster, FollowedDocument followed)
     {
-        var (location, labels, annotations) = (followed.Location, followed.SortedLabels, followed.SortedAnnotations);
+        var location = followed.Location;
+        var labels = followed.SortedLabels;
+        var annotations = followed.SortedAnnotations;
         var prometheus = new MonitoringDocument(
             cluster,
             location,

@@ -33,9 +33,13 @@ public sealed class PrometheusOptions
     internal ObjectKey? KubeletServiceKey =>
         KubeletService.Split('/') is [{ Length: > 0 } space, { Length: > 0 } name] ? new(space, name) : null;
 
-    internal IEnumerable<string> Errors() =>
-        KubeletService.Length > 0 && KubeletServiceKey is null
-            ? [$"kubeletService: '{KubeletService}' is no namespace and name; write for example kube-system/kubelet"]
-        : KubeletService.Length > 0 && !Enabled ? ["kubeletService: nothing keeps it while prometheus.enabled is false"]
-        : [];
+    internal IEnumerable<string> Errors()
+    {
+        if (KubeletService.Length > 0 && KubeletServiceKey is null)
+        {
+            return [$"kubeletService: '{KubeletService}' is no namespace and name; write for example kube-system/kubelet"];
+        }
+
+        return KubeletService.Length > 0 && !Enabled ? ["kubeletService: nothing keeps it while prometheus.enabled is false"] : [];
+    }
 }

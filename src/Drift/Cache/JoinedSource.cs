@@ -23,7 +23,9 @@ public sealed class JoinedSource<T> : IObjectSource
 
     public JoinedSource(ReflectorFactory reflectors, ApiCollection all, OwnerId owner, CacheContent content, Action<ObjectKey, T?, T> show)
     {
-        (_ownerLabel, _content, _show) = (owner.Label, content, show);
+        _ownerLabel = owner.Label;
+        _content = content;
+        _show = show;
         _names = reflectors.Create<T>(all with { MetadataOnly = true }, Pruning.Name, item => Decide(ObjectKey.From(item), item));
         _owned = content.OwnedObjects
             ? reflectors.Create<T>(all.OwnedBy(owner), Pruning.Whole, item => Decide(ObjectKey.From(item), item))
@@ -86,8 +88,10 @@ public sealed class JoinedSource<T> : IObjectSource
 
     private T? Now(ObjectKey key, T? before)
     {
-        var (names, owned) = (_names.Now, _owned?.Now);
-        var (name, whole) = (names.Objects.GetValueOrDefault(key), owned?.Objects.GetValueOrDefault(key));
+        var names = _names.Now;
+        var owned = _owned?.Now;
+        var name = names.Objects.GetValueOrDefault(key);
+        var whole = owned?.Objects.GetValueOrDefault(key);
         if (name is null)
         {
             // The object was created or deleted just now: the metadata is complete up to its version.

@@ -23,7 +23,8 @@ public sealed class KubernetesCache
     public KubernetesCache(ApiConnection connection, OwnerId owner, CacheOptions options, TimeProvider time, ILoggerFactory loggers)
     {
         var logger = loggers.CreateLogger<KubernetesCache>();
-        (Owner, _options) = (owner, options);
+        Owner = owner;
+        _options = options;
         _reflectors = new(connection.Reader, connection.Liveness, options.MaxAge, time, logger);
         _probe = new(connection.Reader, connection.Liveness, options.MaxAge, time, logger);
     }

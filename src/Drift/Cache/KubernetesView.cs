@@ -174,7 +174,8 @@ public sealed class KubernetesView
     /// <summary>Whether the object exists. One that was deleted is announced as it was last.</summary>
     private bool IsThere(IKubernetesObject<V1ObjectMeta> item)
     {
-        var (@namespace, name) = (item.Metadata.NamespaceProperty, item.Metadata.Name);
+        var @namespace = item.Metadata.NamespaceProperty;
+        var name = item.Metadata.Name;
         return item switch
         {
             V1StatefulSet => StatefulSets.Find(@namespace, name) is not null,

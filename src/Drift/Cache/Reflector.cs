@@ -159,7 +159,8 @@ public sealed partial class Reflector<T>(
                 found[ObjectKey.From(item)] = keep(item);
             }
 
-            (version, next) = (page.Version, page.Continue);
+            version = page.Version;
+            next = page.Continue;
         } while (next is not null);
 
         _resumeAt =
@@ -234,7 +235,8 @@ public sealed partial class Reflector<T>(
             return;
         }
 
-        var (key, kept) = (ObjectKey.From(line.Item), keep(line.Item));
+        var key = ObjectKey.From(line.Item);
+        var kept = keep(line.Item);
         var objects = _copy.Objects;
         _copy = new(line.Type == WatchEventType.Deleted ? objects.Remove(key) : objects.SetItem(key, kept), _resumeAt);
         changed(kept);

@@ -32,7 +32,8 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
     {
         lock (_lock)
         {
-            (_heardAt, _reason) = (time.GetTimestamp(), null);
+            _heardAt = time.GetTimestamp();
+            _reason = null;
         }
     }
 
@@ -40,7 +41,9 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
     {
         lock (_lock)
         {
-            (_open, _pinged, _reason) = (true, protocol.Major >= 2, null);
+            _open = true;
+            _pinged = protocol.Major >= 2;
+            _reason = null;
             _heardAt = time.GetTimestamp();
         }
     }
@@ -60,7 +63,8 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
         {
             // The copy ages from now on.
             _heardAt = time.GetTimestamp() - (long)(Age().TotalSeconds * time.TimestampFrequency);
-            (_open, _reason) = (false, reason ?? _reason);
+            _open = false;
+            _reason = reason ?? _reason;
         }
     }
 

@@ -12,7 +12,8 @@ public sealed class WatchedConfigMap
     /// <param name="changed">Called from any thread when it was added, changed or deleted.</param>
     internal WatchedConfigMap(ReflectorFactory reflectors, string @namespace, string name, Action changed)
     {
-        (Namespace, Name) = (@namespace, name);
+        Namespace = @namespace;
+        Name = name;
         var collection = new ApiCollection(ApiResources.ConfigMaps, @namespace) { FieldSelector = $"metadata.name={name}" };
         _reflector = reflectors.Create<V1ConfigMap>(
             collection,

@@ -16,7 +16,8 @@ public static class ApplyPreparation
     public static JsonArray? PatchOf<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var (git, there) = (ObjectDrift.Fields(rendered)["spec"], ObjectDrift.Fields(live)["spec"]);
+        var git = ObjectDrift.Fields(rendered)["spec"];
+        var there = ObjectDrift.Fields(live)["spec"];
         JsonNode[] steps =
         [
             .. Ports("/spec/ports", git?["ports"], there?["ports"]),

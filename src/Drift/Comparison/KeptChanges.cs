@@ -12,7 +12,8 @@ public static class KeptChanges
     public static T Keep<T>(T rendered, T made, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var (kept, there) = (ObjectDrift.Fields(rendered), ObjectDrift.Fields(live));
+        var kept = ObjectDrift.Fields(rendered);
+        var there = ObjectDrift.Fields(live);
         foreach (var (difference, fact) in ObjectDrift.Differences(made, live, ObjectDrift.Fields(made), there))
         {
             if (fact.Class != DriftClass.Drift || !IsOfSpec(difference.Path))
@@ -33,7 +34,8 @@ public static class KeptChanges
     /// <summary>Returns the outermost field on the way to a removed one that is missing: somebody has removed all of it.</summary>
     private static FieldPath Removed(FieldPath path, JsonNode live)
     {
-        var (node, list) = ((JsonNode?)live, "");
+        var node = (JsonNode?)live;
+        var list = "";
         foreach (var (index, segment) in path.Segments.Index())
         {
             node = segment.Item is { } item ? ListKeys.Find(list, node!.AsArray(), item) : node![segment.Name];

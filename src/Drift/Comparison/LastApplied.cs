@@ -21,7 +21,8 @@ public static class LastApplied
         var applied = live.Metadata.ManagedFields?.FirstOrDefault(entry =>
             entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply", Subresource: null or "" }
         );
-        var (git, there) = (ObjectDrift.Fields(rendered), ObjectDrift.Fields(live));
+        var git = ObjectDrift.Fields(rendered);
+        var there = ObjectDrift.Fields(live);
         if (applied?.FieldsV1 is not JsonElement { ValueKind: JsonValueKind.Object } owned || Owned(owned, there) is not JsonObject last)
         {
             return rendered;

@@ -100,7 +100,8 @@ public sealed class ObjectComparison
             return;
         }
 
-        var (isSelector, isOthers) = (IsSelector(path.Field), _isOthersAsWhole(path));
+        var isSelector = IsSelector(path.Field);
+        var isOthers = _isOthersAsWhole(path);
         foreach (var (name, value) in live.Where(pair => !git.ContainsKey(pair.Key)))
         {
             if ((isSelector && value is JsonValue) || (isOthers && !FieldValues.IsDefault(name, value)))

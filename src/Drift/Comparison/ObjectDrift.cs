@@ -79,7 +79,8 @@ public static class ObjectDrift
         }
 
         var target = $"{rendered.Kind}/{rendered.Metadata.Name}";
-        var (git, there) = (Fields(rendered), Fields(live));
+        var git = Fields(rendered);
+        var there = Fields(live);
         var differences = Differences(rendered, live, git, there)
             .Select(pair =>
                 pair.Fact.Class == DriftClass.Intent && sameDesired ? pair with { Fact = pair.Fact with { Action = NextTimeAction } } : pair
@@ -222,15 +223,23 @@ public static class ObjectDrift
     }
 
     /// <param name="whole">Whether the whole object may be applied now.</param>
-    private static DriftFact Revert((FieldDifference Difference, DriftFact Fact) drift, bool whole) =>
-        whole ? drift.Fact with { Reverts = true }
-        : CanRevertAlone(drift.Difference.Path) && !OwnHashes.Contains(drift.Fact.Path)
-            ? drift.Fact with
-            {
-                Reverts = true,
-                Action = AloneAction,
-            }
-        : drift.Fact with { Action = "reverted together with the rest of the object, which waits" };
+    private static DriftFact Revert((FieldDifference Difference, DriftFact Fact) drift, bool whole)
+    {
+        if (whole)
+        {
+            return drift.Fact with { Reverts = true };
+        }
+
+        if (CanRevertAlone(drift.Difference.Path) && !OwnHashes.Contains(drift.Fact.Path))
+        {
+            return drift.Fact with { Reverts = true, Action = AloneAction };
+        }
+
+        return drift.Fact with
+        {
+            Action = "reverted together with the rest of the object, which waits",
+        };
+    }
 
     /// <summary>
     /// A field of the pod's template comes into force with the rest of it, and an item of a list may have been applied under another key.

@@ -31,20 +31,28 @@ internal sealed class BulkChangeLimit(int limit)
         }
 
         var digest = Digest(changed, left);
-        return approvals.Contains(digest)
-            ? null
-            : new(
-                $"{Counted(changed.Count, left.Count)} at once, more than {limit}",
-                "(limits.clustersChangedAtOnce); none of them follows. If that is meant, "
-                    + $"put the annotation {ClusterDocument.ApprovalAnnotation}: \"{digest}\" on one document of the repository; "
-                    + "it is for just these changes"
-            );
+        if (approvals.Contains(digest))
+        {
+            return null;
+        }
+
+        return new(
+            $"{Counted(changed.Count, left.Count)} at once, more than {limit}",
+            "(limits.clustersChangedAtOnce); none of them follows. If that is meant, "
+                + $"put the annotation {ClusterDocument.ApprovalAnnotation}: \"{digest}\" on one document of the repository; "
+                + "it is for just these changes"
+        );
     }
 
-    private static string Counted(int changed, int left) =>
-        left == 0 ? $"{changed} clusters are changed"
-        : changed == 0 ? $"{left} clusters are no longer defined"
-        : $"{changed} clusters are changed and {left} no longer defined";
+    private static string Counted(int changed, int left)
+    {
+        if (left == 0)
+        {
+            return $"{changed} clusters are changed";
+        }
+
+        return changed == 0 ? $"{left} clusters are no longer defined" : $"{changed} clusters are changed and {left} no longer defined";
+    }
 
     private static string Digest(IEnumerable<ClusterDocument> changed, IEnumerable<ClusterKey> left) =>
         ContentDigest.Compute(

@@ -71,7 +71,8 @@ internal sealed class ClusterSupervisor(
                 known.Desire(document.Key);
             }
 
-            (managed.Last, managed.IsAsked) = (document, true);
+            managed.Last = document;
+            managed.IsAsked = true;
             return true;
         }
     }

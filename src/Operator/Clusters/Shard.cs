@@ -48,7 +48,8 @@ public readonly record struct Shard(int Index, int Of)
             return true;
         }
 
-        var (best, at) = (0UL, 0);
+        var best = 0UL;
+        var at = 0;
         for (var index = 0; index < Of; index++)
         {
             var text = string.Create(CultureInfo.InvariantCulture, $"{index} {cluster}");

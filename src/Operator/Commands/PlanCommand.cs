@@ -93,7 +93,8 @@ internal static class PlanCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var (format, colors) = (parsed.GetRequiredValue(output), color.Read(parsed));
+                var format = parsed.GetRequiredValue(output);
+                var colors = color.Read(parsed);
                 if (parsed.GetValue(revision) is { } proposed)
                 {
                     var isLive = !parsed.GetValue(documentsOnly);

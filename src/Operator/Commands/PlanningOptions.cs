@@ -36,7 +36,11 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         }
 
         var configuration = _configuration.ReadOver(parsed, "", [], isWhole: false);
-        return new(_operator.IsNamed(parsed) ? _operator.Find(parsed, id, configuration.Kubeconfig) : RunningOperator.FromConfiguration(configuration));
+        return new(
+            _operator.IsNamed(parsed)
+                ? _operator.Find(parsed, id, configuration.Kubeconfig)
+                : RunningOperator.FromConfiguration(configuration)
+        );
     }
 
     /// <summary>
@@ -128,16 +132,21 @@ internal sealed class PlanningOptions(ModuleFactory modules)
     /// <summary>
     /// Returns the sections that neither a file nor an operator says anything of. An operator's own file, at its usual place, is complete.
     /// </summary>
-    private List<DomainOptions> FindAssumed(ParseResult parsed) =>
-        HasFile(parsed) && !_configuration.IsNamed(parsed)
-            ? []
-            :
-            [
-                .. modules()
-                    .Select(module => module.Options)
-                    .OfType<DomainOptions>()
-                    .Where(section => !section.Assumed.IsEmpty && !_configuration.Says(parsed, section.Section)),
-            ];
+    private List<DomainOptions> FindAssumed(ParseResult parsed)
+    {
+        if (HasFile(parsed) && !_configuration.IsNamed(parsed))
+        {
+            return [];
+        }
+
+        return
+        [
+            .. modules()
+                .Select(module => module.Options)
+                .OfType<DomainOptions>()
+                .Where(section => !section.Assumed.IsEmpty && !_configuration.Says(parsed, section.Section)),
+        ];
+    }
 
     private static string AsYaml(IEnumerable<DomainOptions> assumed) =>
         string.Concat(

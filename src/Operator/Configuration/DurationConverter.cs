@@ -13,8 +13,13 @@ internal sealed class DurationConverter : IYamlTypeConverter
     public object? ReadYaml(IParser parser, Type type, ObjectDeserializer rootDeserializer)
     {
         var scalar = parser.Consume<Scalar>();
-        return scalar is { Value.Length: 0, Style: ScalarStyle.Plain } ? null
-            : Duration.TryParse(scalar.Value, out var duration) ? duration
+        if (scalar is { Value.Length: 0, Style: ScalarStyle.Plain })
+        {
+            return null;
+        }
+
+        return Duration.TryParse(scalar.Value, out var duration)
+            ? duration
             : throw new YamlException(
                 scalar.Start,
                 scalar.End,

@@ -44,10 +44,15 @@ internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
         }
     }
 
-    private static IEnumerable<string> InEntry(object? entry, string where) =>
-        entry is null ? [$"{where}: is empty; remove it, or say what it is"]
-        : IsSection(entry) ? InLists(entry, $"{where}.")
-        : [];
+    private static IEnumerable<string> InEntry(object? entry, string where)
+    {
+        if (entry is null)
+        {
+            return [$"{where}: is empty; remove it, or say what it is"];
+        }
+
+        return IsSection(entry) ? InLists(entry, $"{where}.") : [];
+    }
 
     private static bool IsSection(object value) =>
         value.GetType() is { IsValueType: false, Namespace: { } room } && room.StartsWith(nameof(GitOpsOperator), StringComparison.Ordinal);

@@ -71,12 +71,33 @@ internal sealed class ExplainedValues(INodeDeserializer inner) : INodeDeserializ
     private static string Allowed(Type expected)
     {
         var type = Nullable.GetUnderlyingType(expected) ?? expected;
-        return type == typeof(bool) ? "write true or false"
-            : type.IsEnum ? $"give one of {string.Join(", ", Enum.GetNames(type).Select(CamelCaseNamingConvention.Instance.Apply))}"
-            : type.IsPrimitive ? "give a number"
-            : IsSingle(type) ? "give a single value"
-            : IsList(type) ? "give a list"
-            : type.IsAssignableTo(typeof(IEnumerable)) ? "give a mapping of names to values"
+        if (type == typeof(bool))
+        {
+            return "write true or false";
+        }
+
+        if (type.IsEnum)
+        {
+            return $"give one of {string.Join(", ", Enum.GetNames(type).Select(CamelCaseNamingConvention.Instance.Apply))}";
+        }
+
+        if (type.IsPrimitive)
+        {
+            return "give a number";
+        }
+
+        if (IsSingle(type))
+        {
+            return "give a single value";
+        }
+
+        if (IsList(type))
+        {
+            return "give a list";
+        }
+
+        return type.IsAssignableTo(typeof(IEnumerable))
+            ? "give a mapping of names to values"
             : $"give a mapping with {string.Join(", ", OptionsOf(type).Order(StringComparer.Ordinal))}";
     }
 

@@ -49,18 +49,32 @@ public sealed class HttpConfiguration
             : null;
 
     /// <summary>Null where there is to be none, or where it would be no port of its own. After any free port comes any other.</summary>
-    internal IPEndPoint? HealthEndpoint =>
-        Endpoint is not { } endpoint || (HealthPort != 0 && HealthPort == endpoint.Port) ? null
-        : (
-            HealthPort != 0 ? HealthPort
-            : endpoint.Port == 0 ? 0
-            : endpoint.Port + 1
-        )
-            is >= 0
-                and <= IPEndPoint.MaxPort
-                and var port
-            ? new(endpoint.Address, port)
-        : null;
+    internal IPEndPoint? HealthEndpoint
+    {
+        get
+        {
+            if (Endpoint is not { } endpoint || (HealthPort != 0 && HealthPort == endpoint.Port))
+            {
+                return null;
+            }
+
+            if (
+                (
+                    HealthPort != 0 ? HealthPort
+                    : endpoint.Port == 0 ? 0
+                    : endpoint.Port + 1
+                )
+                is >= 0
+                    and <= IPEndPoint.MaxPort
+                    and var port
+            )
+            {
+                return new(endpoint.Address, port);
+            }
+
+            return null;
+        }
+    }
 
     /// <param name="bound">Where it listens, with its real port.</param>
     /// <returns>Null where others cannot be told an address.</returns>

@@ -81,9 +81,12 @@ internal static class PlanSettings
         public override IEnumerable<IPropertyDescriptor> GetProperties(Type type, object? container)
         {
             var all = inner.GetProperties(type, container);
-            return type == typeof(OperatorConfiguration) ? all.Where(option => ofOperator.Contains(option.Name))
-                : type == typeof(RepositoryConfiguration) ? all.Where(option => OfRepository.Contains(option.Name))
-                : all;
+            if (type == typeof(OperatorConfiguration))
+            {
+                return all.Where(option => ofOperator.Contains(option.Name));
+            }
+
+            return type == typeof(RepositoryConfiguration) ? all.Where(option => OfRepository.Contains(option.Name)) : all;
         }
     }
 }

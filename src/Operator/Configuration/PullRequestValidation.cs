@@ -91,19 +91,22 @@ internal static class PullRequestValidation
             : Uri.TryCreate(pulls.Api, UriKind.Absolute, out var given) ? given
             : null;
         var name = pulls.Repository.Length == 0 ? implied?.Repository : pulls.Repository;
-        return api is null || name is null
-            ? null
-            : new()
-            {
-                Kind = pulls.Forge,
-                Api = api,
-                Repository = name,
-                TokenFile = pulls.TokenFile.Length > 0 ? pulls.TokenFile : repository.TokenFile,
-                App = pulls.App is { } app ? new(app.Id, app.Installation, app.PrivateKeyFile) : null,
-                Login = pulls.Login,
-                Proxy = repository.Proxy,
-                CaFile = repository.CaFile.Length > 0 ? repository.CaFile : null,
-            };
+        if (api is null || name is null)
+        {
+            return null;
+        }
+
+        return new()
+        {
+            Kind = pulls.Forge,
+            Api = api,
+            Repository = name,
+            TokenFile = pulls.TokenFile.Length > 0 ? pulls.TokenFile : repository.TokenFile,
+            App = pulls.App is { } app ? new(app.Id, app.Installation, app.PrivateKeyFile) : null,
+            Login = pulls.Login,
+            Proxy = repository.Proxy,
+            CaFile = repository.CaFile.Length > 0 ? repository.CaFile : null,
+        };
     }
 
     private static IForgeKind? KindOf(PullRequestConfiguration pulls, IReadOnlyList<IForgeKind> kinds) =>

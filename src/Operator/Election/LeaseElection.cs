@@ -38,7 +38,8 @@ internal sealed partial class LeaseElection(
                 if (lease is not null && lease.Metadata.ResourceVersion != seen?.Metadata.ResourceVersion)
                 {
                     // After the answer: the holder renewed before it.
-                    (seen, seenAt) = (lease, time.GetTimestamp());
+                    seen = lease;
+                    seenAt = time.GetTimestamp();
                     leadership.SeeOtherPage(PageOf(lease));
                 }
 

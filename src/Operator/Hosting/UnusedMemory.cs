@@ -26,10 +26,12 @@ internal static class UnusedMemory
     public static async Task GiveBackAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Interval);
-        var (before, collected) = (GC.GetTotalAllocatedBytes(), 0L);
+        var before = GC.GetTotalAllocatedBytes();
+        var collected = 0L;
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
-            var (allocated, known) = (GC.GetTotalAllocatedBytes(), GC.GetGCMemoryInfo(GCKind.Any));
+            var allocated = GC.GetTotalAllocatedBytes();
+            var known = GC.GetGCMemoryInfo(GCKind.Any);
             var unused = known.TotalCommittedBytes - (known.HeapSizeBytes - known.FragmentedBytes);
             if (allocated - before < Rest && (unused > Worth || allocated - collected > Much))
             {

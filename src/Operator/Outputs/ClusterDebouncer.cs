@@ -65,7 +65,8 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
         lock (_lock)
         {
             var taken = (_clusters, _any);
-            (_clusters, _any) = ([], false);
+            _clusters = [];
+            _any = false;
             return taken;
         }
     }

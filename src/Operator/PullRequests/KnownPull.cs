@@ -55,7 +55,8 @@ internal sealed class KnownPull
     {
         if (IsMuted && !isLocked)
         {
-            (IsMuted, Digest) = (false, null);
+            IsMuted = false;
+            Digest = null;
         }
 
         IsLocked = isLocked;

@@ -33,7 +33,8 @@ internal sealed partial class KnownPulls(string repository, TimeProvider time, I
         try
         {
             await look(known);
-            (known.Error, known.Pause) = (null, null);
+            known.Error = null;
+            known.Pause = null;
         }
         catch (ForgeException error) when (error.RetryAt is not null || error.Kind == ForgeErrorKind.Auth)
         {

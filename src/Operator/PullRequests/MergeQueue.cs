@@ -91,10 +91,15 @@ internal sealed partial class MergeQueue(
     }
 
     /// <summary>Merging is the consent, and it has been given; what is left is what nobody can consent to.</summary>
-    private static CommitState StateOf(Review review) =>
-        review.Verdict is ReviewVerdict.Invalid or ReviewVerdict.Refused ? CommitState.Failure
-        : review.Clusters.Any(cluster => cluster.Error is not null) ? CommitState.Pending
-        : CommitState.Success;
+    private static CommitState StateOf(Review review)
+    {
+        if (review.Verdict is ReviewVerdict.Invalid or ReviewVerdict.Refused)
+        {
+            return CommitState.Failure;
+        }
+
+        return review.Clusters.Any(cluster => cluster.Error is not null) ? CommitState.Pending : CommitState.Success;
+    }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "repository {Repository}: its merge queue cannot be read: {Error}")]
     private partial void LogUnreadable(string repository, string error);

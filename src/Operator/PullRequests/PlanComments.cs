@@ -45,7 +45,8 @@ internal sealed class PlanComments(IForge forge, string start, TimeProvider time
         {
             known.Comment = await FindAsync(number, cancellationToken);
             known.Digest = known.Comment is { } found ? DigestOf(found) : null;
-            (known.Searched, known.CommentSeen) = (true, time.GetUtcNow());
+            known.Searched = true;
+            known.CommentSeen = time.GetUtcNow();
         }
 
         if (known.Digest == comment.Digest)
@@ -75,6 +76,7 @@ internal sealed class PlanComments(IForge forge, string start, TimeProvider time
             known.IsMuted = true;
         }
 
-        (known.Digest, known.CommentSeen) = (comment.Digest, time.GetUtcNow());
+        known.Digest = comment.Digest;
+        known.CommentSeen = time.GetUtcNow();
     }
 }

@@ -35,7 +35,12 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
 
     /// <param name="newest">The cluster's document at the revision that is followed. Null if that has none that can be used.</param>
     /// <param name="commits">The last commit that changed each file.</param>
-    private ClusterProgress Evaluate(ProposedChange change, string followed, ClusterDocument? newest, ImmutableDictionary<string, string> commits)
+    private ClusterProgress Evaluate(
+        ProposedChange change,
+        string followed,
+        ClusterDocument? newest,
+        ImmutableDictionary<string, string> commits
+    )
     {
         if (change.Document is not { } document)
         {
@@ -62,7 +67,13 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         if (AdmissionBlockers.IsOne(report.Blocker?.Rule))
         {
             // Its time has not come, as was said before the merge. Nothing is worse than it was then.
-            return new(change.Cluster, StageOfPostponed(report.Blocker!), report.Summary, Remaining: report.Remaining, Blocker: report.Blocker);
+            return new(
+                change.Cluster,
+                StageOfPostponed(report.Blocker!),
+                report.Summary,
+                Remaining: report.Remaining,
+                Blocker: report.Blocker
+            );
         }
 
         return newest is null || report.Revision == commits.GetValueOrDefault(newest.Location.Path)

@@ -170,7 +170,8 @@ internal sealed partial class PullRequestPass(
             }
         }
 
-        (_resumed, _resumedAt) = (!isAnyMissing, target);
+        _resumed = !isAnyMissing;
+        _resumedAt = target;
     }
 
     private async Task ReviewAsync(PullRequest pull, KnownPull known, string target, CancellationToken cancellationToken)
@@ -214,7 +215,8 @@ internal sealed partial class PullRequestPass(
             return;
         }
 
-        (known.Review, known.Reviewed) = (review, comment.Text);
+        known.Review = review;
+        known.Reviewed = comment.Text;
         var worthAComment = !review.Clusters.IsEmpty || !review.Findings.IsEmpty || review.Blocker is not null;
         var wasMuted = known.IsMuted;
         ForgeException? refusal = null;

@@ -21,9 +21,15 @@ internal sealed record PullRequestSettings(string OperatorId, string Repository,
     public string StatusContext => $"gitops-operator/{OperatorId}/{Repository}";
 
     /// <summary>Why this pull request is not shown live state; null where it is.</summary>
-    public string? Distrust(PullRequest pull) =>
-        pull.FromFork ? "the branch is in another repository, whose author may not write to this one"
-        : TrustedAuthors.Length > 0 && !TrustedAuthors.Contains(pull.Author, StringComparer.OrdinalIgnoreCase)
+    public string? Distrust(PullRequest pull)
+    {
+        if (pull.FromFork)
+        {
+            return "the branch is in another repository, whose author may not write to this one";
+        }
+
+        return TrustedAuthors.Length > 0 && !TrustedAuthors.Contains(pull.Author, StringComparer.OrdinalIgnoreCase)
             ? "its author is not among those whom the operator's configuration trusts"
-        : null;
+            : null;
+    }
 }

@@ -35,7 +35,10 @@ internal sealed class RepositoryMemory(string repository, BudgetAccount account,
     private void Admit(string revision, DesiredState state)
     {
         var defined = state.Documents.Select(document => document.Key).Where(key => !clusters.IsOfAnotherShard(key)).ToHashSet();
-        var managed = clusters.ListByRepository(repository).Keys.Union(clusters.RunningFrom(repository).Select(running => running.Key)).ToHashSet();
+        var managed = clusters
+            .ListByRepository(repository)
+            .Keys.Union(clusters.RunningFrom(repository).Select(running => running.Key))
+            .ToHashSet();
 
         // A cluster whose document is gone keeps its loop and its objects.
         var needed = state.Bytes + (defined.Union(managed).Count() * BytesPerCluster);

@@ -269,19 +269,24 @@ internal sealed class RevisionHandover(
     }
 
     /// <summary>What a cluster follows while it waits for its wave; null where no revision is known that has it.</summary>
-    private static SourcedDocument? InForce(SourcedDocument newest, HeldCluster waiting) =>
-        waiting.Document is not var (document, source)
-            ? null
-            : new(
-                // What people say about the live cluster, such as an approval, waits for no wave.
-                document.WithAnswersOf(newest.Document),
-                newest.Source with
-                {
-                    Commit = source.Commit,
-                    PartCommits = source.PartCommits,
-                    Held = waiting.Why,
-                }
-            );
+    private static SourcedDocument? InForce(SourcedDocument newest, HeldCluster waiting)
+    {
+        if (waiting.Document is not var (document, source))
+        {
+            return null;
+        }
+
+        return new(
+            // What people say about the live cluster, such as an approval, waits for no wave.
+            document.WithAnswersOf(newest.Document),
+            newest.Source with
+            {
+                Commit = source.Commit,
+                PartCommits = source.PartCommits,
+                Held = waiting.Why,
+            }
+        );
+    }
 
     private bool IsTaken(SourcedDocument followed, ClusterOwners owners)
     {

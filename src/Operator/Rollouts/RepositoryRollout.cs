@@ -92,7 +92,8 @@ internal sealed class RepositoryRollout(string repository, Waves waves, Reposito
             .ToImmutableDictionary(cluster => cluster.Key, cluster => cluster.Outcome)
             // What they were before they began is no news once they have.
             .SetItems(plan.Begins.Select(cluster => KeyValuePair.Create(cluster, ClusterOutcome.UnderWay)));
-        (_rollout, _plan) = (plan.Rollout, plan);
+        _rollout = plan.Rollout;
+        _plan = plan;
         return plan.Held.ToDictionary(held => held.Key, held => new HeldCluster(held.Value, InForce(held.Key)));
 
         RolloutCluster Judge(ClusterDocument document)

@@ -52,7 +52,8 @@ internal sealed record Rollout
     /// <summary>What <see cref="Write"/> wrote; a line that says nothing known is left out.</summary>
     public static Rollout Read(string text)
     {
-        var (@base, revision) = ((string?)null, "");
+        var @base = (string?)null;
+        var revision = "";
         var begun = ImmutableSortedDictionary.CreateBuilder<ClusterKey, RolloutStart>();
         var former = ImmutableSortedDictionary.CreateBuilder<ClusterKey, string>();
         foreach (var line in text.Split('\n'))

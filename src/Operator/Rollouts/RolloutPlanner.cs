@@ -253,10 +253,18 @@ internal static class RolloutPlanner
         public bool IsUnderWay => !IsPending && !IsDone && start is { IsDone: false } && cluster.Outcome == ClusterOutcome.UnderWay;
 
         /// <summary>When it will have been healthy for long enough; null where it is not healthy.</summary>
-        public DateTimeOffset? DoneAt =>
-            IsPending || ProvesNothing || cluster.Outcome != ClusterOutcome.Healthy ? null
-            : start!.To == start.From ? now
-            : Latest(cluster.Since ?? now, start.At) + soak;
+        public DateTimeOffset? DoneAt
+        {
+            get
+            {
+                if (IsPending || ProvesNothing || cluster.Outcome != ClusterOutcome.Healthy)
+                {
+                    return null;
+                }
+
+                return start!.To == start.From ? now : Latest(cluster.Since ?? now, start.At) + soak;
+            }
+        }
 
         public bool IsDone =>
             !IsPending && !ProvesNothing && (start!.IsDone || DoneAt <= now || cluster.Outcome == ClusterOutcome.SwitchedOff);

@@ -14,7 +14,8 @@ internal sealed class OperatorState
 
     public OperatorState(LeadershipState leadership, KnownRepositories repositories)
     {
-        (Leadership, Repositories) = (leadership, repositories);
+        Leadership = leadership;
+        Repositories = repositories;
 
         // Before anybody else hears of the poll: what was found in documents is a part of their clusters' reports.
         repositories.Polled += repository => Clusters.SetFindings(repository, repositories[repository].Report.Findings);

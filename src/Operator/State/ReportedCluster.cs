@@ -20,7 +20,9 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
                 .Report.Findings.Where(finding => finding.Subject is not null)
                 .ToLookup(finding => finding.Subject!.Value);
             all.AddRange(
-                state.Clusters.ListByRepository(repository.Name).Select(report => new ReportedCluster(repository.Name, repository.Links, report))
+                state
+                    .Clusters.ListByRepository(repository.Name)
+                    .Select(report => new ReportedCluster(repository.Name, repository.Links, report))
             );
             var notLookedAt = state.Clusters.NotLookedAt(repository.Name);
             all.AddRange(

@@ -131,7 +131,8 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
     {
         if (!_isMessageBegun && !part.IsEmpty)
         {
-            (_channel, part) = (part.Span[0], part[1..]);
+            _channel = part.Span[0];
+            part = part[1..];
             if (_channel > Error)
             {
                 throw new IOException($"port-forwarding uses channel {_channel}, which is not known here");

@@ -55,7 +55,8 @@ public sealed class StepTurns(int most, TimeProvider? time = null)
 
         internal Turn(SemaphoreSlim free, bool hasWaited, TimeProvider? time)
         {
-            (_free, HasWaited) = (free, hasWaited);
+            _free = free;
+            HasWaited = hasWaited;
             _end = time?.CreateTimer(_ => End(), state: null, Longest, Timeout.InfiniteTimeSpan);
         }
 

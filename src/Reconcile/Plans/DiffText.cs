@@ -66,7 +66,8 @@ public static class DiffText
 
     private static int MaxRun(string line)
     {
-        var (longest, run) = (0, 0);
+        var longest = 0;
+        var run = 0;
         foreach (var letter in line)
         {
             run = letter == '`' ? run + 1 : 0;

@@ -124,7 +124,8 @@ public sealed partial class ClusterObjects : ISelectableObjects
             ),
         ];
         ICachedKind[] namespaces = _namespaces is null ? [] : [_namespaces];
-        (_all, _onlyNamespaces) = (cache.Together([.. namespaces, .. _kinds]), cache.Together(namespaces));
+        _all = cache.Together([.. namespaces, .. _kinds]);
+        _onlyNamespaces = cache.Together(namespaces);
 
         void Changed()
         {

@@ -10,7 +10,8 @@ public static class ByteSize
     /// <summary>Formats a size with two or three digits: <c>24Mi</c>, <c>1.5Gi</c>.</summary>
     public static string Text(long bytes)
     {
-        var (size, unit) = ((double)bytes, 0);
+        var size = (double)bytes;
+        var unit = 0;
         for (; size >= 1024 && unit < Units.Length - 1; unit++)
         {
             size /= 1024;

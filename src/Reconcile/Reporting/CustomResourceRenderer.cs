@@ -15,26 +15,31 @@ namespace GitOpsOperator.Reconcile.Reporting;
 public static class CustomResourceRenderer
 {
     /// <summary>Renders the object with the spec from git. Returns null if the report does not contain the spec.</summary>
-    public static CustomObject? Render(ClusterReport report, ProjectedKind kind, OwnerId owner, string repository) =>
-        report.Spec is not { } spec
-            ? null
-            : new()
+    public static CustomObject? Render(ClusterReport report, ProjectedKind kind, OwnerId owner, string repository)
+    {
+        if (report.Spec is not { } spec)
+        {
+            return null;
+        }
+
+        return new()
+        {
+            ApiVersion = ProjectedKind.ApiVersion,
+            Kind = kind.Name,
+            Metadata = new()
             {
-                ApiVersion = ProjectedKind.ApiVersion,
-                Kind = kind.Name,
-                Metadata = new()
+                Name = report.Cluster.Name,
+                NamespaceProperty = report.Cluster.Namespace,
+                Labels = new Dictionary<string, string> { [ObjectLabels.Owner] = owner.Label },
+                Annotations = new Dictionary<string, string>
                 {
-                    Name = report.Cluster.Name,
-                    NamespaceProperty = report.Cluster.Namespace,
-                    Labels = new Dictionary<string, string> { [ObjectLabels.Owner] = owner.Label },
-                    Annotations = new Dictionary<string, string>
-                    {
-                        [ObjectLabels.RepositoryAnnotation] = repository,
-                        [ObjectLabels.PathAnnotation] = report.Path ?? "",
-                    },
+                    [ObjectLabels.RepositoryAnnotation] = repository,
+                    [ObjectLabels.PathAnnotation] = report.Path ?? "",
                 },
-                Spec = JsonNode.Parse(spec)!.AsObject(),
-            };
+            },
+            Spec = JsonNode.Parse(spec)!.AsObject(),
+        };
+    }
 
     /// <summary>Renders the status, with conditions as defined by Kubernetes' API conventions ("Typical status properties").</summary>
     /// <param name="before">The live object, for the times at which conditions last changed.</param>

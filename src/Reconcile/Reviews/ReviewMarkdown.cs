@@ -67,7 +67,8 @@ public static class ReviewMarkdown
         }
 
         var all = review.Clusters.Length;
-        var (withoutRow, withoutDetails) = (Count(byGravity[rows..]), Count(byGravity[details..]));
+        var withoutRow = Count(byGravity[rows..]);
+        var withoutDetails = Count(byGravity[details..]);
         text.Append(
             rows < byGravity.Length
                 ? $"\n{withoutRow} of {all} changed clusters are in no row, and {withoutDetails} have no details: a comment has room for "

@@ -46,7 +46,9 @@ internal static class RiskMessages
             yield break;
         }
 
-        var (before, after, lowest) = (figures[0].Before, figures[^1].After, figures.Min(figure => figure.After));
+        var before = figures[0].Before;
+        var after = figures[^1].After;
+        var lowest = figures.Min(figure => figure.After);
 
         // A restarted member is back before the next step, and after the last.
         var ends = plan.Summary is { Restart: > 0, Add: 0, Remove: 0 } ? before : after;

@@ -40,17 +40,31 @@ public static partial class PodMessages
         }
 
         // A process that ends at start is running, has ended and waits by turns; how it ended is true of all three.
-        return EndOf(container) is { } end ? DescribeTermination(end)
-            : container?.State?.Waiting is { Reason: { Length: > 0 } } waiting ? Words(waiting, ImageOf(pod, container.Name))
-            : pod.Status?.InitContainerStatuses?.FirstOrDefault(status =>
+        if (EndOf(container) is { } end)
+        {
+            return DescribeTermination(end);
+        }
+
+        if (container?.State?.Waiting is { Reason: { Length: > 0 } } waiting)
+        {
+            return Words(waiting, ImageOf(pod, container.Name));
+        }
+
+        if (
+            pod.Status?.InitContainerStatuses?.FirstOrDefault(status =>
                 EndOf(status) is not null || status.State?.Waiting?.Message is not null
-            )
-                is { } initial
-                ? $"init container {initial.Name}: "
-                    + (EndOf(initial) is { } failed ? DescribeTermination(failed) : Words(initial.State.Waiting, ImageOf(pod, initial.Name)))
-            : pod.Status?.Conditions?.FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" })
+            ) is
+            { } initial
+        )
+        {
+            return $"init container {initial.Name}: "
+                + (EndOf(initial) is { } failed ? DescribeTermination(failed) : Words(initial.State.Waiting, ImageOf(pod, initial.Name)));
+        }
+
+        return
+            pod.Status?.Conditions?.FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" })
                 is { Message: { Length: > 0 } unscheduled }
-                ? $"no node takes its pod: {Cut(unscheduled)}"
+            ? $"no node takes its pod: {Cut(unscheduled)}"
             : null;
     }
 
@@ -74,24 +88,36 @@ public static partial class PodMessages
     public static string ErrorIn(string words)
     {
         var lines = words.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        return lines.FirstOrDefault(SaysError().IsMatch) is { } error ? Cut(Plain(error))
-            : lines.Any(line => line.StartsWith("--", StringComparison.Ordinal))
-                ? "it does not take its arguments and shows its help; its log begins with the reason (kubectl logs --previous)"
+        if (lines.FirstOrDefault(SaysError().IsMatch) is { } error)
+        {
+            return Cut(Plain(error));
+        }
+
+        return lines.Any(line => line.StartsWith("--", StringComparison.Ordinal))
+            ? "it does not take its arguments and shows its help; its log begins with the reason (kubectl logs --previous)"
             : Cut(Plain(lines.LastOrDefault() ?? ""));
     }
 
     private static string DescribeTermination(V1ContainerStateTerminated end)
     {
         var how = string.Create(CultureInfo.InvariantCulture, $"its process ended with {end.ExitCode}");
-        return end.Reason is { Length: > 0 } reason and not "Error" ? $"{how}, {reason}"
-            : end.Message is { Length: > 0 } words ? $"{how}: {ErrorIn(words)}"
-            : how;
+        if (end.Reason is { Length: > 0 } reason and not "Error")
+        {
+            return $"{how}, {reason}";
+        }
+
+        return end.Message is { Length: > 0 } words ? $"{how}: {ErrorIn(words)}" : how;
     }
 
-    private static string Words(V1ContainerStateWaiting waiting, string? image) =>
-        waiting.Reason is "ErrImagePull" or "ImagePullBackOff" ? $"ErrImagePull: image {image} cannot be pulled"
-        : waiting.Message is { Length: > 0 } message ? $"{waiting.Reason}: {Cut(message)}"
-        : waiting.Reason;
+    private static string Words(V1ContainerStateWaiting waiting, string? image)
+    {
+        if (waiting.Reason is "ErrImagePull" or "ImagePullBackOff")
+        {
+            return $"ErrImagePull: image {image} cannot be pulled";
+        }
+
+        return waiting.Message is { Length: > 0 } message ? $"{waiting.Reason}: {Cut(message)}" : waiting.Reason;
+    }
 
     private static string? ImageOf(V1Pod pod, string container) =>
         (pod.Spec?.InitContainers ?? []).Concat(pod.Spec?.Containers ?? []).FirstOrDefault(one => one.Name == container)?.Image;

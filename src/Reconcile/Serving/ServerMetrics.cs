@@ -27,7 +27,8 @@ public sealed class ServerMetrics
     {
         var metrics = new ServerMetrics();
         var buffer = new byte[4 * MaxLineLength];
-        var (filled, isTooLong) = (0, false);
+        var filled = 0;
+        var isTooLong = false;
         for (long all = 0; all < longest; )
         {
             var read = await text.ReadAsync(buffer.AsMemory(filled), cancellationToken);

@@ -84,7 +84,8 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
 
     private void CheckPair()
     {
-        var (hasCertificate, hasKey) = (IsGiven("cert") || IsGiven("certFile"), IsGiven("keySecret") || IsGiven("keyFile"));
+        var hasCertificate = IsGiven("cert") || IsGiven("certFile");
+        var hasKey = IsGiven("keySecret") || IsGiven("keyFile");
         if (!hasCertificate && IsGiven("keySecret"))
         {
             Error("keySecret", "a key needs its certificate; give cert: {secret: {name: …, key: …}}");
@@ -148,7 +149,8 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
             }
         }
 
-        var (least, most) = (Array.IndexOf(Versions, Text("minVersion") ?? ""), Array.IndexOf(Versions, Text("maxVersion") ?? ""));
+        var least = Array.IndexOf(Versions, Text("minVersion") ?? "");
+        var most = Array.IndexOf(Versions, Text("maxVersion") ?? "");
         if (program.IsProbed && most is 0 or 1)
         {
             Error("maxVersion", "the kubelet's probes speak TLS 1.2 and later, and the pods would never be ready; give TLS12 or TLS13");

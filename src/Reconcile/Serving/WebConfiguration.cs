@@ -20,13 +20,15 @@ public static class WebConfiguration
     /// <param name="folder">Folder in the container for the file and those that it refers to.</param>
     public static PodFile? Render(SpecNode spec, string folder)
     {
-        var (tls, http) = (spec["web"]["tlsConfig"], spec["web"]["httpConfig"]);
+        var tls = spec["web"]["tlsConfig"];
+        var http = spec["web"]["httpConfig"];
         if (tls.IsBlank && http.IsBlank)
         {
             return null;
         }
 
-        var (text, entries) = (new ConfigMapping(), new NamedEntries(folder));
+        var text = new ConfigMapping();
+        var entries = new NamedEntries(folder);
         if (!tls.IsBlank)
         {
             text.Add("tls_server_config", ServerTls.Render(tls, "web.tlsConfig", entries));
@@ -46,7 +48,8 @@ public static class WebConfiguration
     {
         var rendered = new ConfigMapping();
         rendered.Copy("http2", http["http2"]);
-        var (given, headers) = (http["headers"], new ConfigMapping());
+        var given = http["headers"];
+        var headers = new ConfigMapping();
         headers.CopyNonEmpty("Content-Security-Policy", given["contentSecurityPolicy"]);
         headers.CopyNonEmpty("Strict-Transport-Security", given["strictTransportSecurity"]);
         AddLower("X-Content-Type-Options", "xContentTypeOptions");

@@ -19,9 +19,12 @@ public sealed record ApprovalLive(int Used, ImmutableArray<string> Effects)
     {
         try
         {
-            return text is null ? None
-                : JsonSerializer.Deserialize<ApprovalLive>(text) is { Effects.IsDefault: false } read ? read
-                : None;
+            if (text is null)
+            {
+                return None;
+            }
+
+            return JsonSerializer.Deserialize<ApprovalLive>(text) is { Effects.IsDefault: false } read ? read : None;
         }
         catch (JsonException)
         {

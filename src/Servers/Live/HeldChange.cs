@@ -20,9 +20,12 @@ public sealed record HeldChange(string Change, ReviewedPlan Reviewed)
     {
         try
         {
-            return text is null ? null
-                : JsonSerializer.Deserialize<HeldChange>(text) is { Change: not null, Reviewed: not null } held ? held
-                : null;
+            if (text is null)
+            {
+                return null;
+            }
+
+            return JsonSerializer.Deserialize<HeldChange>(text) is { Change: not null, Reviewed: not null } held ? held : null;
         }
         catch (JsonException)
         {

@@ -13,7 +13,8 @@ internal static class LossRules
 {
     public static Decision<ServerStep>? NeedsApproval(ServerComparison context)
     {
-        var (losses, approval) = (context.Losses, context.Live.Approval);
+        var losses = context.Losses;
+        var approval = context.Live.Approval;
         if (losses.All(loss => approval.Effects.Contains(loss.Name)))
         {
             return null;

@@ -7,14 +7,19 @@ namespace GitOpsOperator.Servers.Planning;
 /// <summary>Is this ours, and is it known what is desired?</summary>
 internal static class SafetyRules
 {
-    public static Refused? ForeignObjects(ServerComparison context) =>
-        context.Live.Foreign.IsEmpty
-            ? null
-            : new(
-                ReconcileBlockers.ForeignObjects,
-                $"objects with this {context.Words.Name}'s names belong to someone else: {string.Join(", ", context.Live.Foreign)}",
-                ReconcileBlockers.ForeignObjectsRemediation
-            );
+    public static Refused? ForeignObjects(ServerComparison context)
+    {
+        if (context.Live.Foreign.IsEmpty)
+        {
+            return null;
+        }
+
+        return new(
+            ReconcileBlockers.ForeignObjects,
+            $"objects with this {context.Words.Name}'s names belong to someone else: {string.Join(", ", context.Live.Foreign)}",
+            ReconcileBlockers.ForeignObjectsRemediation
+        );
+    }
 
     /// <summary>Two operators that act on one StatefulSet restart its pods for ever.</summary>
     public static Blocked? OtherOperator(ServerComparison context) => context.OtherOperatorBlocker is { } blocker ? new(blocker) : null;

@@ -74,7 +74,9 @@ internal static class SuspectRules
         [
             .. context
                 .PartsOf(files)
-                .Where(part => before?.GetValueOrDefault(part.Key) != part.Value && context.Live.GetPostponementReason(part.Key, part.Value) is null),
+                .Where(part =>
+                    before?.GetValueOrDefault(part.Key) != part.Value && context.Live.GetPostponementReason(part.Key, part.Value) is null
+                ),
         ];
     }
 }

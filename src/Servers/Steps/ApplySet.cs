@@ -26,7 +26,8 @@ public abstract partial record ServerStep
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
-            var (objects, rendered) = (execution.Objects, execution.Rendering.StatefulSet(Shard, Replicas));
+            var objects = execution.Objects;
+            var rendered = execution.Rendering.StatefulSet(Shard, Replicas);
             await (
                 OnEachNode
                     ? objects.ApplyAsync(objects.Kinds.DaemonSets, NodeSet.ToDaemonSet(rendered), cancellationToken)
@@ -52,7 +53,8 @@ public abstract partial record ServerStep
 
         private string Sentence(ServersLive before)
         {
-            var (kind, name) = (OnEachNode ? NodeSet.Kind : "StatefulSet", before.Names.Shard(Shard));
+            var kind = OnEachNode ? NodeSet.Kind : "StatefulSet";
+            var name = before.Names.Shard(Shard);
             if (!IsNew)
             {
                 return $"bring {kind} {name} up to date, {Count()}";

@@ -261,10 +261,18 @@ public abstract class ServerComparison
     }
 
     /// <summary>What every process is to load. Null while something else is about to be published.</summary>
-    public ServerFiles? FilesToLoad =>
-        FilesToPublish is { } files && IsPublished(files) ? files
-        : Live.Confirmed is { } confirmed && IsPublished(confirmed) ? confirmed
-        : null;
+    public ServerFiles? FilesToLoad
+    {
+        get
+        {
+            if (FilesToPublish is { } files && IsPublished(files))
+            {
+                return files;
+            }
+
+            return Live.Confirmed is { } confirmed && IsPublished(confirmed) ? confirmed : null;
+        }
+    }
 
     /// <summary>What git says is in force and remembered, with everything that belongs to it.</summary>
     public bool IsConfirmed => Live.Confirmed?.Digest == DesiredFiles!.Digest && IsReached && !IsMoreToRemember;

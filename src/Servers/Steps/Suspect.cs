@@ -13,7 +13,8 @@ public abstract partial record ServerStep
 
         public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
-            var (now, known) = (execution.Time.GetUtcNow(), execution.Live.Suspects.ByName);
+            var now = execution.Time.GetUtcNow();
+            var known = execution.Live.Suspects.ByName;
             var dated = Parts.ByName.Where(part => known.GetValueOrDefault(part.Key) != part.Value);
             return execution.RememberAsync(
                 execution.Live with

@@ -41,7 +41,8 @@ public abstract partial record ServerStep
                 [ObjectLabels.Owner] = execution.Desired.Owner.Label,
                 [ObjectLabels.Member] = name,
             };
-            var (objects, key) = (execution.Objects, execution.Key(name));
+            var objects = execution.Objects;
+            var key = execution.Key(name);
             if (!OnEachNode)
             {
                 var replicas = execution.Live.Shard(Shard)?.Set?.Replicas ?? 0;

@@ -42,7 +42,9 @@ public static class ConfigParser
     /// <exception cref="YamlException">It is not well-formed.</exception>
     private static void EnsureShallow(string text)
     {
-        var (events, open, texts) = (new YamlEvents(text), new Stack<(bool IsMapping, bool AtKey)>(), new HashSet<string>());
+        var events = new YamlEvents(text);
+        var open = new Stack<(bool IsMapping, bool AtKey)>();
+        var texts = new HashSet<string>();
         while (events.Advance())
         {
             var current = events.Current;

@@ -37,7 +37,8 @@ public sealed class FieldTable
     {
         var types = ImmutableDictionary.CreateBuilder<string, ImmutableArray<FieldDefinition>>(StringComparer.Ordinal);
         types.AddRange(below?._types ?? ImmutableDictionary<string, ImmutableArray<FieldDefinition>>.Empty);
-        var (name, fields) = ("", ImmutableArray.CreateBuilder<FieldDefinition>());
+        var name = "";
+        var fields = ImmutableArray.CreateBuilder<FieldDefinition>();
         while (reader.ReadLine() is { } line)
         {
             if (line.StartsWith(' '))
@@ -62,7 +63,8 @@ public sealed class FieldTable
     private static FieldDefinition Field(string line, ImmutableArray<TextFormat> formats)
     {
         var afterName = line.IndexOf(' ', StringComparison.Ordinal);
-        var (name, rest) = (line[..afterName], line[(afterName + 1)..]);
+        var name = line[..afterName];
+        var rest = line[(afterName + 1)..];
         var equals = rest.IndexOf(" = ", StringComparison.Ordinal);
         var type = TypeOf(equals < 0 ? rest : rest[..equals], formats);
         return new(name.TrimEnd('!'), type, name.EndsWith('!'), equals < 0 ? null : rest[(equals + 3)..]);

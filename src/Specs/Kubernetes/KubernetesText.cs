@@ -39,7 +39,8 @@ internal static partial class KubernetesText
     /// <summary>Reads <c>ADDRESS/BITS</c>. The address may have more bits set than that.</summary>
     public static bool TryReadRange(string text, out IPAddress address, out int bits)
     {
-        (address, bits) = (IPAddress.None, 0);
+        address = IPAddress.None;
+        bits = 0;
         var slash = text.IndexOf('/', StringComparison.Ordinal);
         if (slash < 0 || !IsAddress(text[..slash]))
         {

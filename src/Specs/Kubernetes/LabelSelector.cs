@@ -24,7 +24,8 @@ public readonly record struct LabelSelector(SpecNode Selector)
 
         foreach (var expression in Selector["matchExpressions"].Items)
         {
-            var (label, operation) = (expression["key"].Text ?? "", expression["operator"].Text);
+            var label = expression["key"].Text ?? "";
+            var operation = expression["operator"].Text;
             var values = expression["values"].Texts.ToImmutableArray();
             var value = labels.GetValueOrDefault(label);
             var (matches, condition) = operation switch

@@ -101,11 +101,17 @@ internal static class SchedulingFaults
             DocumentRules.FieldValue
         );
 
-    private static IEnumerable<StructureFault> OfPeer(YamlMapping peer) =>
-        peer.Entries.Count == 0 ? [StructureFault.Value(peer, "podSelector", "nobody is named; give a selector, {} for all, or an ipBlock")]
-        : peer["ipBlock"] is YamlMapping && peer.Entries.Count > 1
+    private static IEnumerable<StructureFault> OfPeer(YamlMapping peer)
+    {
+        if (peer.Entries.Count == 0)
+        {
+            return [StructureFault.Value(peer, "podSelector", "nobody is named; give a selector, {} for all, or an ipBlock")];
+        }
+
+        return peer["ipBlock"] is YamlMapping && peer.Entries.Count > 1
             ? [StructureFault.Value(peer, "ipBlock", "stands alone; give pods as an entry of their own")]
-        : [];
+            : [];
+    }
 
     /// <summary>Checks that the exceptions of an address range lie within it.</summary>
     private static IEnumerable<StructureFault> OfExceptions(YamlMapping block)
@@ -131,7 +137,8 @@ internal static class SchedulingFaults
 
     private static bool IsWithin(IPAddress address, IPAddress of, int bits)
     {
-        var (left, right) = (address.GetAddressBytes(), of.GetAddressBytes());
+        var left = address.GetAddressBytes();
+        var right = of.GetAddressBytes();
         return left.Length == right.Length
             && Enumerable.Range(0, bits).All(bit => ((left[bit / 8] ^ right[bit / 8]) & (0x80 >> (bit % 8))) == 0);
     }
@@ -145,7 +152,8 @@ internal static class SchedulingFaults
 
     private static IEnumerable<StructureFault> OfToleration(YamlMapping toleration)
     {
-        var (comparison, value) = (toleration["operator"].TextOf(), toleration["value"].TextOf() ?? "");
+        var comparison = toleration["operator"].TextOf();
+        var value = toleration["value"].TextOf() ?? "";
         if (toleration["key"].TextOf() is null or "" && comparison != "Exists")
         {
             yield return StructureFault.Value(toleration, "operator", "without a key it has to be Exists, which tolerates every taint");

@@ -56,10 +56,18 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
         };
 
     /// <summary>A quantity (<c>500m</c>, <c>1.5</c>) as a number; null where it is none.</summary>
-    public double? Quantity =>
-        IsNumber ? _element.GetDouble()
-        : Specs.Quantity.TryParse(Text, out var quantity) ? quantity.Approximate
-        : null;
+    public double? Quantity
+    {
+        get
+        {
+            if (IsNumber)
+            {
+                return _element.GetDouble();
+            }
+
+            return Specs.Quantity.TryParse(Text, out var quantity) ? quantity.Approximate : null;
+        }
+    }
 
     public int Count =>
         _element.ValueKind switch

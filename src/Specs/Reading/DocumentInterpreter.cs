@@ -30,8 +30,13 @@ public sealed class DocumentInterpreter(ImmutableArray<DocumentKind> kinds, Docu
             return [(new(null, yaml.Root?.Location ?? partStart, null), yaml.Findings)];
         }
 
-        return root.IsWhole && recognizer.IsList(root) ? ReadItems(root, yaml.Findings, blobId)
-            : root.IsWhole || !recognizer.IsList(root) ? [(Read(root, yaml.Findings, blobId), yaml.Findings)]
+        if (root.IsWhole && recognizer.IsList(root))
+        {
+            return ReadItems(root, yaml.Findings, blobId);
+        }
+
+        return root.IsWhole || !recognizer.IsList(root)
+            ? [(Read(root, yaml.Findings, blobId), yaml.Findings)]
             : [(new(null, root.Location, null), yaml.Findings)];
     }
 
@@ -108,8 +113,8 @@ public sealed class DocumentInterpreter(ImmutableArray<DocumentKind> kinds, Docu
             document.Findings.Error(
                 document.LocationOf("spec"),
                 document.PathOf("spec"),
-                $"cannot be read: {fault.GetType().Name}: {Shown.Shorten(fault.Message, LongestFault)}; undo the last change of this document, "
-                    + "and report it to the maintainers of the operator, which should have named the field",
+                $"cannot be read: {fault.GetType().Name}: {Shown.Shorten(fault.Message, LongestFault)}; undo the last change of this "
+                    + "document, and report it to the maintainers of the operator, which should have named the field",
                 DocumentRules.ReaderFailed
             );
             return null;

@@ -65,7 +65,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     /// <summary>What to tell of a foreign document that people may take for ours; null where nothing.</summary>
     public (string Message, Rule Rule)? Notice(YamlMapping root)
     {
-        var (group, kind) = (GroupOf(TextOf(root, "apiVersion")), TextOf(root, "kind"));
+        var group = GroupOf(TextOf(root, "apiVersion"));
+        var kind = TextOf(root, "kind");
         if (_related.FirstOrDefault(related => related.Group == group && related.Kinds.Contains(kind)) is { } related)
         {
             return ($"{kind} is of {related.Project}, and this operator leaves it alone; {related.WayOver}", DocumentRules.OtherOperator);
@@ -73,13 +74,16 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
 
         if (kinds.FirstOrDefault(known => known.ApiGroup == group && !known.KindsOfGroup.IsEmpty) is { } one)
         {
-            return one.KindsOfGroup.Contains(kind)
-                ? null
-                : (
-                    $"{Shown.Quoted(kind)} is no kind of {group} that this operator knows, and it is left alone; write one of "
-                        + string.Join(", ", one.KindsOfGroup),
-                    DocumentRules.UnknownKind
-                );
+            if (one.KindsOfGroup.Contains(kind))
+            {
+                return null;
+            }
+
+            return (
+                $"{Shown.Quoted(kind)} is no kind of {group} that this operator knows, and it is left alone; write one of "
+                    + string.Join(", ", one.KindsOfGroup),
+                DocumentRules.UnknownKind
+            );
         }
 
         return _ownNames.Contains(kind)

@@ -99,7 +99,8 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         var bytes = 0L;
         foreach (var part in DocumentSplitter.Split(text))
         {
-            var (firstDocument, firstFinding) = (documents.Count, findings.Count);
+            var firstDocument = documents.Count;
+            var firstFinding = findings.Count;
             var needsKind = _recognizer.NeedsKind(part.Text);
             var yaml = YamlDocument.Read(file.Path, part, limits, root => _recognizer.IsForeign(root, needsKind));
             var size = MemoryEstimate.ForDocument(yaml.Root);

@@ -8,7 +8,8 @@ public static class UnclosedGroup
 {
     public static bool In(string regex)
     {
-        var (groups, inClass) = (0, false);
+        var groups = 0;
+        var inClass = false;
         for (var i = 0; i < regex.Length; i++)
         {
             switch (regex[i])

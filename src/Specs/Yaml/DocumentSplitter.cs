@@ -26,7 +26,9 @@ public static class DocumentSplitter
 
     private static void Walk(string file, Action<int, int, int> part)
     {
-        var (start, firstLine, hasContent) = (0, 1, false);
+        var start = 0;
+        var firstLine = 1;
+        var hasContent = false;
         for (int position = 0, line = 1; position < file.Length; line++)
         {
             var end = EndOfLine(file, position);
@@ -36,7 +38,8 @@ public static class DocumentSplitter
                 if (hasContent)
                 {
                     part(start, position, firstLine);
-                    (start, firstLine) = (position, line);
+                    start = position;
+                    firstLine = line;
                 }
 
                 hasContent = true;
@@ -48,7 +51,9 @@ public static class DocumentSplitter
                     part(start, end, firstLine);
                 }
 
-                (start, firstLine, hasContent) = (end, line + 1, false);
+                start = end;
+                firstLine = line + 1;
+                hasContent = false;
             }
             else if (!hasContent)
             {

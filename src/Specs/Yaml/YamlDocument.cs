@@ -24,7 +24,11 @@ public sealed class YamlDocument
 
     private YamlDocument(string path, DocumentSplitter.Part part, ReadingLimits limits, Func<YamlMapping, bool> isForeign)
     {
-        (_path, _text, _lineOffset, _limits, _isForeign) = (path, part.Text, part.FirstLine - 1, limits, isForeign);
+        _path = path;
+        _text = part.Text;
+        _lineOffset = part.FirstLine - 1;
+        _limits = limits;
+        _isForeign = isForeign;
         _events = new(part.Text);
     }
 
@@ -158,7 +162,8 @@ public sealed class YamlDocument
         // Until its end is read the anchor stands for nothing: a structure that holds itself has no end.
         var name = anchored.Anchor.Value;
         _anchors.Remove(name);
-        var (before, deepest) = (_nodes, _deepest);
+        var before = _nodes;
+        var deepest = _deepest;
         _deepest = depth;
         var node = ReadContent(current, depth, location, attach);
         _anchors[name] = new(node, _nodes - before + 1, _deepest - depth);
@@ -282,7 +287,8 @@ public sealed class YamlDocument
 
             if (depth == 0 && _isForeign(mapping))
             {
-                (IsForeign, _stopped) = (true, true);
+                IsForeign = true;
+                _stopped = true;
             }
         }
 

@@ -35,7 +35,8 @@ internal sealed class GitEntry(Repository repository, TreeEntry entry) : SourceE
         return (blob.Sha, content);
     }
 
-    internal static IEnumerable<SourceEntry> List(Repository repository, Tree tree) => tree.Select(entry => new GitEntry(repository, entry));
+    internal static IEnumerable<SourceEntry> List(Repository repository, Tree tree) =>
+        tree.Select(entry => new GitEntry(repository, entry));
 }
 
 /// <summary>The tree of a commit, which is no entry of another one.</summary>

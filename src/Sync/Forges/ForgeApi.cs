@@ -22,7 +22,8 @@ internal sealed class ForgeApi
     /// <param name="network">For tests: what requests are sent through in the end.</param>
     public ForgeApi(ForgeOptions options, ForgeManners manners, TimeProvider time, HttpMessageHandler? network = null)
     {
-        (_options, _manners) = (options, manners);
+        _options = options;
+        _manners = manners;
 
         // Requests have a deadline each, which does not count the time that a write waits for its turn.
         _http = new(new ForgeHttp(options, manners.RateLimitHeaders, time, network ?? ForgeHttp.Network(options)))

@@ -119,8 +119,13 @@ public sealed record RepositoryOptions
         return errors;
     }
 
-    private static IEnumerable<string> SshFile(string option, string? file) =>
-        file is null ? [$"{option} is not given; ssh needs a key and the keys of the hosts that it may trust"]
-        : SshCommand.IsUsable(file) ? []
-        : [$"{option} '{Redaction.Printable(file)}' is no absolute path of plain characters"];
+    private static IEnumerable<string> SshFile(string option, string? file)
+    {
+        if (file is null)
+        {
+            return [$"{option} is not given; ssh needs a key and the keys of the hosts that it may trust"];
+        }
+
+        return SshCommand.IsUsable(file) ? [] : [$"{option} '{Redaction.Printable(file)}' is no absolute path of plain characters"];
+    }
 }

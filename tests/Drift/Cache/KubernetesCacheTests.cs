@@ -100,7 +100,8 @@ public sealed class KubernetesCacheTests
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         await using var world = World.Start(server);
-        var (one, another) = (new KubernetesView(world.Cache), new KubernetesView(world.Cache, secrets: true));
+        var one = new KubernetesView(world.Cache);
+        var another = new KubernetesView(world.Cache, secrets: true);
         await world.RunAsync();
         await Task.WhenAll(one.WaitSyncedAsync(Token), another.WaitSyncedAsync(Token));
 

@@ -245,7 +245,8 @@ public sealed class ReflectorTests
 
         private World(ScriptedApi api, FakeTimeProvider? time)
         {
-            (Api, _time) = (api, time);
+            Api = api;
+            _time = time;
             _connection = Api.Open(MaxAge, _time, _idle);
             Reflector = new(
                 _connection.Reader,

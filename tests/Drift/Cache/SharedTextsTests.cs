@@ -12,7 +12,8 @@ public sealed class SharedTextsTests
     [Fact]
     public void What_two_objects_say_is_kept_once()
     {
-        var (one, other) = (Read("""{"labels":{"app":"etcd \u00e9"}}"""), Read("""{"labels":{"app":"etcd é"}}"""));
+        var one = Read("""{"labels":{"app":"etcd \u00e9"}}""");
+        var other = Read("""{"labels":{"app":"etcd é"}}""");
 
         Assert.Equal("etcd é", one.Labels["app"]);
         Assert.Same(one.Labels["app"], other.Labels["app"]);

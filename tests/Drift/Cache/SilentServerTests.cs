@@ -47,7 +47,8 @@ public sealed class SilentServerTests
     {
         await using var server = await ApiServer.StartAsync(new(), Token);
         var time = new FakeTimeProvider();
-        var (idle, mute) = (new Idle(), new MuteCalls());
+        var idle = new Idle();
+        var mute = new MuteCalls();
         using var connection = ApiConnection.Open(server.ClientConfiguration(), MaxAge, time, [], [mute, idle]);
         var (cache, view) = Watch(connection, time);
         using var stop = new CancellationTokenSource();

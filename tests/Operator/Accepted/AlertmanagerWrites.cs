@@ -35,16 +35,19 @@ internal static partial class AlertmanagerWrites
         using var amtool = new AmtoolCheck("/there/is/none");
         var assembly = new ConfigurationAssembly(amtool, new NamedEntries(text), TimeProvider.System);
         var rendered = await assembly.RenderAsync(document, live: null, cancellationToken);
-        return rendered.Files is not { } files
-            ? []
-            :
-            [
-                AlertmanagerRendering.GoverningService(desired),
-                AlertmanagerRendering.Configuration(desired, files),
-                AlertmanagerRendering.Confirmed(desired, new() { Cluster = document.Key, Confirmed = files }),
-                AlertmanagerRendering.DisruptionBudget(desired),
-                AlertmanagerRendering.StatefulSet(desired, desired.Replicas),
-            ];
+        if (rendered.Files is not { } files)
+        {
+            return [];
+        }
+
+        return
+        [
+            AlertmanagerRendering.GoverningService(desired),
+            AlertmanagerRendering.Configuration(desired, files),
+            AlertmanagerRendering.Confirmed(desired, new() { Cluster = document.Key, Confirmed = files }),
+            AlertmanagerRendering.DisruptionBudget(desired),
+            AlertmanagerRendering.StatefulSet(desired, desired.Replicas),
+        ];
     }
 
     /// <summary>As long as the key of a Secret may be.</summary>

@@ -42,7 +42,8 @@ public sealed partial class ValidateCasesTests
     private static bool IsMet(string expectation, int code, string said)
     {
         var findings = Finding().Matches(said);
-        var (word, rest) = (expectation.Split(' ')[0], expectation[(expectation.IndexOf(' ') + 1)..]);
+        var word = expectation.Split(' ')[0];
+        var rest = expectation[(expectation.IndexOf(' ') + 1)..];
         return word switch
         {
             "clean" => code == 0 && findings.All(finding => finding.Groups["level"].Value != "error"),

@@ -81,7 +81,8 @@ public sealed class KubeletServiceTests
             configure: configuration =>
             {
                 var prometheus = configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single();
-                (prometheus.Enabled, prometheus.KubeletService) = (true, "kube-system/kubelet");
+                prometheus.Enabled = true;
+                prometheus.KubeletService = "kube-system/kubelet";
             }
         );
 

@@ -33,7 +33,8 @@ public sealed class BlockerReferenceTests
             text.Append($"\n### {comments.Summary(group.Key).TrimEnd('.')}\n\n| rule | what it means | remediation |\n|---|---|---|\n");
             foreach (var field in group)
             {
-                var (meaning, remediation) = (comments.Summary(field), comments.Remarks(field));
+                var meaning = comments.Summary(field);
+                var remediation = comments.Remarks(field);
                 Assert.False(meaning.Length == 0 || remediation.Length == 0, $"{group.Key.Name}.{field.Name} says too little");
                 text.Append($"| `{((BlockerRule)field.GetValue(null)!).Id}` | {meaning} | {remediation} |\n");
             }

@@ -114,8 +114,13 @@ internal sealed class ConfigurationReference
             _ => $"`{value}`",
         };
 
-    private static string Shown(TimeSpan time) =>
-        time.TotalSeconds % 3600 == 0 && time > TimeSpan.Zero ? $"{time.TotalHours}h"
-        : time.TotalSeconds % 60 == 0 && time > TimeSpan.Zero ? $"{time.TotalMinutes}m"
-        : $"{time.TotalSeconds}s";
+    private static string Shown(TimeSpan time)
+    {
+        if (time.TotalSeconds % 3600 == 0 && time > TimeSpan.Zero)
+        {
+            return $"{time.TotalHours}h";
+        }
+
+        return time.TotalSeconds % 60 == 0 && time > TimeSpan.Zero ? $"{time.TotalMinutes}m" : $"{time.TotalSeconds}s";
+    }
 }

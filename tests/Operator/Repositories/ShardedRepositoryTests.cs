@@ -23,7 +23,8 @@ public sealed class ShardedRepositoryTests : IDisposable
         await using var one = new FollowedRepository("a", _repository, first);
         await using var other = new FollowedRepository("a", _repository, second);
 
-        var (ofFirst, ofSecond) = (await one.PassAsync(), await other.PassAsync());
+        var ofFirst = await one.PassAsync();
+        var ofSecond = await other.PassAsync();
         Assert.NotEmpty(ofFirst);
         Assert.NotEmpty(ofSecond);
         Assert.Equal(Names.Select(name => $"etcd/{name} with size 3"), ofFirst.Concat(ofSecond).Order(StringComparer.Ordinal));

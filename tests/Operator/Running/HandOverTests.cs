@@ -30,7 +30,8 @@ public sealed class HandOverTests
             "the first replica works on the cluster"
         );
 
-        var (before, after) = (OperatorWorld.State(first).Leadership, OperatorWorld.State(second).Leadership);
+        var before = OperatorWorld.State(first).Leadership;
+        var after = OperatorWorld.State(second).Leadership;
         var leases = await client.CoordinationV1.ListNamespacedLeaseAsync("default", cancellationToken: Token);
         var stopped = world.StopOperatorAsync(first);
         await OperatorWorld.UntilAsync(

@@ -17,7 +17,8 @@ public sealed class CheckTurnTests : IDisposable
     [Fact]
     public async Task A_team_waits_for_one_check_of_another_and_not_for_all_of_them()
     {
-        var (queued, checkedB) = (Path.Combine(_folder.FullName, "queued"), Path.Combine(_folder.FullName, "checked"));
+        var queued = Path.Combine(_folder.FullName, "queued");
+        var checkedB = Path.Combine(_folder.FullName, "checked");
         List<Task<(bool, string?)>> runs = [CheckAsync("team-a/deployer", Until(queued))];
         runs.AddRange(Enumerable.Range(0, 5).Select(_ => CheckAsync("team-a/deployer", Until(checkedB))));
         runs.Add(CheckAsync("team-b/deployer", $"touch '{checkedB}'"));

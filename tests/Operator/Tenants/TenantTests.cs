@@ -48,7 +48,8 @@ public sealed class TenantTests
 
         world.Propose(1, fork: false, ("taken.yaml", document));
         world.Propose(2, fork: true, ("taken.yaml", document));
-        var (colleagues, strangers) = (await world.CommentAsync(1), await world.CommentAsync(2));
+        var colleagues = await world.CommentAsync(1);
+        var strangers = await world.CommentAsync(2);
 
         Assert.Equal(0, world.Server.Calls);
         Assert.Contains("asked only after the merge", colleagues, StringComparison.Ordinal);

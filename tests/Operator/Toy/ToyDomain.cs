@@ -92,7 +92,8 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
     protected override Task<ToyLive> ObserveAsync(ToyDesired desired, CancellationToken cancellationToken)
     {
         system.Looks.AddOrUpdate(desired.Cluster, 1, (_, looks) => looks + 1);
-        var (nodes, size) = (system.GetValueOrDefault(desired.Cluster), desired.Document.Nodes);
+        var nodes = system.GetValueOrDefault(desired.Cluster);
+        var size = desired.Document.Nodes;
         ImmutableArray<DriftFact> drifts =
             nodes == size ? [] : [new("toy/nodes", "count", DriftClass.Domain, $"{size}", $"{nodes}", null, false, "added or removed")];
         return Task.FromResult(new ToyLive(desired.Cluster, nodes, drifts));

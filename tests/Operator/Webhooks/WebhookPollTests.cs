@@ -82,7 +82,8 @@ public sealed class WebhookPollTests
         await using var world = await OperatorWorld.StartAsync();
         var host = await Hook.StartOperatorAsync(world, "github");
         await Hook.FirstPollAsync(host);
-        var (begun, goOn) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var begun = new TaskCompletionSource();
+        var goOn = new TaskCompletionSource();
         var passes = 0;
         OperatorWorld.State(host).Repositories.Polled += _ =>
         {

@@ -54,8 +54,10 @@ internal sealed class PlanKept
 
         List<DecidedStep> planned = [.. plan()];
         List<DecidedStep> done = [.. foreseen.Select(pass => pass.Step).OfType<DecidedStep>()];
-        var (listed, listedDone) = (Listed(planned), Listed(done));
-        var (counted, countedDone) = (Counted(planned), Counted(done));
+        var listed = Listed(planned);
+        var listedDone = Listed(done);
+        var counted = Counted(planned);
+        var countedDone = Counted(done);
 
         // What another change has overtaken, or the end of the recording, is done as far as it got.
         var isOver = foreseen[^1].HasConverged;

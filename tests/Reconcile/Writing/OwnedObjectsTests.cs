@@ -85,26 +85,22 @@ public sealed class OwnedObjectsTests
         await objects.ApplyAsync(objects.Kinds.ConfigMaps, Ours("before"), Token);
 
         var writes = 0;
-        var disturbed = objects.Kinds.ConfigMaps with
+        var another = new AfterEachRead(async () =>
         {
-            Read = async (key, cancellationToken) =>
+            if (writes < othersWrites)
             {
-                var read = await objects.Kinds.ConfigMaps.ReadAsync(key, cancellationToken);
-                if (writes < othersWrites)
-                {
-                    writes++;
-                    await client.CoreV1.PatchNamespacedConfigMapAsync(
-                        new V1Patch(new { data = new { theirs = $"{writes}" } }, V1Patch.PatchType.MergePatch),
-                        key.Name,
-                        key.Namespace,
-                        fieldManager: "another",
-                        cancellationToken: cancellationToken
-                    );
-                }
-
-                return read;
-            },
-        };
+                writes++;
+                await client.CoreV1.PatchNamespacedConfigMapAsync(
+                    new V1Patch(new { data = new { theirs = $"{writes}" } }, V1Patch.PatchType.MergePatch),
+                    Key.Name,
+                    Key.Namespace,
+                    fieldManager: "another",
+                    cancellationToken: Token
+                );
+            }
+        });
+        using var disturbedClient = new Kubernetes(server.ClientConfiguration(), another);
+        var disturbed = new WritableKind<V1ConfigMap>(disturbedClient, view.ConfigMaps);
         var error = await Record.ExceptionAsync(() =>
             apply
                 ? objects.ApplyAsync(disturbed, Ours("ours"), Token)
@@ -129,4 +125,18 @@ public sealed class OwnedObjectsTests
             },
             Data = new Dictionary<string, string> { ["ours"] = value },
         };
+
+    private sealed class AfterEachRead(Func<Task> act) : DelegatingHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var response = await base.SendAsync(request, cancellationToken);
+            if (request.Method == HttpMethod.Get)
+            {
+                await act();
+            }
+
+            return response;
+        }
+    }
 }

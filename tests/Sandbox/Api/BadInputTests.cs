@@ -78,7 +78,8 @@ public sealed class BadInputTests
         writes.Create(kind, home, Least(kind, "least"), new("test"));
         writes.Create(kind, home, Least(kind, "name"), new("test"));
         var whole = Whole(kind);
-        var (tried, kept) = (0, 0);
+        var tried = 0;
+        var kept = 0;
         foreach (var path in Paths(whole).ToList())
         {
             // The large kinds are much alike; of the small ones nothing is left out.

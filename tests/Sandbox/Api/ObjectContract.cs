@@ -425,7 +425,8 @@ public abstract class ObjectContract(ApiUnderTest api)
         made.Spec.Ports[0].Port = 81;
         made = await session.Client.CoreV1.ReplaceNamespacedServiceAsync(made, "svc", session.Namespace, cancellationToken: Ct);
         Assert.Equal(81, made.Spec.Ports[0].Port);
-        (made.Spec.ClusterIP, made.Spec.ClusterIPs) = ("10.96.99.99", ["10.96.99.99"]);
+        made.Spec.ClusterIP = "10.96.99.99";
+        made.Spec.ClusterIPs = ["10.96.99.99"];
         var refusal = await RefusalAsync(() =>
             session.Client.CoreV1.ReplaceNamespacedServiceAsync(made, "svc", session.Namespace, cancellationToken: Ct)
         );

@@ -137,7 +137,8 @@ public abstract class ValidationContract(ApiUnderTest api)
 
     private static Task CreateAsync(ApiSession session, IKubernetesObject<V1ObjectMeta> item)
     {
-        var (client, space) = (session.Client, session.Namespace);
+        var client = session.Client;
+        var space = session.Namespace;
         return item switch
         {
             V1Pod pod => client.CoreV1.CreateNamespacedPodAsync(pod, space, cancellationToken: Ct),

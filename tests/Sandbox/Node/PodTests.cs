@@ -312,7 +312,8 @@ public sealed class PodTests(SandboxFixture sandbox)
         using var kubectl = StartKubectl(arguments);
         await kubectl.StandardInput.WriteAsync(input);
         kubectl.StandardInput.Close();
-        var (output, error) = (kubectl.StandardOutput.ReadToEndAsync(Cancelled), kubectl.StandardError.ReadToEndAsync(Cancelled));
+        var output = kubectl.StandardOutput.ReadToEndAsync(Cancelled);
+        var error = kubectl.StandardError.ReadToEndAsync(Cancelled);
         await kubectl.WaitForExitAsync(Cancelled);
         return (kubectl.ExitCode, await output, await error);
     }

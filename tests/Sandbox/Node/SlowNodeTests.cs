@@ -40,7 +40,8 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
     public async Task A_claim_of_slow_storage_is_pending_and_its_pod_has_no_node_before_it_is_bound()
     {
         var ns = await sandbox.NamespaceAsync("slow-storage", Cancelled);
-        var (pods, claims) = (PodsAsync(ns), ClaimsAsync(ns));
+        var pods = PodsAsync(ns);
+        var claims = ClaimsAsync(ns);
         await SlowAsync(Faults.SlowStorage, Slow);
         await sandbox.Client.CoreV1.CreateNamespacedPersistentVolumeClaimAsync(
             new()

@@ -22,9 +22,11 @@ public sealed class OperatorClockTests
         var clock = new OperatorClock(SandboxFixture.Binaries, Path.Combine(folder, "clock"));
         clock.Jump(TimeSpan.FromMinutes(minutes));
 
-        var (begun, before) = (Stopwatch.GetTimestamp(), TimeProvider.System.GetUtcNow().ToUnixTimeSeconds());
+        var begun = Stopwatch.GetTimestamp();
+        var before = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         var seen = await HostProgram.RunAsync("env", [.. clock.Variables, "sh", "-c", "sleep 1; date +%s"], Cancelled);
-        var (took, after) = (Stopwatch.GetElapsedTime(begun), TimeProvider.System.GetUtcNow().ToUnixTimeSeconds());
+        var took = Stopwatch.GetElapsedTime(begun);
+        var after = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
 
         Assert.InRange(long.Parse(seen, CultureInfo.InvariantCulture) - (minutes * 60), before, after + 1);
         Assert.True(took.TotalSeconds >= 0.9, $"{took}");

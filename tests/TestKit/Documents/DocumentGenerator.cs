@@ -113,7 +113,9 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
     private void Change(JsonObject at, ImmutableArray<FieldDefinition> structure, JsonNode? example, Random random)
     {
         var field = structure[random.Next(structure.Length)];
-        var (name, type, exampleOfField) = (field.Name, field.Type, example?[field.Name]);
+        var name = field.Name;
+        var type = field.Type;
+        var exampleOfField = example?[field.Name];
         if (Inner(type) is not { } inner || random.Next(MostChanges) == 0)
         {
             at[name] = Value(name, type, random);
@@ -165,21 +167,26 @@ public sealed class DocumentGenerator(IEnumerable<DocumentKind> kinds, DocumentF
         }
     }
 
-    private JsonNode? Value(string name, FieldType type, Random random) =>
-        random.Next(20) == 0
-            ? null
-            : type switch
-            {
-                FieldType.Structure => Smallest(name, type),
-                FieldType.ListOf list => new JsonArray([.. Some(random).Select(_ => Value(name, list.Item, random))]),
-                FieldType.MapOf map => new JsonObject(
-                    Some(random)
-                        .Select(_ => Pick(Forms.KeysOf(name), random))
-                        .Distinct()
-                        .Select(key => KeyValuePair.Create(key, Value(name, map.Value, random)))
-                ),
-                _ => Pick(Forms.Of(name, type), random).DeepClone(),
-            };
+    private JsonNode? Value(string name, FieldType type, Random random)
+    {
+        if (random.Next(20) == 0)
+        {
+            return null;
+        }
+
+        return type switch
+        {
+            FieldType.Structure => Smallest(name, type),
+            FieldType.ListOf list => new JsonArray([.. Some(random).Select(_ => Value(name, list.Item, random))]),
+            FieldType.MapOf map => new JsonObject(
+                Some(random)
+                    .Select(_ => Pick(Forms.KeysOf(name), random))
+                    .Distinct()
+                    .Select(key => KeyValuePair.Create(key, Value(name, map.Value, random)))
+            ),
+            _ => Pick(Forms.Of(name, type), random).DeepClone(),
+        };
+    }
 
     /// <summary>The usual value with no more than it needs.</summary>
     private JsonNode Smallest(string name, FieldType type) =>

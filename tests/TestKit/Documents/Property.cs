@@ -100,7 +100,8 @@ public static class Property
                 return (document, fault);
             }
 
-            (document, fault) = (smaller.Document, smaller.Fault);
+            document = smaller.Document;
+            fault = smaller.Fault;
         }
     }
 

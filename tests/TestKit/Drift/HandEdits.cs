@@ -26,7 +26,8 @@ public sealed class HandEdits : IAsyncDisposable
 
     private HandEdits(ApiServer server, OwnerId owner)
     {
-        (_server, _owner) = (server, owner);
+        _server = server;
+        _owner = owner;
         var maxAge = TimeSpan.FromMinutes(5);
         _connection = ApiConnection.Open(server.ClientConfiguration(), maxAge, TimeProvider.System);
         var cache = new KubernetesCache(_connection, owner, new() { MaxAge = maxAge }, TimeProvider.System, NullLoggerFactory.Instance);
@@ -111,7 +112,8 @@ public sealed class HandEdits : IAsyncDisposable
     {
         var unseen = new List<string>();
         var key = ObjectKey.From(applied());
-        var (tried, made) = (0, 0);
+        var tried = 0;
+        var made = 0;
         foreach (var edit in HandEdit.Of(applied()))
         {
             if (tried++ > 0)
@@ -181,10 +183,13 @@ public sealed class HandEdits : IAsyncDisposable
         }
 
         var after = await kind.ReadAsync(key, cancellationToken);
-        return ObjectDrift.Compare(rendered(), after).FirstOrDefault(fact => fact.Reverts) is { } left
-                ? $"{left.Path} is {left.Live} after it was reverted"
-            : TemplateOf(applied, after).Except(TemplateOf(applied, changed)).FirstOrDefault() is { } early
-                ? $"{early} came with it before its turn"
+        if (ObjectDrift.Compare(rendered(), after).FirstOrDefault(fact => fact.Reverts) is { } left)
+        {
+            return $"{left.Path} is {left.Live} after it was reverted";
+        }
+
+        return TemplateOf(applied, after).Except(TemplateOf(applied, changed)).FirstOrDefault() is { } early
+            ? $"{early} came with it before its turn"
             : null;
     }
 
@@ -204,7 +209,8 @@ public sealed class HandEdits : IAsyncDisposable
     /// <summary>Changes an object as somebody does with kubectl.</summary>
     public Task PatchAsync(IKubernetesObject<V1ObjectMeta> item, V1Patch patch, CancellationToken cancellationToken)
     {
-        var (name, space) = (item.Metadata.Name, item.Metadata.NamespaceProperty);
+        var name = item.Metadata.Name;
+        var space = item.Metadata.NamespaceProperty;
         return item switch
         {
             V1StatefulSet => Client.AppsV1.PatchNamespacedStatefulSetAsync(

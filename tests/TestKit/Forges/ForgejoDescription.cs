@@ -21,13 +21,23 @@ public sealed class ForgejoDescription(JsonElement root)
     /// <summary>Null where it cannot be had.</summary>
     public static ForgejoDescription? Value => Loaded.Value;
 
-    private static string Path =>
-        Environment.GetEnvironmentVariable("GITOPS_FORGEJO_SWAGGER") is { Length: > 0 } named ? named
-        : CaseFolder.Find("forges", "FORGES_DIR") is { } folder
-        && System.IO.Path.Combine(folder, "forgejo-v1.swagger.json") is var beside
-        && File.Exists(beside)
-            ? beside
-        : System.IO.Path.Combine(Checkout.Root, ".cache", "forgejo-api", "swagger.v1.json");
+    private static string Path
+    {
+        get
+        {
+            if (Environment.GetEnvironmentVariable("GITOPS_FORGEJO_SWAGGER") is { Length: > 0 } named)
+            {
+                return named;
+            }
+
+            return
+                CaseFolder.Find("forges", "FORGES_DIR") is { } folder
+                && System.IO.Path.Combine(folder, "forgejo-v1.swagger.json") is var beside
+                && File.Exists(beside)
+                ? beside
+                : System.IO.Path.Combine(Checkout.Root, ".cache", "forgejo-api", "swagger.v1.json");
+        }
+    }
 
     /// <summary>Where a request, or the answer to it, is not as described.</summary>
     public List<string> Faults(HttpRequest request, string path, JsonObject body, StandInAnswer answer)

@@ -49,7 +49,9 @@ public sealed class GitLabJobs
             return Refuse(409, "409 Conflict");
         }
 
-        var (name, state, reference) = ($"{body["name"]}", $"{body["state"]}", $"{body["ref"]}");
+        var name = $"{body["name"]}";
+        var state = $"{body["state"]}";
+        var reference = $"{body["ref"]}";
         if (reference.Length == 0 || $"{body["description"]}".Length > 255)
         {
             return Refuse(400, "ref is missing, or description is too long (maximum is 255 characters)");
@@ -83,7 +85,8 @@ public sealed class GitLabJobs
             _all.Add(job = new(_all.Count + 1, pipeline.Id, commit, name, user));
         }
 
-        (job.State, job.Description) = (state, $"{body["description"]}");
+        job.State = state;
+        job.Description = $"{body["description"]}";
         return new(201, job.ToJson().ToJsonString(), []);
     }
 

@@ -48,8 +48,10 @@ public sealed class GitHubCheckRuns(OpenApiDescription description, ConcurrentQu
             faults.Enqueue($"the check run {run.Id} was completed, and is not any more");
         }
 
-        (run.Conclusion, run.Status) = (conclusion, conclusion is null ? $"{body["status"]}" : "completed");
-        (run.Title, run.Summary) = ($"{body["output"]!["title"]}", $"{body["output"]!["summary"]}");
+        run.Conclusion = conclusion;
+        run.Status = conclusion is null ? $"{body["status"]}" : "completed";
+        run.Title = $"{body["output"]!["title"]}";
+        run.Summary = $"{body["output"]!["summary"]}";
         run.Requests++;
         run.Lines.AddRange(
             (body["output"]!["annotations"]?.AsArray() ?? []).Select(line =>

@@ -10,12 +10,15 @@ internal static partial class Runbook
     {
         var page = File.ReadAllText(Checkout.File("docs", "operations.md"));
         var block = Step().Matches(page).SingleOrDefault(match => match.Groups["step"].Value == step);
-        return block is null
-            ? throw new InvalidOperationException($"docs/operations.md has no commands for: {step}")
-            : string.Join(
-                '\n',
-                block.Groups["commands"].Value.Split('\n').Select(line => line[Math.Min(line.Length, block.Groups["indent"].Length)..])
-            );
+        if (block is null)
+        {
+            throw new InvalidOperationException($"docs/operations.md has no commands for: {step}");
+        }
+
+        return string.Join(
+            '\n',
+            block.Groups["commands"].Value.Split('\n').Select(line => line[Math.Min(line.Length, block.Groups["indent"].Length)..])
+        );
     }
 
     [GeneratedRegex(@"<!-- runbook: (?<step>[^\n]+) -->\n(?<indent> *)```sh\n(?<commands>.*?)\n\s*```", RegexOptions.Singleline)]

@@ -49,8 +49,13 @@ internal static class PodCells
             return null;
         }
 
-        return Ended(statuses[first]) is { } ended ? $"Init:{ended}"
-            : statuses[first].Text("state", "waiting", "reason") is { Length: > 0 } reason and not "PodInitializing" ? $"Init:{reason}"
+        if (Ended(statuses[first]) is { } ended)
+        {
+            return $"Init:{ended}";
+        }
+
+        return statuses[first].Text("state", "waiting", "reason") is { Length: > 0 } reason and not "PodInitializing"
+            ? $"Init:{reason}"
             : string.Create(CultureInfo.InvariantCulture, $"Init:{first}/{pod.Items("spec", "initContainers").Count()}");
     }
 
@@ -63,9 +68,12 @@ internal static class PodCells
         var runs = statuses.Exists(status => status.Flag("ready") && status.At("state", "running") is not null);
         var ready = pod.Items("status", "conditions")
             .Any(condition => condition.Text("type") == "Ready" && condition.Text("status") == "True");
-        return reason != "Completed" || !runs ? reason
-            : ready ? "Running"
-            : "NotReady";
+        if (reason != "Completed" || !runs)
+        {
+            return reason;
+        }
+
+        return ready ? "Running" : "NotReady";
     }
 
     private static string? Ended(JsonObject status)
@@ -75,8 +83,11 @@ internal static class PodCells
             return null;
         }
 
-        return ended.Text("reason") is { Length: > 0 } reason ? reason
-            : ended.Number("signal") is > 0 and var signal ? $"Signal:{signal}"
-            : $"ExitCode:{ended.Number("exitCode")}";
+        if (ended.Text("reason") is { Length: > 0 } reason)
+        {
+            return reason;
+        }
+
+        return ended.Number("signal") is > 0 and var signal ? $"Signal:{signal}" : $"ExitCode:{ended.Number("exitCode")}";
     }
 }

@@ -211,8 +211,15 @@ internal sealed class ConfigurationAssembly(
     /// <summary>
     /// Returns those of the API server, or those that every namespace has. Null where there may be others that are not known.
     /// </summary>
-    private IReadOnlyDictionary<string, string>? LabelsOf(string @namespace) =>
-        cluster is { KnowsNamespaces: false } ? null
-        : cluster?.Now.NamespaceLabels.GetValueOrDefault(@namespace) is { Count: > 0 } labels ? labels
-        : NamespaceLabels.Known(@namespace);
+    private IReadOnlyDictionary<string, string>? LabelsOf(string @namespace)
+    {
+        if (cluster is { KnowsNamespaces: false })
+        {
+            return null;
+        }
+
+        return cluster?.Now.NamespaceLabels.GetValueOrDefault(@namespace) is { Count: > 0 } labels
+            ? labels
+            : NamespaceLabels.Known(@namespace);
+    }
 }

@@ -148,7 +148,7 @@ internal sealed class FormerConfigs(
         Func<IReadOnlyCollection<ConfigRendering>, Task<string?>> findFault
     )
     {
-        var parts = FileParts.Digests(files);
+        var parts = FileParts.GetDigests(files);
         foreach (var config in configs.Merged.ToList())
         {
             if (parts.TryGetValue(config.Config.Name, out var digest) && findWhy(config.Config.Name, digest) is { } why)

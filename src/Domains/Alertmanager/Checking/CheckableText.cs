@@ -52,7 +52,9 @@ internal static class CheckableText
     /// <summary>Replaces the value by an empty list, with as many lines.</summary>
     private static string Empty(string text)
     {
-        var (events, level, isKey) = (new YamlEvents(text), 0, true);
+        var events = new YamlEvents(text);
+        var level = 0;
+        var isKey = true;
         try
         {
             while (events.Advance())

@@ -58,12 +58,15 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         if (string.IsNullOrWhiteSpace(text))
         {
             var missing = entries is null ? $"Secret {secret} is missing" : $"Secret {secret} has no {ConfigurationFiles.ConfigurationKey}";
-            return isNamed
-                ? throw new InvalidDataException($"spec.configSecret: {missing}")
-                : OfText(Nobody, ImmutableDictionary<string, string>.Empty) with
-                {
-                    Missing = missing,
-                };
+            if (isNamed)
+            {
+                throw new InvalidDataException($"spec.configSecret: {missing}");
+            }
+
+            return OfText(Nobody, ImmutableDictionary<string, string>.Empty) with
+            {
+                Missing = missing,
+            };
         }
 
         try

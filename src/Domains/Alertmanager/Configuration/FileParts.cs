@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// <summary>What each AlertmanagerConfig gives to the files of an Alertmanager, as a digest by <c>NAMESPACE/NAME</c>.</summary>
 internal static class FileParts
 {
-    public static ImmutableSortedDictionary<string, string> Digests(ConfigurationFiles files)
+    public static ImmutableSortedDictionary<string, string> GetDigests(ConfigurationFiles files)
     {
         var root = ConfigParser.Parse(files.Text) as ConfigMapping ?? [];
         var route = root["route"] as ConfigMapping ?? [];

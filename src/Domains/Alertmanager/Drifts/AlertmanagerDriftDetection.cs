@@ -52,7 +52,8 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
     /// <summary>What git has said since it was last seen at work.</summary>
     private static IEnumerable<DriftFact> Changes(AlertmanagerComparison s)
     {
-        var (was, now) = (s.Live.Confirmed!.Digest, s.DesiredFiles!.Digest);
+        var was = s.Live.Confirmed!.Digest;
+        var now = s.DesiredFiles!.Digest;
         var what = was != now ? "configuration" : "spec";
         if (was != now || !s.IsReached)
         {
@@ -103,40 +104,49 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
         }
 
         var written = AlertmanagerRendering.Configuration(s.Desired, published);
-        var (was, now) = (DigestOf(written), DigestOf(live));
-        return was == now
-            ? []
-            :
-            [
-                new(
-                    target,
-                    "data",
-                    DriftClass.Drift,
-                    was,
-                    now,
-                    new FieldOwners(live.Metadata).Other(FieldPath.Root.Below("data")),
-                    Reverts: true,
-                    "reverted"
-                ),
-            ];
+        var was = DigestOf(written);
+        var now = DigestOf(live);
+        if (was == now)
+        {
+            return [];
+        }
+
+        return
+        [
+            new(
+                target,
+                "data",
+                DriftClass.Drift,
+                was,
+                now,
+                new FieldOwners(live.Metadata).Other(FieldPath.Root.Below("data")),
+                Reverts: true,
+                "reverted"
+            ),
+        ];
     }
 
     /// <summary>What each process says of itself; while something is on its way that is the plan's to tell.</summary>
-    private static IEnumerable<DriftFact> Processes(AlertmanagerComparison s) =>
-        s.Published != s.Live.Confirmed!.Digest
-            ? []
-            : s
-                .Live.Replicas.Where(member => member.Server is { IsAssumed: false } && !s.RunsPublished(s.Live.Shard(0)!, member))
-                .Select(member => new DriftFact(
-                    "alertmanager/members",
-                    $"{s.Names.Pod(member.Ordinal)}.configuration",
-                    DriftClass.Domain,
-                    s.Published,
-                    "another one",
-                    null,
-                    false,
-                    "it is told to load what is published"
-                ));
+    private static IEnumerable<DriftFact> Processes(AlertmanagerComparison s)
+    {
+        if (s.Published != s.Live.Confirmed!.Digest)
+        {
+            return [];
+        }
+
+        return s
+            .Live.Replicas.Where(member => member.Server is { IsAssumed: false } && !s.RunsPublished(s.Live.Shard(0)!, member))
+            .Select(member => new DriftFact(
+                "alertmanager/members",
+                $"{s.Names.Pod(member.Ordinal)}.configuration",
+                DriftClass.Domain,
+                s.Published,
+                "another one",
+                null,
+                false,
+                "it is told to load what is published"
+            ));
+    }
 
     private static string DigestOf(V1Secret secret) =>
         ContentDigest.Compute(

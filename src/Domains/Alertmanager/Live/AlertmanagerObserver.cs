@@ -27,7 +27,8 @@ public sealed class AlertmanagerObserver(
     public async Task<AlertmanagerLive> ObserveAsync(AlertmanagerDesired desired, CancellationToken cancellationToken)
     {
         view.EnsureFresh();
-        var (names, space) = (new AlertmanagerNames(desired.Cluster), desired.Cluster.Namespace);
+        var names = new AlertmanagerNames(desired.Cluster);
+        var space = desired.Cluster.Namespace;
         var set = view.StatefulSets.Find(space, names.Set);
         var service = view.Services.Find(space, AlertmanagerNames.SharedService);
         var secrets = view.Secrets ?? throw new InvalidOperationException("Configurations lie in Secrets, which this view does not have");
@@ -45,7 +46,8 @@ public sealed class AlertmanagerObserver(
                 || Ours(secrets.Find(space, apart.Configuration)) is not null
                 || set?.Spec?.Template.Spec?.Volumes?.Any(volume => volume.Secret?.SecretName == apart.Configuration) == true,
         };
-        var (published, confirmed) = (Ours(secrets.Find(space, names.Configuration)), Ours(secrets.Find(space, names.Confirmed)));
+        var published = Ours(secrets.Find(space, names.Configuration));
+        var confirmed = Ours(secrets.Find(space, names.Confirmed));
         var pods = (
             operated?.Pods ?? view.Pods.Objects.Values.Where(pod => pod.Metadata.NamespaceProperty == space && Ours(pod) is not null)
         )

@@ -23,22 +23,27 @@ internal static class AssumedServer
         DateTime? writtenAt,
         ImmutableSortedSet<string> others,
         DateTimeOffset now
-    ) =>
-        replica is not { Running: true, Ready: true, Terminating: false }
-            ? null
-            : new(
-                pod.GetLabel("app.kubernetes.io/version") ?? "unknown",
-                // A pod that is not of our making reads what is not ours.
-                replica.TemplateHash
-                    is not null
-                && LocalServer.HasLoaded(pod, writtenAt, now)
-                    ? published ?? 0
-                    : 0,
-                ReloadSucceeded: true,
-                others
-            )
-            {
-                IsAssumed = true,
-                HasSettled = now - pod.Status.Conditions.First(condition => condition.Type == "Ready").LastTransitionTime >= Settle,
-            };
+    )
+    {
+        if (replica is not { Running: true, Ready: true, Terminating: false })
+        {
+            return null;
+        }
+
+        return new(
+            pod.GetLabel("app.kubernetes.io/version") ?? "unknown",
+            // A pod that is not of our making reads what is not ours.
+            replica.TemplateHash
+                is not null
+            && LocalServer.HasLoaded(pod, writtenAt, now)
+                ? published ?? 0
+                : 0,
+            ReloadSucceeded: true,
+            others
+        )
+        {
+            IsAssumed = true,
+            HasSettled = now - pod.Status.Conditions.First(condition => condition.Type == "Ready").LastTransitionTime >= Settle,
+        };
+    }
 }

@@ -23,7 +23,8 @@ public sealed record AlertmanagerFacts(
 {
     internal static AlertmanagerFacts Capture(AlertmanagerDesired desired, AlertmanagerLive live)
     {
-        var (hash, rendered) = (AlertmanagerRendering.DesiredHash(desired), live.Rendered.Files?.Digest);
+        var hash = AlertmanagerRendering.DesiredHash(desired);
+        var rendered = live.Rendered.Files?.Digest;
         return new(
             hash,
             rendered,

@@ -21,7 +21,8 @@ public static class AlertmanagerForecast
     {
         var release = Release(start);
         var forecast = Follow(desired, start);
-        var (had, has) = (start.Set?.Replicas ?? 0, forecast.End.Set?.Replicas ?? 0);
+        var had = start.Set?.Replicas ?? 0;
+        var has = forecast.End.Set?.Replicas ?? 0;
         return new(
             start.Cluster,
             $"{desired.Document.Location.Path}:{desired.Document.Location.Line}",
@@ -86,7 +87,8 @@ public static class AlertmanagerForecast
             return [];
         }
 
-        var (had, has) = (ReceiversOf(confirmed), ReceiversOf(files));
+        var had = ReceiversOf(confirmed);
+        var has = ReceiversOf(files);
         return
         [
             $"configuration {confirmed.Digest} -> {files.Digest}",

@@ -20,7 +20,8 @@ internal static class AlertmanagerArguments
 
     public static IEnumerable<string> Render(AlertmanagerDesired desired)
     {
-        var (spec, version) = (desired.Spec, desired.Version);
+        var spec = desired.Spec;
+        var version = desired.Version;
         yield return $"--config.file={ConfigurationFiles.Folder}/{ConfigurationFiles.ConfigurationKey}";
         yield return $"--storage.path={AlertmanagerNames.DataFolder}";
         yield return $"--data.retention={spec["retention"].NonEmptyText ?? "120h"}";

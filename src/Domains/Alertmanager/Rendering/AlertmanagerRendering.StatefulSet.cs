@@ -17,7 +17,8 @@ public static partial class AlertmanagerRendering
     public static V1StatefulSet StatefulSet(AlertmanagerDesired desired, int replicas)
     {
         var rendered = BareStatefulSet(desired);
-        var (hash, template) = (RenderedHash.HashOf(rendered), TemplateHash(rendered));
+        var hash = RenderedHash.HashOf(rendered);
+        var template = TemplateHash(rendered);
         rendered.Spec.Replicas = replicas;
         rendered.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = hash;
         rendered.Metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = DesiredHash(desired);
@@ -48,7 +49,8 @@ public static partial class AlertmanagerRendering
 
     private static V1StatefulSet BareStatefulSet(AlertmanagerDesired desired)
     {
-        var (names, spec) = (desired.Names, desired.Spec);
+        var names = desired.Names;
+        var spec = desired.Spec;
         var selector = PodSelector(desired);
         var podLabels = Texts(spec["podMetadata"]["labels"]);
         foreach (var (key, value) in selector)

@@ -54,8 +54,13 @@ internal static class OwnArguments
         );
 
     /// <summary>The release that the pods will run; null if only the image says it.</summary>
-    public static AlertmanagerVersion? ReleaseOf(SpecNode spec) =>
-        AlertmanagerVersion.TryParse(spec["version"].Text, out var version) ? version
-        : spec["image"].NonEmptyText is null ? AlertmanagerVersion.Default
-        : null;
+    public static AlertmanagerVersion? ReleaseOf(SpecNode spec)
+    {
+        if (AlertmanagerVersion.TryParse(spec["version"].Text, out var version))
+        {
+            return version;
+        }
+
+        return spec["image"].NonEmptyText is null ? AlertmanagerVersion.Default : null;
+    }
 }

@@ -29,10 +29,18 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override ConfigurationFiles? DesiredFiles => live.Rendered.Files;
 
     /// <summary>What git says, as the oldest release that runs can read it. While the base cannot be used, that is the fallback.</summary>
-    public override ConfigurationFiles? Files =>
-        RenderingFault is not null ? Fallback
-        : live.Rendered.ForWhatRuns is { } older && live.Replicas.Any(RunsOlderRelease) ? older
-        : DesiredFiles;
+    public override ConfigurationFiles? Files
+    {
+        get
+        {
+            if (RenderingFault is not null)
+            {
+                return Fallback;
+            }
+
+            return live.Rendered.ForWhatRuns is { } older && live.Replicas.Any(RunsOlderRelease) ? older : DesiredFiles;
+        }
+    }
 
     /// <inheritdoc/>
     protected override ConfigurationFiles? FilesForWhatRuns => live.Rendered.ForWhatRuns;
@@ -131,7 +139,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override int ShardsIn(ServerFiles files) => 1;
 
     /// <inheritdoc/>
-    public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.Digests((ConfigurationFiles)files);
+    public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.GetDigests((ConfigurationFiles)files);
 
     /// <summary>
     /// It serves, knows what the others know, and is connected to every one of them that it understands: then one of those can go without
@@ -144,7 +152,8 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
             return false;
         }
 
-        var (peers, gossip) = (replica.Process()!.Peers, replica.Gossip());
+        var peers = replica.Process()!.Peers;
+        var gossip = replica.Gossip();
         return live
             .Replicas.Where(other => !other.Terminating && !IsGivenUp(other) && other.Gossip() == gossip)
             .All(other => other.PodIp is { } address && peers.Contains(address));

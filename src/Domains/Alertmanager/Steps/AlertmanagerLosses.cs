@@ -34,15 +34,18 @@ internal static class AlertmanagerLosses
         var pods = context.Live.Replicas;
         if (context.Desired.Replicas == 0)
         {
-            return pods.IsEmpty
-                ? []
-                :
-                [
-                    Forgotten(
-                        "no replicas",
-                        "spec.replicas is 0. The replicas have no volumes, so that silences and what was sent go with them"
-                    ),
-                ];
+            if (pods.IsEmpty)
+            {
+                return [];
+            }
+
+            return
+            [
+                Forgotten(
+                    "no replicas",
+                    "spec.replicas is 0. The replicas have no volumes, so that silences and what was sent go with them"
+                ),
+            ];
         }
 
         // While one change is carried out the name stays the same, and what is approved of another one is not this.
@@ -80,16 +83,19 @@ internal static class AlertmanagerLosses
         var isAlone = set.Claim is null
             ? set.Replicas == 1 && pods.Exists(replica => replica.DataInPod)
             : pods is [{ Ordinal: 0 } one] && set.StopsAt(one);
-        return context.Claim is null || context.Desired.Replicas == 0 || !isAlone
-            ? []
-            :
-            [
-                Forgotten(
-                    "first volume",
-                    $"{context.Names.Pod(0)} is alone, and silences and what was sent go with its pod when it gets its first volume; with "
-                        + "replicas: 2 in a commit before that one, nothing is forgotten"
-                ),
-            ];
+        if (context.Claim is null || context.Desired.Replicas == 0 || !isAlone)
+        {
+            return [];
+        }
+
+        return
+        [
+            Forgotten(
+                "first volume",
+                $"{context.Names.Pod(0)} is alone, and silences and what was sent go with its pod when it gets its first volume; with "
+                    + "replicas: 2 in a commit before that one, nothing is forgotten"
+            ),
+        ];
     }
 
     private static string Label(string label) => label.Length == 0 ? "no cluster label" : $"cluster label '{label}'";

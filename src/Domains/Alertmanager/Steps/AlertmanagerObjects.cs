@@ -39,7 +39,8 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context) : Serv
     /// <inheritdoc/>
     public override IKubernetesObject<V1ObjectMeta>? Reverted(string target, string? generation)
     {
-        var (names, live) = (context.Names, context.Live);
+        var names = context.Names;
+        var live = context.Live;
         var replicas = context.ReplicasOf(live.Shard(0) ?? new(0));
         return target.Split('/') switch
         {

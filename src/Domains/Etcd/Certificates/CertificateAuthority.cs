@@ -79,7 +79,8 @@ internal static class CertificateAuthority
         }
 
         // No part of its life lies outside of the authority's.
-        var (begin, end) = (now - ClockSkew, now + life);
+        var begin = now - ClockSkew;
+        var end = now + life;
         using var made = request.Create(
             issuer.SubjectName,
             SignatureOf(issuer),
@@ -91,18 +92,35 @@ internal static class CertificateAuthority
     }
 
     /// <summary>An authority of somebody's own may have a key of another kind than those that are made here.</summary>
-    private static X509SignatureGenerator SignatureOf(X509Certificate2 issuer) =>
-        issuer.GetECDsaPrivateKey() is { } ecdsa ? X509SignatureGenerator.CreateForECDsa(ecdsa)
-        : issuer.GetRSAPrivateKey() is { } rsa ? X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1)
-        : throw new CryptographicException($"Keys of {issuer.PublicKey.Oid.FriendlyName} sign nothing here");
+    private static X509SignatureGenerator SignatureOf(X509Certificate2 issuer)
+    {
+        if (issuer.GetECDsaPrivateKey() is { } ecdsa)
+        {
+            return X509SignatureGenerator.CreateForECDsa(ecdsa);
+        }
+
+        return issuer.GetRSAPrivateKey() is { } rsa
+            ? X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1)
+            : throw new CryptographicException($"Keys of {issuer.PublicKey.Oid.FriendlyName} sign nothing here");
+    }
 
     /// <summary>Why an authority is not to be used; null where it may be.</summary>
-    public static string? FaultOf(X509Certificate2 certificate) =>
-        !IsOne(certificate) ? "is none of an authority that has signed itself, which is needed"
-        : certificate.GetRSAPublicKey() is { KeySize: < LeastRsaBits and var bits }
-            ? string.Create(CultureInfo.InvariantCulture, $"has an RSA key of {bits} bits, and {LeastRsaBits} are needed")
-        : certificate.GetRSAPublicKey() is null && certificate.GetECDsaPublicKey() is null ? "has a key that is neither ECDSA nor RSA"
-        : null;
+    public static string? FaultOf(X509Certificate2 certificate)
+    {
+        if (!IsOne(certificate))
+        {
+            return "is none of an authority that has signed itself, which is needed";
+        }
+
+        if (certificate.GetRSAPublicKey() is { KeySize: < LeastRsaBits and var bits })
+        {
+            return string.Create(CultureInfo.InvariantCulture, $"has an RSA key of {bits} bits, and {LeastRsaBits} are needed");
+        }
+
+        return certificate.GetRSAPublicKey() is null && certificate.GetECDsaPublicKey() is null
+            ? "has a key that is neither ECDSA nor RSA"
+            : null;
+    }
 
     /// <summary>One that another has signed would have everything accepted that this other one has ever signed.</summary>
     private static bool IsOne(X509Certificate2 certificate) =>

@@ -34,10 +34,13 @@ internal static class GivenCertificate
             try
             {
                 trusted.ImportFromPem(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey) ?? "");
-                return trusted.FirstOrDefault(authority => IsSignedBy(certificate, authority, now)) is not { } signer
-                        ? (null, $"the certificate in {name} is signed by none of the authorities in its {CertificateSecret.TrustKey}")
-                    : CertificateAuthority.FaultOf(signer) is { } wrong
-                        ? (null, $"the certificate of the authority in {CertificateSecret.TrustKey} of {name} {wrong}")
+                if (trusted.FirstOrDefault(authority => IsSignedBy(certificate, authority, now)) is not { } signer)
+                {
+                    return (null, $"the certificate in {name} is signed by none of the authorities in its {CertificateSecret.TrustKey}");
+                }
+
+                return CertificateAuthority.FaultOf(signer) is { } wrong
+                    ? (null, $"the certificate of the authority in {CertificateSecret.TrustKey} of {name} {wrong}")
                     : (signer.ExportCertificatePem(), null);
             }
             catch (CryptographicException)
@@ -68,10 +71,17 @@ internal static class GivenCertificate
 
         // One without a list of uses is for all.
         var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().SingleOrDefault()?.EnhancedKeyUsages.OfType<Oid>();
-        return uses is null ? null
-            : uses.All(use => use.Value != ClientUse) ? "is not for clients, and whoever connects to a member shows it as one"
-            : serves && uses.All(use => use.Value != ServerUse) ? "is not for servers"
-            : null;
+        if (uses is null)
+        {
+            return null;
+        }
+
+        if (uses.All(use => use.Value != ClientUse))
+        {
+            return "is not for clients, and whoever connects to a member shows it as one";
+        }
+
+        return serves && uses.All(use => use.Value != ServerUse) ? "is not for servers" : null;
     }
 
     private static bool IsSignedBy(X509Certificate2 certificate, X509Certificate2 authority, DateTimeOffset now)

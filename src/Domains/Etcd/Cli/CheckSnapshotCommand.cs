@@ -15,7 +15,8 @@ internal static class CheckSnapshotCommand
 {
     public static OperatorCommand Create()
     {
-        var (file, version) = (new Argument<string>("file"), new Argument<string>("version"));
+        var file = new Argument<string>("file");
+        var version = new Argument<string>("version");
         var command = new OperatorCommand(
             "check-snapshot",
             "Check that a release of etcd may begin with a snapshot.",

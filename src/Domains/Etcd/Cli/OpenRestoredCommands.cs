@@ -39,7 +39,8 @@ internal static class OpenRestoredCommands
 
     private static OperatorCommand Open()
     {
-        var (url, folder) = (new Argument<string>("url"), new Argument<string>("folder"));
+        var url = new Argument<string>("url");
+        var folder = new Argument<string>("folder");
         var command = new OperatorCommand(
             "open-restored",
             "Have the etcd on restored data serve whoever connects.",

@@ -25,8 +25,12 @@ internal static class ProveSnapshotCommand
     public static OperatorCommand Create()
     {
         var url = new Argument<string>("url");
-        var (store, file, folder) = (new Option<string?>("--store"), new Option<string>("--file"), new Option<string>("--folder"));
-        var (purpose, keep, retain) = (new Option<string>("--purpose"), new Option<int>("--keep"), new Option<string?>("--retain"));
+        var store = new Option<string?>("--store");
+        var file = new Option<string>("--file");
+        var folder = new Option<string>("--folder");
+        var purpose = new Option<string>("--purpose");
+        var keep = new Option<int>("--keep");
+        var retain = new Option<string?>("--retain");
         var command = new OperatorCommand(
             "prove-snapshot",
             "Ask the etcd that serves a copy of a snapshot what it has, and store the snapshot.",

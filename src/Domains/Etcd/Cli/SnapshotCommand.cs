@@ -88,7 +88,8 @@ internal static class SnapshotCommand
         CancellationToken cancellationToken
     )
     {
-        var (client, names) = (connection.Client, new EtcdNames(cluster));
+        var client = connection.Client;
+        var names = new EtcdNames(cluster);
         var record =
             await ReadAsync(client, cluster.Namespace, names.Record, cancellationToken)
             ?? throw new CommandException($"There is no cluster {cluster}: namespace {cluster.Namespace} has no ConfigMap {names.Record}");
@@ -123,7 +124,8 @@ internal static class SnapshotCommand
         CancellationToken cancellationToken
     )
     {
-        var (client, names) = (connection.Client, new EtcdNames(cluster));
+        var client = connection.Client;
+        var names = new EtcdNames(cluster);
         using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var deadline = new CancellationTokenSource(timeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);

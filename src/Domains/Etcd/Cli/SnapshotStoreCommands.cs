@@ -17,7 +17,8 @@ internal static class SnapshotStoreCommands
 
     private static OperatorCommand Fetch()
     {
-        var (name, path) = (new Argument<string>("name"), new Argument<string>("file"));
+        var name = new Argument<string>("name");
+        var path = new Argument<string>("file");
         var store = new Option<string>("--store") { Required = true };
         var command = new OperatorCommand("fetch-snapshot", "Fetch a snapshot.", OperatorCommand.Exit(ExitCode.Success, "fetched"))
         {

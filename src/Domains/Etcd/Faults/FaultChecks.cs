@@ -64,7 +64,8 @@ internal sealed class FaultChecks(TimeProvider time)
 
         if (time.GetElapsedTime(_minute) >= TimeSpan.FromMinutes(1))
         {
-            (_minute, _spent) = (time.GetTimestamp(), TimeSpan.Zero);
+            _minute = time.GetTimestamp();
+            _spent = TimeSpan.Zero;
         }
 
         if (_spent >= MaxTimeInMinute)

@@ -24,10 +24,17 @@ internal static class FaultMessages
             found.IsComplete
         );
 
-    private static string Headline(FaultFindings found) =>
-        found.WeakSteps.IsEmpty ? $"Writes go on whichever member fails{(found.IsComplete ? "" : ", as far as was looked")}"
-        : found.WeakSteps.Length == found.Steps + 1 ? "Whichever member fails, writes stop until a majority is up again"
-        : $"If a member fails {When(found.WeakSteps)}, writes stop until a majority is up again";
+    private static string Headline(FaultFindings found)
+    {
+        if (found.WeakSteps.IsEmpty)
+        {
+            return $"Writes go on whichever member fails{(found.IsComplete ? "" : ", as far as was looked")}";
+        }
+
+        return found.WeakSteps.Length == found.Steps + 1
+            ? "Whichever member fails, writes stop until a majority is up again"
+            : $"If a member fails {When(found.WeakSteps)}, writes stop until a majority is up again";
+    }
 
     private static string When(ImmutableArray<int> steps)
     {

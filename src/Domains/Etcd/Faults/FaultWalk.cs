@@ -93,7 +93,9 @@ internal sealed class FaultWalk(
         var live = moment.Live;
         foreach (var member in live.Members.Where(member => member is { Pod: not null, Entry.Started: true }))
         {
-            foreach (var fault in (Func<MemberLive, MemberLive>[])[SilentMember.Silence, MemberFaults.WithoutData, MemberFaults.WithoutNode])
+            foreach (
+                var fault in (Func<MemberLive, MemberLive>[])[SilentMember.Silence, MemberFaults.WithoutData, MemberFaults.WithoutNode]
+            )
             {
                 yield return EtcdModel.Elect(EtcdModel.Change(live, member.Index, fault)) with
                 {
@@ -199,10 +201,15 @@ internal sealed class FaultWalk(
             live.Members.Select(KeyOfPart).Prepend(KeyOfPart(live.Record)).Append(Digest(live with { Record = null, Members = [] }))
         );
 
-    private string KeyOfPart(object? part) =>
-        part is null ? ""
-        : _parts.TryGetValue(part, out var known) ? known
-        : _parts[part] = Digest(part);
+    private string KeyOfPart(object? part)
+    {
+        if (part is null)
+        {
+            return "";
+        }
+
+        return _parts.TryGetValue(part, out var known) ? known : _parts[part] = Digest(part);
+    }
 
     private static string Digest(object part) =>
         Convert.ToBase64String(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(part, PassRecorder.Options)));

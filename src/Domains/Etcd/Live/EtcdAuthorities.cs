@@ -24,7 +24,11 @@ internal sealed class EtcdAuthorities
     /// <param name="outside">The Secrets that it names. Null if the operator makes all certificates.</param>
     public EtcdAuthorities(EtcdNames names, V1Secret? own, EtcdTls? tls, OutsideSecrets? outside, DateTimeOffset now)
     {
-        (_names, _own, _tls, _outside, _now) = (names, own, tls, outside, now);
+        _names = names;
+        _own = own;
+        _tls = tls;
+        _outside = outside;
+        _now = now;
         _stored = own is null ? null : OpenedAuthority.Open(own, now);
         Signer =
             outside is null ? _stored
@@ -70,13 +74,18 @@ internal sealed class EtcdAuthorities
     }
 
     /// <summary>Members need certificates until the last address is plain text, and are restarted for nothing else until then.</summary>
-    private AuthorityLive? OnTheWayToPlainText(TrustInUse use) =>
-        use.Known.Count == 0
-            ? null
-            : Faulty(use, AuthorityLive.NotNamed) with
-            {
-                Former = _stored is { Fault: null } own ? own.KeyId : null,
-            };
+    private AuthorityLive? OnTheWayToPlainText(TrustInUse use)
+    {
+        if (use.Known.Count == 0)
+        {
+            return null;
+        }
+
+        return Faulty(use, AuthorityLive.NotNamed) with
+        {
+            Former = _stored is { Fault: null } own ? own.KeyId : null,
+        };
+    }
 
     /// <summary>The operator's own Secret is missing: it was lost if certificates that are in use were signed by that authority.</summary>
     private AuthorityLive? Missing(TrustInUse use)
@@ -115,7 +124,8 @@ internal sealed class EtcdAuthorities
     /// <summary>Somebody else makes the certificates, and nobody here has the key of the authority.</summary>
     private AuthorityLive Given(TrustInUse use, OutsideSecrets given)
     {
-        var (member, client) = (Check(given.Member!.Value, serves: true), Check(given.Client!.Value, serves: false));
+        var member = Check(given.Member!.Value, serves: true);
+        var client = Check(given.Client!.Value, serves: false);
         if ((member.Fault ?? client.Fault) is { } fault)
         {
             return Faulty(use, fault);
@@ -174,10 +184,17 @@ internal sealed class EtcdAuthorities
         secret is not null && TrustBundle.Read(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey)).Any(one => one.KeyId == key);
 
     /// <summary>Without a history it was replaced when the operator made the present authority, or just now.</summary>
-    private DateTimeOffset ReplacedAt(TrustInUse use, string key) =>
-        use.History?.Replaced?.TryGetValue(key, out var since) == true ? since
-        : _outside is null && _stored is { Fault: null } own && IsListed(_own, key) ? own.Begins + CertificateAuthority.ClockSkew
-        : _now;
+    private DateTimeOffset ReplacedAt(TrustInUse use, string key)
+    {
+        if (use.History?.Replaced?.TryGetValue(key, out var since) == true)
+        {
+            return since;
+        }
+
+        return _outside is null && _stored is { Fault: null } own && IsListed(_own, key)
+            ? own.Begins + CertificateAuthority.ClockSkew
+            : _now;
+    }
 
     private static string KeyOf(KeyPair pair) => TrustBundle.Read(pair.Certificate).Select(one => one.KeyId).FirstOrDefault("");
 

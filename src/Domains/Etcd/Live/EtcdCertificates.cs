@@ -40,10 +40,8 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             .Select(index => (Index: index, Certificate: Certificate(names.MemberCertificate(index), authorities.Signer, shown(index))))
             .Where(member => member.Certificate is not null)
             .ToImmutableSortedDictionary(member => member.Index, member => member.Certificate!);
-        var (clients, own) = (
-            Certificate(names.ClientCertificate, authorities.Signer),
-            Certificate(names.OperatorCertificate, authorities.Signer)
-        );
+        var clients = Certificate(names.ClientCertificate, authorities.Signer);
+        var own = Certificate(names.OperatorCertificate, authorities.Signer);
         if (own is not null)
         {
             // It is read again for each connection.

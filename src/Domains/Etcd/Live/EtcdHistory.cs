@@ -1,4 +1,3 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Specs;
 using k8s.Models;
 

@@ -111,9 +111,12 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         get
         {
             var key = new ObjectKey(cluster.Namespace, cluster.Name);
-            return _services.ContainsKey(key) ? $"Service/{cluster.Name}"
-                : _statefulSets.ContainsKey(key) ? $"StatefulSet/{cluster.Name}"
-                : null;
+            if (_services.ContainsKey(key))
+            {
+                return $"Service/{cluster.Name}";
+            }
+
+            return _statefulSets.ContainsKey(key) ? $"StatefulSet/{cluster.Name}" : null;
         }
     }
 

@@ -92,10 +92,15 @@ internal static class EtcdPod
     public static bool HasPeerCertificates(V1PodSpec? spec) => Argument(spec, PeerTrust) is not null;
 
     /// <summary>How clients connect to etcd's container.</summary>
-    public static TlsMode ClientsOf(V1PodSpec? spec) =>
-        Argument(spec, ListenClients) is not { } addresses || !addresses.Contains("https:", StringComparison.Ordinal) ? TlsMode.Disabled
-        : addresses.Contains("http:", StringComparison.Ordinal) ? TlsMode.Allowed
-        : TlsMode.Required;
+    public static TlsMode ClientsOf(V1PodSpec? spec)
+    {
+        if (Argument(spec, ListenClients) is not { } addresses || !addresses.Contains("https:", StringComparison.Ordinal))
+        {
+            return TlsMode.Disabled;
+        }
+
+        return addresses.Contains("http:", StringComparison.Ordinal) ? TlsMode.Allowed : TlsMode.Required;
+    }
 
     private static V1Container? Container(V1PodSpec? spec) =>
         spec?.Containers?.FirstOrDefault(container => container.Name == ContainerName);
@@ -135,10 +140,15 @@ internal static class EtcdPod
     /// Returns the kubelet's reason for a waiting container. Between two attempts to pull an image the kubelet gives another reason and no
     /// cause. Both get the same text, or the status would change with each attempt.
     /// </summary>
-    private static string Words(V1ContainerStateWaiting waiting, string? image) =>
-        waiting.Reason is "ErrImagePull" or "ImagePullBackOff" ? $"ErrImagePull: image {image} cannot be pulled"
-        : waiting.Message is { Length: > 0 } message ? $"{waiting.Reason}: {Cut(message)}"
-        : waiting.Reason;
+    private static string Words(V1ContainerStateWaiting waiting, string? image)
+    {
+        if (waiting.Reason is "ErrImagePull" or "ImagePullBackOff")
+        {
+            return $"ErrImagePull: image {image} cannot be pulled";
+        }
+
+        return waiting.Message is { Length: > 0 } message ? $"{waiting.Reason}: {Cut(message)}" : waiting.Reason;
+    }
 
     /// <summary>Kubernetes cannot start it, and says why.</summary>
     public static bool CannotStart(V1ContainerStatus? container) =>
@@ -151,11 +161,22 @@ internal static class EtcdPod
     public static string? NotStarted(V1Pod pod)
     {
         V1ContainerStatus[] statuses = [.. pod.Status?.InitContainerStatuses ?? [], .. pod.Status?.ContainerStatuses ?? []];
-        return statuses.FirstOrDefault(CannotStart) is { } faulty ? NotStarted(pod, faulty)
-            : PhaseOf(pod.Status?.Phase) != PodPhase.Pending && statuses.Length > 0 ? null
-            : statuses.FirstOrDefault(status => status.State?.Terminated is null) is not { } next ? "the kubelet has not taken up its pod"
-            : next.State?.Waiting is { Reason: { Length: > 0 } } ? NotStarted(pod, next)
-            : null;
+        if (statuses.FirstOrDefault(CannotStart) is { } faulty)
+        {
+            return NotStarted(pod, faulty);
+        }
+
+        if (PhaseOf(pod.Status?.Phase) != PodPhase.Pending && statuses.Length > 0)
+        {
+            return null;
+        }
+
+        if (statuses.FirstOrDefault(status => status.State?.Terminated is null) is not { } next)
+        {
+            return "the kubelet has not taken up its pod";
+        }
+
+        return next.State?.Waiting is { Reason: { Length: > 0 } } ? NotStarted(pod, next) : null;
     }
 
     private static string NotStarted(V1Pod pod, V1ContainerStatus container) =>
@@ -170,10 +191,15 @@ internal static class EtcdPod
     /// <summary>The scheduler's own words, cut: it counts nodes by reason, and may have many.</summary>
     public static string? Unscheduled(V1Pod pod)
     {
-        return pod.Status?.Conditions?.FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" })
-                is not { } condition
-                ? null
-            : condition.Message is not { Length: > 0 } message ? $"no node takes its pod: {condition.Reason}"
+        if (
+            pod.Status?.Conditions?.FirstOrDefault(condition => condition is { Type: "PodScheduled", Status: "False" }) is not { } condition
+        )
+        {
+            return null;
+        }
+
+        return condition.Message is not { Length: > 0 } message
+            ? $"no node takes its pod: {condition.Reason}"
             : $"no node takes its pod: {Cut(message)}";
     }
 

@@ -66,9 +66,12 @@ public static class EtcdRecordJson
                 return (null, $"it has version {number}, and this operator reads version {CurrentVersion}: another release has written it");
             }
 
-            return document.Deserialize<Envelope>(Options)?.Record is not { } record ? (null, "it is empty")
-                : Contradiction(record) is { } contradiction ? (null, contradiction)
-                : (record, null);
+            if (document.Deserialize<Envelope>(Options)?.Record is not { } record)
+            {
+                return (null, "it is empty");
+            }
+
+            return Contradiction(record) is { } contradiction ? (null, contradiction) : (record, null);
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {
@@ -80,36 +83,90 @@ public static class EtcdRecordJson
     /// <summary>
     /// Whoever may edit ConfigMaps may write anything here. What no operator would have written is not acted upon.
     /// </summary>
-    private static string? Contradiction(EtcdRecord record) =>
-        record.OwnerId.Length == 0 || record.Incarnation.Length == 0 ? "it names no owner, or no cluster"
-        : record.NextIndex is < 0 or > MaxIndex ? $"its next index is {record.NextIndex}, which is not from 0 to {MaxIndex}"
-        : record.Voters is < 0 or > MaxSize + 1 ? $"it counts {record.Voters} voters"
-        : record.FailedJoins is < 0 or > EtcdRecord.MaxFailedJoins ? $"it counts {record.FailedJoins} joins that failed"
-        : record.Reconnects is < 0 or > EtcdRecord.MaxReconnects ? $"it counts {record.Reconnects} restarts for a connection"
-        : record.Accepted is { Spec.Size: < 1 or > MaxSize }
-            ? $"it has accepted {record.Accepted.Spec.Size} members, and 1 to {MaxSize} may be"
-        : Specs(record).SelectMany(PodSettings).Any(text => !IsObject(text)) ? "settings of pods that it has accepted are no JSON objects"
-        : Specs(record).Select(Unusable).FirstOrDefault(fault => fault is not null) is { } fault ? $"it has accepted {fault}"
-        : record.Intent is { } intent && (intent.Index < 0 || intent.Index >= Math.Max(1, record.NextIndex))
-            ? $"it announces a change of index {intent.Index}, and the next index that is free is {record.NextIndex}"
-        : record.Intent is EtcdIntent.Remove { Reason: var reason } && !Enum.IsDefined(reason)
-            ? $"it announces a removal for reason {reason:D}"
-        : HasGaps(record.Earlier?.Files)
-        || HasGaps(record.Discarded?.Members)
-        || HasGaps(record.Retained?.Members)
-        || HasGaps(record.Former?.Members)
-        || HasGaps(record.Import?.Members)
-            ? "it names volumes, snapshots or members that are none"
-        : record.Successor is { } next
-        && (next.Seed < 0 || next.Seed >= record.NextIndex || (next.From is null && (next.Survivor is null || next.IsRestored)))
-            ? $"it announces another life of the cluster with index {next.Seed}, and no data for it"
-        : new[] { record.Discarded?.Members, record.Retained?.Members, record.Former?.Members }
-            .OfType<IReadOnlyList<MemberVolume>>()
-            .SelectMany(some => some)
-            .FirstOrDefault(some => some.Index < 0 || some.Index >= record.NextIndex)
-            is { Index: var gone }
-            ? $"it names the volume of index {gone}, and the next index that is free is {record.NextIndex}"
-        : null;
+    private static string? Contradiction(EtcdRecord record)
+    {
+        if (record.OwnerId.Length == 0 || record.Incarnation.Length == 0)
+        {
+            return "it names no owner, or no cluster";
+        }
+
+        if (record.NextIndex is < 0 or > MaxIndex)
+        {
+            return $"its next index is {record.NextIndex}, which is not from 0 to {MaxIndex}";
+        }
+
+        if (record.Voters is < 0 or > MaxSize + 1)
+        {
+            return $"it counts {record.Voters} voters";
+        }
+
+        if (record.FailedJoins is < 0 or > EtcdRecord.MaxFailedJoins)
+        {
+            return $"it counts {record.FailedJoins} joins that failed";
+        }
+
+        if (record.Reconnects is < 0 or > EtcdRecord.MaxReconnects)
+        {
+            return $"it counts {record.Reconnects} restarts for a connection";
+        }
+
+        if (record.Accepted is { Spec.Size: < 1 or > MaxSize })
+        {
+            return $"it has accepted {record.Accepted.Spec.Size} members, and 1 to {MaxSize} may be";
+        }
+
+        if (Specs(record).SelectMany(PodSettings).Any(text => !IsObject(text)))
+        {
+            return "settings of pods that it has accepted are no JSON objects";
+        }
+
+        if (Specs(record).Select(Unusable).FirstOrDefault(fault => fault is not null) is { } fault)
+        {
+            return $"it has accepted {fault}";
+        }
+
+        if (record.Intent is { } intent && (intent.Index < 0 || intent.Index >= Math.Max(1, record.NextIndex)))
+        {
+            return $"it announces a change of index {intent.Index}, and the next index that is free is {record.NextIndex}";
+        }
+
+        if (record.Intent is EtcdIntent.Remove { Reason: var reason } && !Enum.IsDefined(reason))
+        {
+            return $"it announces a removal for reason {reason:D}";
+        }
+
+        if (
+            HasGaps(record.Earlier?.Files)
+            || HasGaps(record.Discarded?.Members)
+            || HasGaps(record.Retained?.Members)
+            || HasGaps(record.Former?.Members)
+            || HasGaps(record.Import?.Members)
+        )
+        {
+            return "it names volumes, snapshots or members that are none";
+        }
+
+        if (
+            record.Successor is { } next
+            && (next.Seed < 0 || next.Seed >= record.NextIndex || (next.From is null && (next.Survivor is null || next.IsRestored)))
+        )
+        {
+            return $"it announces another life of the cluster with index {next.Seed}, and no data for it";
+        }
+
+        if (
+            new[] { record.Discarded?.Members, record.Retained?.Members, record.Former?.Members }
+                .OfType<IReadOnlyList<MemberVolume>>()
+                .SelectMany(some => some)
+                .FirstOrDefault(some => some.Index < 0 || some.Index >= record.NextIndex) is
+            { Index: var gone }
+        )
+        {
+            return $"it names the volume of index {gone}, and the next index that is free is {record.NextIndex}";
+        }
+
+        return null;
+    }
 
     private static bool HasGaps<T>(IEnumerable<T>? some)
         where T : class => some?.Any(one => one is null) == true;
@@ -119,10 +176,15 @@ public static class EtcdRecordJson
         new[] { record.Accepted?.Spec, record.Waiting?.Run.Spec, record.Held?.Spec, record.Successor?.Accepted.Spec }.OfType<EtcdSpec>();
 
     /// <summary>What no reader of documents lets through; null where all may be.</summary>
-    private static string? Unusable(EtcdSpec spec) =>
-        spec.Auth is { } auth && !IsWhole(auth) ? "users or roles that are none"
-        : spec.Clients is { } clients && !ArePeers(clients) ? "clients that a NetworkPolicy cannot name"
-        : null;
+    private static string? Unusable(EtcdSpec spec)
+    {
+        if (spec.Auth is { } auth && !IsWhole(auth))
+        {
+            return "users or roles that are none";
+        }
+
+        return spec.Clients is { } clients && !ArePeers(clients) ? "clients that a NetworkPolicy cannot name" : null;
+    }
 
     private static bool IsWhole(EtcdAuth auth) =>
         !auth.Users.IsDefault

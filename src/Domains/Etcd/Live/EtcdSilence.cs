@@ -20,7 +20,8 @@ internal sealed class EtcdSilence
     /// <param name="run">What the member runs in; null while Kubernetes does not run it.</param>
     public EtcdSilence(EtcdRun? run, long now)
     {
-        (_since, _run) = (now, run);
+        _since = now;
+        _run = run;
         _countedSince = run is null ? null : now;
     }
 
@@ -33,11 +34,13 @@ internal sealed class EtcdSilence
         }
         else if (_countedSince is null || _run is not { } last || !run.Value.IsInPlaceOf(last))
         {
-            (_countedSince, _freshStarts) = (now, 0);
+            _countedSince = now;
+            _freshStarts = 0;
         }
         else if (run.Value.Restarts != last.Restarts && _freshStarts < MaxFreshStarts)
         {
-            (_countedSince, _freshStarts) = (now, _freshStarts + 1);
+            _countedSince = now;
+            _freshStarts = _freshStarts + 1;
         }
 
         _run = run;

@@ -55,7 +55,8 @@ public sealed record EtcdTransport
     /// <summary>What the members are to run now under a document.</summary>
     public static EtcdTransport Choose(EtcdSpec spec, EtcdLive live)
     {
-        var (peers, clients) = (spec.Tls?.Peers ?? TlsMode.Disabled, spec.Tls?.Clients ?? TlsMode.Disabled);
+        var peers = spec.Tls?.Peers ?? TlsMode.Disabled;
+        var clients = spec.Tls?.Clients ?? TlsMode.Disabled;
         var members = live.Members.Where(member => live.Membership is null || member.Entry is not null).ToArray();
         var addresses = KnownAddresses(live, members);
         var anyEncrypted = addresses.ContainsValue(true);

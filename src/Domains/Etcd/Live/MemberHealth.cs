@@ -49,15 +49,20 @@ public static class MemberHealth
     /// Why no node can be asked about a member that has been silent for long: none has its pod, or the one that has is not there. Null
     /// where it answers or is silent of itself.
     /// </summary>
-    public static string? NodeNotReadyReason(MemberLive member) =>
-        !IsSilentForLong(member)
-            ? null
-            : member.Pod switch
-            {
-                { NodeNotReadyReason: { } reason } => reason,
-                { StuckOn: { } node } => $"its pod was told to end, and node {node} does not say that it has",
-                _ => null,
-            };
+    public static string? NodeNotReadyReason(MemberLive member)
+    {
+        if (!IsSilentForLong(member))
+        {
+            return null;
+        }
+
+        return member.Pod switch
+        {
+            { NodeNotReadyReason: { } reason } => reason,
+            { StuckOn: { } node } => $"its pod was told to end, and node {node} does not say that it has",
+            _ => null,
+        };
+    }
 
     /// <summary>
     /// Why Kubernetes does not run a member that has been silent for long, be it the node's doing or not; null where it runs it, or the

@@ -9,7 +9,10 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal sealed class MemberQuestions(EtcdEndpoints endpoints, EtcdNames names)
 {
     /// <summary>How each of these members is; one that does not answer is not among the answers.</summary>
-    public async Task<ImmutableDictionary<int, EndpointLive>> GetEndpointsAsync(ImmutableArray<int> indexes, CancellationToken cancellationToken)
+    public async Task<ImmutableDictionary<int, EndpointLive>> GetEndpointsAsync(
+        ImmutableArray<int> indexes,
+        CancellationToken cancellationToken
+    )
     {
         var answers = await Task.WhenAll(
             indexes.Select(async index => (index, Answer: await AskAsync(names.ClientUrl(index), cancellationToken)))

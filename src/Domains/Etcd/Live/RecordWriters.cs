@@ -39,15 +39,19 @@ internal sealed class RecordWriters(string own)
     {
         if (version != _version && version is not null)
         {
-            (_version, _isNotice) = (version, contender is not null);
+            _version = version;
+            _isNotice = contender is not null;
             if (writer == own)
             {
-                (_isOurs, _oursSince) = (true, time.GetTimestamp());
+                _isOurs = true;
+                _oursSince = time.GetTimestamp();
             }
             else if (writer is not null && (_isOurs || _turns > 0 || contender == own))
             {
                 _turns = contender == own ? Limit : _turns + (_isOurs ? 1 : 0);
-                (_other, _otherSince, _isOurs) = (writer, time.GetTimestamp(), false);
+                _other = writer;
+                _otherSince = time.GetTimestamp();
+                _isOurs = false;
             }
         }
 

@@ -83,7 +83,8 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     internal static SnapshotLive Read(V1Pod pod)
     {
         V1ContainerStatus[] statuses = [.. pod.Status?.InitContainerStatuses ?? [], .. pod.Status?.ContainerStatuses ?? []];
-        var (serving, proving) = (StatusOf(ServingContainer), StatusOf(ProvingContainer));
+        var serving = StatusOf(ServingContainer);
+        var proving = StatusOf(ProvingContainer);
         var proof = proving?.State?.Terminated is { ExitCode: 0, Message: { } words } ? ReadProof(words) : null;
         var failed = serving?.State?.Terminated is not null
             ? serving

@@ -41,7 +41,8 @@ internal abstract class CoreOsRequestKind : DocumentKind
         var endpoint = store.Text("endpoint", StoreAllowed) is { Length: > 0 } url ? $", endpoint: {Shown.Shorten(url)}" : "";
         return (
             path.Length > 1 ? Shown.Shorten(path[1], longest: 200) : "FILE",
-            $"bucket: {Shown.Shorten(path[0])}{endpoint}, credentialsSecret: {Shown.Shorten(store.Text("awsSecret", StoreAllowed) ?? "NAME")}"
+            $"bucket: {Shown.Shorten(path[0])}{endpoint}, credentialsSecret: "
+                + $"{Shown.Shorten(store.Text("awsSecret", StoreAllowed) ?? "NAME")}"
         );
     }
 }
@@ -88,10 +89,15 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
     }
 
     /// <summary>The closest that comes no less often, since a schedule knows no intervals that span hours or days unevenly.</summary>
-    private static string Schedule(BigInteger seconds) =>
-        seconds < 3600 ? string.Create(CultureInfo.InvariantCulture, $"*/{Divisor(60, (int)seconds / 60)} * * * *")
-        : seconds < 86400 ? string.Create(CultureInfo.InvariantCulture, $"0 */{Divisor(24, (int)seconds / 3600)} * * *")
-        : "0 3 * * *";
+    private static string Schedule(BigInteger seconds)
+    {
+        if (seconds < 3600)
+        {
+            return string.Create(CultureInfo.InvariantCulture, $"*/{Divisor(60, (int)seconds / 60)} * * * *");
+        }
+
+        return seconds < 86400 ? string.Create(CultureInfo.InvariantCulture, $"0 */{Divisor(24, (int)seconds / 3600)} * * *") : "0 3 * * *";
+    }
 
     private static int Divisor(int whole, int most) => Enumerable.Range(1, Math.Max(1, most)).Last(part => whole % part == 0);
 }

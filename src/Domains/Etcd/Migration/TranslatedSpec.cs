@@ -35,7 +35,8 @@ internal sealed class TranslatedSpec(Fields theirs)
     /// <param name="path">Of the field here, below <c>spec</c>.</param>
     public void Put(YamlNode value, string origin, params string[] path)
     {
-        var (mapping, below) = (_spec, Root);
+        var mapping = _spec;
+        var below = Root;
         foreach (var name in path[..^1])
         {
             below = FindingList.Below(below, name);

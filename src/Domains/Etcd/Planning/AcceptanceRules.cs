@@ -15,41 +15,42 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class AcceptanceRules
 {
-    public static Decision<EtcdStep>? AcceptDesired(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? AcceptDesired(EtcdPlanningContext context)
     {
         if (
-            s.Record is { ClusterId: null } or { Hibernates: true }
-            || s.Record.Accepted == s.Desired.Source
-            || !s.Desired.IsFromGit
-            || IsQuorumAwaited(s)
-            || IsHistoryInDoubt(s)
+            context.Record is { ClusterId: null } or { Hibernates: true }
+            || context.Record.Accepted == context.Desired.Source
+            || !context.Desired.IsFromGit
+            || IsQuorumAwaited(context)
+            || IsHistoryInDoubt(context)
             // Nothing of a document is accepted of which a part is refused: its size would be applied, and its version not.
-            || VersionChangeRules.ChangeRefused(s) is not null
+            || VersionChangeRules.ChangeRefused(context) is not null
         )
         {
             return null;
         }
 
-        var taken = Taken(s);
-        if (taken.Spec == s.Accepted.Spec && taken != s.Desired.Source)
+        var taken = Taken(context);
+        if (taken.Spec == context.Accepted.Spec && taken != context.Desired.Source)
         {
             return null;
         }
 
-        return s.WorseThanReviewed is { } worse
-            ? ReviewRules.Postpone(s, worse)
-            : Accept(s with { Desired = s.Desired with { Source = taken } }, isWhole: taken == s.Desired.Source);
+        return context.WorseThanReviewed is { } worse
+            ? ReviewRules.Postpone(context, worse)
+            : Accept(context with { Desired = context.Desired with { Source = taken } }, isWhole: taken == context.Desired.Source);
     }
 
     /// <summary>Returns what waits of the newest document, as the end of a sentence; empty where nothing does.</summary>
-    public static string Waiting(EtcdPlanningContext s)
+    public static string Waiting(EtcdPlanningContext context)
     {
-        if (s.Record.Accepted == s.Desired.Source || VersionChangeRules.ChangeRefused(s) is not null)
+        if (context.Record.Accepted == context.Desired.Source || VersionChangeRules.ChangeRefused(context) is not null)
         {
             return "";
         }
 
-        var (was, asked) = (s.Accepted.Spec, s.Desired.Spec);
+        var was = context.Accepted.Spec;
+        var asked = context.Desired.Spec;
         string[] parts =
         [
             .. was.Version == asked.Version ? Array.Empty<string>() : [$"spec.version {asked.Version}"],
@@ -62,44 +63,44 @@ internal static class AcceptanceRules
     /// While most members are on their way they come back with what they ran: after an outage, or after hibernation, nothing else is
     /// changed at the same time. Where what they ran is refused, or cannot be given to them, only a newer document brings them back.
     /// </summary>
-    private static bool IsQuorumAwaited(EtcdPlanningContext s) =>
-        (s.Live.Membership is null || s.HealthyCount < Quorum.Majority(s.VoterCount))
-        && !s.Live.Members.Any(member => member.IsSetRefused)
-        && ObjectRules.NetworkPolicy(s) is not Decision<EtcdStep>.Blocked
-        && CertificateRules.Certificates(s) is not Decision<EtcdStep>.Blocked
-        && (!s.Live.Members.Any(MemberHealth.IsSilentForLong) || ObjectRules.RestoreMember(s) is not null);
+    private static bool IsQuorumAwaited(EtcdPlanningContext context) =>
+        (context.Live.Membership is null || context.HealthyCount < Quorum.Majority(context.VoterCount))
+        && !context.Live.Members.Any(member => member.IsSetRefused)
+        && ObjectRules.NetworkPolicy(context) is not Decision<EtcdStep>.Blocked
+        && CertificateRules.Certificates(context) is not Decision<EtcdStep>.Blocked
+        && (!context.Live.Members.Any(MemberHealth.IsSilentForLong) || ObjectRules.RestoreMember(context) is not null);
 
     /// <summary>
     /// Members contradict each other, or are behind what the record knows: a person decides first which data is the cluster's.
     /// </summary>
-    private static bool IsHistoryInDoubt(EtcdPlanningContext s) =>
-        s.Live.Membership is not null
+    private static bool IsHistoryInDoubt(EtcdPlanningContext context) =>
+        context.Live.Membership is not null
         && (
-            s.Live.OtherLists.Any(other => other.List is not null)
-            || (s.Record.Reached is { } reached && s.Position?.IsBehind(reached) == true)
+            context.Live.OtherLists.Any(other => other.List is not null)
+            || (context.Record.Reached is { } reached && context.Position?.IsBehind(reached) == true)
         );
 
     /// <summary>Returns the newer document as far as it can be accepted now.</summary>
-    public static AcceptedSpec Taken(EtcdPlanningContext s)
+    public static AcceptedSpec Taken(EtcdPlanningContext context)
     {
-        var asked = s.Desired.Spec;
-        var spec = IsVersionDue(s) ? asked : WithVersion(s, VersionMeanwhile(s));
-        if (!IsStorageDue(s))
+        var asked = context.Desired.Spec;
+        var spec = IsVersionDue(context) ? asked : WithVersion(context, VersionMeanwhile(context));
+        if (!IsStorageDue(context))
         {
-            spec = spec with { Storage = StorageMeanwhile(s) };
+            spec = spec with { Storage = StorageMeanwhile(context) };
         }
 
-        if (s.Record.Import is not null)
+        if (context.Record.Import is not null)
         {
             // Members of the other cluster connect in plain text, and stay until ours can do without them.
             spec = spec with
             {
-                Tls = s.Accepted.Spec.Tls,
-                Auth = s.Accepted.Spec.Auth,
+                Tls = context.Accepted.Spec.Tls,
+                Auth = context.Accepted.Spec.Auth,
             };
         }
 
-        return s.Desired.Source.InPart(spec);
+        return context.Desired.Source.InPart(spec);
     }
 
     /// <summary>
@@ -107,16 +108,16 @@ internal static class AcceptanceRules
     /// and the oldest member decides whether it may be gone to: so every member has to answer, and none may be in the middle of a change,
     /// nor belong to a cluster that is being taken over. The way back is open at any time.
     /// </summary>
-    private static bool IsVersionDue(EtcdPlanningContext s)
+    private static bool IsVersionDue(EtcdPlanningContext context)
     {
-        var asked = s.Desired.Spec.Version;
-        return asked == VersionMeanwhile(s)
-            || (s.Intent is EtcdIntent.Update { From: var before } && (asked == before || asked == s.Accepted.Spec.Version))
+        var asked = context.Desired.Spec.Version;
+        return asked == VersionMeanwhile(context)
+            || (context.Intent is EtcdIntent.Update { From: var before } && (asked == before || asked == context.Accepted.Spec.Version))
             || (
-                IsAtRest(s)
-                && s is { Record.Import: null, Live.Membership: not null }
-                && s.Live.Members.All(member => member.Entry is not null)
-                && s.Voters.All(voter => VersionChangeRules.VersionOfData(s, voter) is not null)
+                IsAtRest(context)
+                && context is { Record.Import: null, Live.Membership: not null }
+                && context.Live.Members.All(member => member.Entry is not null)
+                && context.Voters.All(voter => VersionChangeRules.VersionOfData(context, voter) is not null)
             );
     }
 
@@ -124,15 +125,17 @@ internal static class AcceptanceRules
     /// The version that members are restarted with until another one is due. Where a member does not come back with the accepted one, or
     /// has been silent since before anybody ran it, that is what members ran before.
     /// </summary>
-    private static EtcdVersion VersionMeanwhile(EtcdPlanningContext s)
+    private static EtcdVersion VersionMeanwhile(EtcdPlanningContext context)
     {
-        var accepted = s.Accepted.Spec.Version;
-        if (s.Intent is EtcdIntent.Update { Index: var index } && s.Member(index) is { } restarted)
+        var accepted = context.Accepted.Spec.Version;
+        if (context.Intent is EtcdIntent.Update { Index: var index } && context.Member(index) is { } restarted)
         {
-            return MemberHealth.IsSilentForLong(restarted) ? VersionChangeRules.VersionOfData(s, restarted) ?? accepted : accepted;
+            return MemberHealth.IsSilentForLong(restarted) ? VersionChangeRules.VersionOfData(context, restarted) ?? accepted : accepted;
         }
 
-        return !s.Stopped.IsEmpty && s.Live.Members.Select(m => VersionChangeRules.LastVersionOf(s, m)).Distinct().ToArray() is [{ } all]
+        return
+            !context.Stopped.IsEmpty
+            && context.Live.Members.Select(m => VersionChangeRules.LastVersionOf(context, m)).Distinct().ToArray() is [{ } all]
             ? all
             : accepted;
     }
@@ -141,10 +144,10 @@ internal static class AcceptanceRules
     /// Returns the newest document with the version that members are restarted with meanwhile. What belongs to the newer version waits with
     /// it: an image that is named by its tag or digest, and flags that the version meanwhile does not take.
     /// </summary>
-    public static EtcdSpec WithVersion(EtcdPlanningContext s, EtcdVersion version)
+    public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)
     {
-        var asked = s.Desired.Spec;
-        var former = DocumentOf(s, version);
+        var asked = context.Desired.Spec;
+        var former = DocumentOf(context, version);
         var spec = asked.ImageDetails is { Tag: null, Digest: null } or null
             ? asked with
             {
@@ -165,10 +168,10 @@ internal static class AcceptanceRules
     }
 
     /// <summary>Returns the document that a version came with: the accepted one, or the one that members have run until now.</summary>
-    private static EtcdSpec DocumentOf(EtcdPlanningContext s, EtcdVersion version)
+    private static EtcdSpec DocumentOf(EtcdPlanningContext context, EtcdVersion version)
     {
-        var accepted = s.Accepted.Spec;
-        var ran = s.Record.Waiting is { } waiting ? s.Desired.Ran(waiting) : accepted;
+        var accepted = context.Accepted.Spec;
+        var ran = context.Record.Waiting is { } waiting ? context.Desired.Ran(waiting) : accepted;
         return accepted.Version != version && ran.Version == version ? ran : accepted;
     }
 
@@ -176,83 +179,89 @@ internal static class AcceptanceRules
     /// Larger volumes may be what members need to start. Any other change takes new members: the room for the data is judged first, and a
     /// voter that does not run is brought back on the volume that it has.
     /// </summary>
-    private static bool IsStorageDue(EtcdPlanningContext s)
+    private static bool IsStorageDue(EtcdPlanningContext context)
     {
-        var (was, asked) = (StorageMeanwhile(s), s.Desired.Spec.Storage);
+        var was = StorageMeanwhile(context);
+        var asked = context.Desired.Spec.Storage;
         return was == asked
             || (was is EtcdStorage.Persistent small && asked is EtcdStorage.Persistent large && IsLarger(small, large))
-            || (s.Live.Membership is not null && IsAtRest(s) && s.Stopped.IsEmpty);
+            || (context.Live.Membership is not null && IsAtRest(context) && context.Stopped.IsEmpty);
     }
 
     private static bool IsLarger(EtcdStorage.Persistent was, EtcdStorage.Persistent asked) =>
         was.StorageClassName == asked.StorageClassName && was.Size < asked.Size;
 
     /// <summary>What members are restarted with until another storage is due: a claim's template never changes.</summary>
-    private static EtcdStorage StorageMeanwhile(EtcdPlanningContext s)
+    private static EtcdStorage StorageMeanwhile(EtcdPlanningContext context)
     {
-        var templates = s.Stopped.Select(member => (member.StatefulSet?.ClaimSize, member.StatefulSet?.StorageClass));
+        var templates = context.Stopped.Select(member => (member.StatefulSet?.ClaimSize, member.StatefulSet?.StorageClass));
         return templates.Distinct().ToArray() is [({ } size, var storageClass)]
             ? new EtcdStorage.Persistent(size, storageClass)
-            : s.Accepted.Spec.Storage;
+            : context.Accepted.Spec.Storage;
     }
 
     /// <summary>Nothing that was announced has begun, so that it can be dropped and decided anew.</summary>
-    private static bool IsAtRest(EtcdPlanningContext s) => IntentLeft(s) is null;
+    private static bool IsAtRest(EtcdPlanningContext context) => IntentLeft(context) is null;
 
     /// <summary>What goes on under the newer document: what was announced and has not begun does not.</summary>
-    private static EtcdIntent? IntentLeft(EtcdPlanningContext s) =>
-        s.Intent switch
+    private static EtcdIntent? IntentLeft(EtcdPlanningContext context) =>
+        context.Intent switch
         {
-            EtcdIntent.Add when s.Live.Membership is not null && s.IntentIsUntouched => null,
-            EtcdIntent.Update { Index: var index } when s.Member(index) is { } member && MemberHealth.IsHealthyVoter(member) => null,
+            EtcdIntent.Add when context.Live.Membership is not null && context.IntentIsUntouched => null,
+            EtcdIntent.Update { Index: var index } when context.Member(index) is { } member && MemberHealth.IsHealthyVoter(member) => null,
             var intent => intent,
         };
 
-    private static Decision<EtcdStep> Accept(EtcdPlanningContext s, bool isWhole)
+    private static Decision<EtcdStep> Accept(EtcdPlanningContext context, bool isWhole)
     {
-        var intent = IntentLeft(s);
+        var intent = IntentLeft(context);
         return Write(
-            s,
-            s.Record with
+            context,
+            context.Record with
             {
-                Accepted = s.Desired.Source,
+                Accepted = context.Desired.Source,
                 Held = null,
                 // A newcomer that never joined is counted until it is gone, since its volume goes with it.
-                FailedJoins = intent is EtcdIntent.Remove ? Math.Min(s.Record.FailedJoins, 1) : 0,
+                FailedJoins = intent is EtcdIntent.Remove ? Math.Min(context.Record.FailedJoins, 1) : 0,
                 Reconnects = 0,
-                Unreached = DriftRules.IsUnreached(s),
-                HasBegun = s.Record.HasBegun && IsRunByAny(s),
+                Unreached = DriftRules.IsUnreached(context),
+                HasBegun = context.Record.HasBegun && IsRunByAny(context),
                 Intent = intent,
-                SnapshotDue = IsSnapshotDue(s, intent),
-                DowngradedFrom = DowngradeRules.From(s),
+                SnapshotDue = IsSnapshotDue(context, intent),
+                DowngradedFrom = DowngradeRules.From(context),
             },
-            $"the document of {PlanText.ShortCommit(s.Desired.Source.Commit)} is accepted{(isWhole ? "" : " in part")}{Changes(s)}"
+            $"the document of {PlanText.ShortCommit(context.Desired.Source.Commit)} is "
+                + $"accepted{(isWhole ? "" : " in part")}{Changes(context)}"
         );
     }
 
     /// <summary>
     /// Whether a member is as the newer document has it. If none is, restarting them is another change, which waits for its own time.
     /// </summary>
-    private static bool IsRunByAny(EtcdPlanningContext s) =>
-        s.Voters.Any(member => !OutdatedMember.Is(s.Desired.Under(s.Desired.Source, s.Live), member, s.Hashes));
+    private static bool IsRunByAny(EtcdPlanningContext context) =>
+        context.Voters.Any(member =>
+            !OutdatedMember.Is(context.Desired.Under(context.Desired.Source, context.Live), member, context.Hashes)
+        );
 
     /// <summary>
     /// No member has run the version yet, and none is on its way back to it. Ephemeral storage promises nothing, so nothing is asked of the
     /// cluster's storage classes.
     /// </summary>
-    private static bool IsSnapshotDue(EtcdPlanningContext s, EtcdIntent? intent)
+    private static bool IsSnapshotDue(EtcdPlanningContext context, EtcdIntent? intent)
     {
-        var (was, desired) = (s.Accepted.Spec, s.Desired.Spec);
+        var was = context.Accepted.Spec;
+        var desired = context.Desired.Spec;
         return was.Version == desired.Version
-            ? s.Record.SnapshotDue
+            ? context.Record.SnapshotDue
             : desired.Storage is EtcdStorage.Persistent
                 && intent is not EtcdIntent.Update
-                && s.Live.Members.Any(member => VersionChangeRules.LastVersionOf(s, member) != desired.Version);
+                && context.Live.Members.Any(member => VersionChangeRules.LastVersionOf(context, member) != desired.Version);
     }
 
-    private static string Changes(EtcdPlanningContext s)
+    private static string Changes(EtcdPlanningContext context)
     {
-        var (was, desired) = (s.Accepted.Spec, s.Desired.Spec);
+        var was = context.Accepted.Spec;
+        var desired = context.Desired.Spec;
         string[] changes =
         [
             .. was.Version == desired.Version ? Array.Empty<string>() : [$"version {was.Version} -> {desired.Version}"],

@@ -38,7 +38,8 @@ internal static class AllowedClients
         }
 
         // Without a selector for namespaces a peer is in the namespace of the cluster, and without one for pods it is any pod.
-        var (spaces, others) = (wide["namespaceSelector"], narrow["namespaceSelector"]);
+        var spaces = wide["namespaceSelector"];
+        var others = narrow["namespaceSelector"];
         var isInNamespaces =
             spaces is null ? others is null
             : others is null ? Terms(spaces).Count == 0
@@ -88,8 +89,13 @@ internal static class AllowedClients
         }
 
         var pods = Terms(peer["podSelector"]) is { Count: > 0 } labels ? $"pods with {string.Join(", ", labels)}" : "all pods";
-        return peer["namespaceSelector"] is not { } spaces ? $"{pods} of the cluster's namespace"
-            : Terms(spaces) is { Count: > 0 } terms ? $"{pods} of namespaces with {string.Join(", ", terms)}"
+        if (peer["namespaceSelector"] is not { } spaces)
+        {
+            return $"{pods} of the cluster's namespace";
+        }
+
+        return Terms(spaces) is { Count: > 0 } terms
+            ? $"{pods} of namespaces with {string.Join(", ", terms)}"
             : $"{pods} of all namespaces";
     }
 

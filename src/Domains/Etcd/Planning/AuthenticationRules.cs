@@ -24,11 +24,22 @@ internal static class AuthenticationRules
     /// Disables authentication that this operator has enabled and git no longer asks for. It precedes changes of members: a member that
     /// accepts plain text cannot identify clients by certificate.
     /// </summary>
-    public static Decision<EtcdStep>? NoLongerAsked(EtcdPlanningContext context) =>
-        !IsToBeOff(context) ? null
-        : context.Live.Auth is not { } live ? new Progress(UntilAsked)
-        : live.IsOn ? new Act(new EtcdStep.SwitchAuthentication(On: false))
-        : Write(context, context.Record with { HasAuth = false }, "etcd's authentication is off, as git says");
+    public static Decision<EtcdStep>? NoLongerAsked(EtcdPlanningContext context)
+    {
+        if (!IsToBeOff(context))
+        {
+            return null;
+        }
+
+        if (context.Live.Auth is not { } live)
+        {
+            return new Progress(UntilAsked);
+        }
+
+        return live.IsOn
+            ? new Act(new EtcdStep.SwitchAuthentication(On: false))
+            : Write(context, context.Record with { HasAuth = false }, "etcd's authentication is off, as git says");
+    }
 
     /// <summary>
     /// Whether the data that a cluster has begun with may have authentication on, which etcd is to be asked then: the record is that of a

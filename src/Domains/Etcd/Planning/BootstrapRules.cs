@@ -18,32 +18,34 @@ internal static class BootstrapRules
 {
     private const int SeedIndex = 0;
 
-    public static Blocked? NamespaceMissing(EtcdPlanningContext s) =>
-        s.Live is { Record: null, NamespaceMissing: true } ? new(RefusedWrite.MissingNamespace(s.Live.Cluster.Namespace)) : null;
+    public static Blocked? NamespaceMissing(EtcdPlanningContext context) =>
+        context.Live is { Record: null, NamespaceMissing: true }
+            ? new(RefusedWrite.MissingNamespace(context.Live.Cluster.Namespace))
+            : null;
 
-    public static Decision<EtcdStep>? NewCluster(EtcdPlanningContext s) =>
-        s.Live.Record is not null ? null : Founding(s, "a new cluster begins");
+    public static Decision<EtcdStep>? NewCluster(EtcdPlanningContext context) =>
+        context.Live.Record is not null ? null : Founding(context, "a new cluster begins");
 
-    public static Decision<EtcdStep> Founding(EtcdPlanningContext s, string why)
+    public static Decision<EtcdStep> Founding(EtcdPlanningContext context, string why)
     {
         // Volumes of earlier lives keep their names.
-        var seed = s.Live.Record is { Former: not null } record ? record.NextIndex : SeedIndex;
+        var seed = context.Live.Record is { Former: not null } record ? record.NextIndex : SeedIndex;
         var founding = Founded(
-            s,
-            s.Desired.Source,
-            s.Desired.NewIncarnation,
-            new(seed) { From = s.Desired.Spec.Restore },
-            s.Live.Record?.Former
+            context,
+            context.Desired.Source,
+            context.Desired.NewIncarnation,
+            new(seed) { From = context.Desired.Spec.Restore },
+            context.Live.Record?.Former
         );
-        return s.Desired.Spec.ImportFrom is { } from
-            ? ImportRules.Begin(s, from, founding)
-            : new Act(new EtcdStep.WriteRecord(founding, $"{why} with {s.Name(seed)} as its seed"));
+        return context.Desired.Spec.ImportFrom is { } from
+            ? ImportRules.Begin(context, from, founding)
+            : new Act(new EtcdStep.WriteRecord(founding, $"{why} with {context.Name(seed)} as its seed"));
     }
 
     /// <summary>What is true of the cluster in each of its lives stays: which snapshots there are.</summary>
     /// <param name="former">Volumes of the lives before this one.</param>
     public static EtcdRecord Founded(
-        EtcdPlanningContext s,
+        EtcdPlanningContext context,
         AcceptedSpec accepted,
         string incarnation,
         EtcdIntent.Bootstrap seed,
@@ -51,91 +53,91 @@ internal static class BootstrapRules
     ) =>
         new()
         {
-            OwnerId = s.Desired.Owner.Value,
+            OwnerId = context.Desired.Owner.Value,
             Incarnation = incarnation,
-            NextIndex = Math.Max(seed.Index + 1, seed.IsRestored ? s.Record.NextIndex : 0),
+            NextIndex = Math.Max(seed.Index + 1, seed.IsRestored ? context.Record.NextIndex : 0),
             Accepted = accepted,
             Intent = seed,
-            Unreached = s.Desired.Mode == DriftMode.Report,
-            Snapshot = s.Live is { SnapshotClaim: null, Record.Snapshot.Object: null } ? null : s.Live.Record?.Snapshot,
-            Earlier = s.Live.SnapshotClaim is null ? null : s.Live.Record?.Earlier,
-            Scheduled = s.Live.Record?.Scheduled,
+            Unreached = context.Desired.Mode == DriftMode.Report,
+            Snapshot = context.Live is { SnapshotClaim: null, Record.Snapshot.Object: null } ? null : context.Live.Record?.Snapshot,
+            Earlier = context.Live.SnapshotClaim is null ? null : context.Live.Record?.Earlier,
+            Scheduled = context.Live.Record?.Scheduled,
             Former = former,
         };
 
-    public static Decision<EtcdStep>? Bootstrap(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? Bootstrap(EtcdPlanningContext context)
     {
-        if (s.Record.ClusterId is not null)
+        if (context.Record.ClusterId is not null)
         {
             return null;
         }
 
-        if (ImportRules.IntoExisting(s) is { } refused)
+        if (ImportRules.IntoExisting(context) is { } refused)
         {
             return refused;
         }
 
-        if (s.Intent is not EtcdIntent.Bootstrap founding)
+        if (context.Intent is not EtcdIntent.Bootstrap founding)
         {
             return new Blocked(
                 EtcdBlockers.BootstrapForgotten,
                 "the record holds neither a cluster id nor the intent to found the cluster",
-                $"Put the last good content of ConfigMap {s.Names.Record} back"
+                $"Put the last good content of ConfigMap {context.Names.Record} back"
             );
         }
 
-        var seed = Seed(s, founding);
+        var seed = Seed(context, founding);
         var next =
-            (HasBegun(seed, founding) ? RestartSeed(s, seed) : BeginAnew(s, seed, founding))
+            (HasBegun(seed, founding) ? RestartSeed(context, seed) : BeginAnew(context, seed, founding))
             ?? (
                 // An old record may say so of a seed that serves clients by now: what runs is never restored over.
                 founding is not { From: { } from, IsRestored: false }
                 || (seed.Claim is not null && HasBegun(seed, founding))
                     ? null
                     : RestoreRules.Restore(
-                        s,
+                        context,
                         founding.Index,
-                        s.Record.Incarnation,
+                        context.Record.Incarnation,
                         from,
                         "or name another one in spec.restore",
                         () =>
                             Write(
-                                s,
-                                s.Record with
+                                context,
+                                context.Record with
                                 {
                                     Intent = founding with { IsRestored = true },
                                 },
-                                $"{from.Describe(s.Names.SnapshotClaim)} is restored to {s.Names.Claim(founding.Index)}"
+                                $"{from.Describe(context.Names.SnapshotClaim)} is restored to {context.Names.Claim(founding.Index)}"
                             )
                     )
             )
-            ?? RestoreRules.Over(s)
-            ?? Begin(s, seed, founding);
+            ?? RestoreRules.Over(context)
+            ?? Begin(context, seed, founding);
 
         // A newer document might be the cure, so it is said why it is not in force.
-        return next is Blocked blocked && founding.IsSuccessor && VersionChangeRules.ChangeRefused(s) is { By: var newer }
+        return next is Blocked blocked && founding.IsSuccessor && VersionChangeRules.ChangeRefused(context) is { By: var newer }
             ? new Refused(newer with { Reason = $"{blocked.By.Reason}; {newer.Reason}" })
             : next;
     }
 
-    private static Decision<EtcdStep> Begin(EtcdPlanningContext s, MemberLive seed, EtcdIntent.Bootstrap founding) =>
+    private static Decision<EtcdStep> Begin(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding) =>
         seed switch
         {
-            { StatefulSet.Terminating: true } => new Progress($"StatefulSet {s.Name(seed.Index)} to be gone before it is recreated"),
+            { StatefulSet.Terminating: true } => new Progress($"StatefulSet {context.Name(seed.Index)} to be gone before it is recreated"),
             { StatefulSet: null, Claim: null or { Terminating: true } } when founding.IsRestored => Write(
-                s,
-                s.Record with
+                context,
+                context.Record with
                 {
                     Intent = founding with { IsRestored = false },
                 },
-                $"the volume of {s.Name(seed.Index)} is gone, and the snapshot is restored again"
+                $"the volume of {context.Name(seed.Index)} is gone, and the snapshot is restored again"
             ),
             { StatefulSet: null } or { Boot: null } => new Act(
                 new EtcdStep.StartSeed(seed.Index) { IsRestored = founding.From is not null }
             ),
             _ when MemberHealth.IsSilentForLong(seed) => new Blocked(
                 EtcdBlockers.SeedDoesNotStart,
-                $"{s.Name(seed.Index)} has not answered beyond the grace period{MemberCircumstances.Circumstances([seed])}",
+                $"{context.Name(seed.Index)} has not answered beyond the grace period{MemberCircumstances.Circumstances([seed])}",
                 HasBegun(seed, founding)
                     ? "Let the operator reach it (network policies, routes), or commit labels and settings with which it does: the seed is "
                         + "restarted with them and keeps its volume"
@@ -143,19 +145,19 @@ internal static class BootstrapRules
                         + "is made anew from it"
             ),
             _ when MemberHealth.Status(seed) is { LinearizableRead: true, ClusterId: not 0 } status
-                    && s.Live.Membership is { Entries.Length: 1 } => Write(
-                s,
-                s.Record with
+                    && context.Live.Membership is { Entries.Length: 1 } => Write(
+                context,
+                context.Record with
                 {
                     ClusterId = status.ClusterId,
                     Intent = null,
                     Voters = 1,
-                    HasAuth = AuthenticationRules.MayBeOn(s, founding),
+                    HasAuth = AuthenticationRules.MayBeOn(context, founding),
                 },
-                $"{s.Name(seed.Index)} has founded cluster {status.ClusterId:x}"
+                $"{context.Name(seed.Index)} has founded cluster {status.ClusterId:x}"
             ),
-            { Endpoint: EndpointLive.Closed } => SafetyRules.AuthenticationEnabled(s)!,
-            _ => new Progress($"{s.Name(seed.Index)} to answer as the seed{MemberCircumstances.Trouble(seed)}"),
+            { Endpoint: EndpointLive.Closed } => SafetyRules.AuthenticationEnabled(context)!,
+            _ => new Progress($"{context.Name(seed.Index)} to answer as the seed{MemberCircumstances.Trouble(seed)}"),
         };
 
     /// <summary>
@@ -183,52 +185,52 @@ internal static class BootstrapRules
     /// keeps the cluster from being founded may be a slip in that first document: a Secret that does not exist, or an image. Where it
     /// goes on with data of a life before, what would be refused of a cluster that runs is refused here, too.
     /// </summary>
-    public static Decision<EtcdStep>? AcceptBeforeFounding(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? AcceptBeforeFounding(EtcdPlanningContext context)
     {
         if (
-            s.Record is not { ClusterId: null, Intent: EtcdIntent.Bootstrap founding }
-            || !s.Desired.IsFromGit
-            || s.Record.Accepted?.Spec == s.Desired.Spec
-            || ImportRules.IntoExisting(s) is not null
-            || (founding.IsSuccessor && VersionChangeRules.ChangeRefused(s) is not null)
+            context.Record is not { ClusterId: null, Intent: EtcdIntent.Bootstrap founding }
+            || !context.Desired.IsFromGit
+            || context.Record.Accepted?.Spec == context.Desired.Spec
+            || ImportRules.IntoExisting(context) is not null
+            || (founding.IsSuccessor && VersionChangeRules.ChangeRefused(context) is not null)
         )
         {
             return null;
         }
 
-        var seed = Seed(s, founding);
+        var seed = Seed(context, founding);
         if (HasBegun(seed, founding))
         {
-            return IsShut(seed) && AcceptanceRules.Taken(s) is var taken && taken.Spec != s.Accepted.Spec
+            return IsShut(seed) && AcceptanceRules.Taken(context) is var taken && taken.Spec != context.Accepted.Spec
                 ? Write(
-                    s,
-                    s.Record with
+                    context,
+                    context.Record with
                     {
                         Accepted = taken,
                         Intent = founding with { EmptyClaim = null, HasRun = true },
                     },
-                    $"the document of {PlanText.ShortCommit(s.Desired.Source.Commit)} is accepted before anybody could ask the seed"
+                    $"the document of {PlanText.ShortCommit(context.Desired.Source.Commit)} is accepted before anybody could ask the seed"
                 )
                 : null;
         }
 
         // Where the field asks for nothing new the seed keeps the snapshot that it was given: it may be none of the document's.
         var from =
-            s.Desired.Spec.Restore is { } asked
-            && (asked.IsSameDataAs(founding.From) || !asked.IsSameDataAs(s.Record.Accepted?.Spec.Restore))
+            context.Desired.Spec.Restore is { } asked
+            && (asked.IsSameDataAs(founding.From) || !asked.IsSameDataAs(context.Record.Accepted?.Spec.Restore))
                 ? asked
                 : founding.From;
-        var isOutdated = OutdatedMember.Is(s.Desired.Under(s.Desired.Source, s.Live), seed, s.Hashes);
-        var isKept = founding.IsRestored && from?.IsSameDataAs(founding.From) == true && (!isOutdated || SuitsRestored(s));
+        var isOutdated = OutdatedMember.Is(context.Desired.Under(context.Desired.Source, context.Live), seed, context.Hashes);
+        var isKept = founding.IsRestored && from?.IsSameDataAs(founding.From) == true && (!isOutdated || SuitsRestored(context));
 
         // A seed that was started with its snapshot may answer before it is stopped.
         var isMadeAnew = !isKept && (isOutdated || (founding.IsRestored && seed is { StatefulSet: not null } or { Pod: not null }));
         return Write(
-            s,
-            s.Record with
+            context,
+            context.Record with
             {
-                Accepted = s.Desired.Source,
-                Unreached = s.Desired.Mode == DriftMode.Report,
+                Accepted = context.Desired.Source,
+                Unreached = context.Desired.Mode == DriftMode.Report,
                 Intent = founding with
                 {
                     EmptyClaim = isMadeAnew ? seed.Claim?.Uid : founding.EmptyClaim,
@@ -236,7 +238,7 @@ internal static class BootstrapRules
                     IsRestored = isKept,
                 },
             },
-            $"the document of {PlanText.ShortCommit(s.Desired.Source.Commit)} is accepted before anything was founded"
+            $"the document of {PlanText.ShortCommit(context.Desired.Source.Commit)} is accepted before anything was founded"
         );
     }
 
@@ -244,9 +246,10 @@ internal static class BootstrapRules
     /// Whether a volume that a snapshot was restored to is as the newer document has it, so that only the pod is made anew: restoring takes
     /// long where there is much data.
     /// </summary>
-    private static bool SuitsRestored(EtcdPlanningContext s)
+    private static bool SuitsRestored(EtcdPlanningContext context)
     {
-        var (was, desired) = (s.Accepted.Spec, s.Desired.Spec);
+        var was = context.Accepted.Spec;
+        var desired = context.Desired.Spec;
         return was.Storage == desired.Storage && was.Tls == desired.Tls && was.Version == desired.Version;
     }
 
@@ -254,17 +257,23 @@ internal static class BootstrapRules
     /// What is left of the intent once the cluster is deleted; null where it was founded. Without it nothing could begin again. The
     /// volume of a seed that never started is made anew then, since it may be what kept it from that.
     /// </summary>
-    public static EtcdIntent.Bootstrap? NotFounded(EtcdPlanningContext s) =>
-        s.Intent is not EtcdIntent.Bootstrap founding ? null
-        : Seed(s, founding) is { Claim: { } claim } seed && !founding.IsRestored && !HasBegun(seed, founding)
+    public static EtcdIntent.Bootstrap? NotFounded(EtcdPlanningContext context)
+    {
+        if (context.Intent is not EtcdIntent.Bootstrap founding)
+        {
+            return null;
+        }
+
+        return Seed(context, founding) is { Claim: { } claim } seed && !founding.IsRestored && !HasBegun(seed, founding)
             ? founding with
             {
                 EmptyClaim = claim.Uid,
             }
-        : founding;
+            : founding;
+    }
 
-    private static MemberLive Seed(EtcdPlanningContext s, EtcdIntent.Bootstrap founding) =>
-        s.Member(founding.Index) ?? new MemberLive(founding.Index);
+    private static MemberLive Seed(EtcdPlanningContext context, EtcdIntent.Bootstrap founding) =>
+        context.Member(founding.Index) ?? new MemberLive(founding.Index);
 
     /// <summary>
     /// It may have founded its cluster, and does not answer this operator, which has not sealed it yet: what it was made from may be why.
@@ -272,17 +281,19 @@ internal static class BootstrapRules
     private static bool IsShut(MemberLive seed) => MemberHealth.IsSilentForLong(seed) && seed.Boot is not { Sealed: true };
 
     /// <summary>Deletes the objects of such a seed once another document is accepted. It starts anew with what its volume holds.</summary>
-    private static Decision<EtcdStep>? RestartSeed(EtcdPlanningContext s, MemberLive seed) =>
-        IsShut(seed) && s.IsOutdated(seed) ? ObjectRules.DeleteObjects(s, seed, withClaim: false, "is of a seed that is restarted") : null;
+    private static Decision<EtcdStep>? RestartSeed(EtcdPlanningContext context, MemberLive seed) =>
+        IsShut(seed) && context.IsOutdated(seed)
+            ? ObjectRules.DeleteObjects(context, seed, withClaim: false, "is of a seed that is restarted")
+            : null;
 
     /// <summary>
     /// Deletes a seed that was made from an older document, with its empty volume: what kept it from starting may stand in either. Null
     /// where there is none.
     /// </summary>
-    private static Decision<EtcdStep>? BeginAnew(EtcdPlanningContext s, MemberLive seed, EtcdIntent.Bootstrap founding) =>
-        s.IsOutdated(seed)
+    private static Decision<EtcdStep>? BeginAnew(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding) =>
+        context.IsOutdated(seed)
         || (seed is { StatefulSet: null, Claim: { } claim } && claim.Uid == founding.EmptyClaim)
         || (seed is { StatefulSet: not null } or { Boot: not null } && founding is { From: not null, IsRestored: false })
-            ? ObjectRules.DeleteObjects(s, seed, withClaim: seed.Claim?.Uid == founding.EmptyClaim, "is of a seed that is made anew")
+            ? ObjectRules.DeleteObjects(context, seed, withClaim: seed.Claim?.Uid == founding.EmptyClaim, "is of a seed that is made anew")
             : null;
 }

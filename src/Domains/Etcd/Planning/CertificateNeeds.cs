@@ -20,7 +20,9 @@ internal sealed class CertificateNeeds
 
     public CertificateNeeds(EtcdPlanningContext context, CertificatesLive certificates, AuthorityLive authority)
     {
-        (_context, _certificates, _authority) = (context, certificates, authority);
+        _context = context;
+        _certificates = certificates;
+        _authority = authority;
         _given = context.Accepted.Spec.Tls?.Certificates;
         _clients =
         [

@@ -15,34 +15,34 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class CertificateRules
 {
     /// <summary>What is needed and missing, or is to be renewed. It changes nothing of etcd, and so needs no gate.</summary>
-    public static Decision<EtcdStep>? Certificates(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? Certificates(EtcdPlanningContext context)
     {
-        if (s.Accepted.Transport.Trust is null)
+        if (context.Accepted.Transport.Trust is null)
         {
             return null;
         }
 
-        if (s.Live.Certificates is not { } certificates)
+        if (context.Live.Certificates is not { } certificates)
         {
             return new Blocked(NotManaged());
         }
 
         if (certificates.Authority is not { IsAbsent: false } authority)
         {
-            return s.Accepted.Spec.Tls?.Outside is { } outside
+            return context.Accepted.Spec.Tls?.Outside is { } outside
                 ? new Progress($"Secret {outside} to be read")
                 : new Act(new EtcdStep.CreateAuthority());
         }
 
-        var needs = new CertificateNeeds(s, certificates, authority);
-        if (AnotherAuthority(s, needs, authority) is { } another)
+        var needs = new CertificateNeeds(context, certificates, authority);
+        if (AnotherAuthority(context, needs, authority) is { } another)
         {
             return another;
         }
 
         if (needs.Next() is { } next)
         {
-            if (Uncovered(s, certificates, next) is not { } uncovered)
+            if (Uncovered(context, certificates, next) is not { } uncovered)
             {
                 return new Act(next);
             }
@@ -54,16 +54,18 @@ internal static class CertificateRules
             }
         }
 
-        return needs.FirstWithout is { } member ? WithoutCertificate(s, authority, member.Index) : null;
+        return needs.FirstWithout is { } member ? WithoutCertificate(context, authority, member.Index) : null;
     }
 
     /// <summary>
     /// Renews certificates of a cluster that is otherwise left alone: members and clients turn each other away once these have expired.
     /// </summary>
-    public static Act? Renewal(EtcdPlanningContext s) =>
-        s.Live is { Record.ClusterId: not null, Certificates: { Authority: { IsAbsent: false } authority } certificates }
-        && s.Accepted.Transport.Trust is not null
-        && new CertificateNeeds(s, certificates, authority).Renewals().FirstOrDefault(one => Uncovered(s, certificates, one) is null)
+    public static Act? Renewal(EtcdPlanningContext context) =>
+        context.Live is { Record.ClusterId: not null, Certificates: { Authority: { IsAbsent: false } authority } certificates }
+        && context.Accepted.Transport.Trust is not null
+        && new CertificateNeeds(context, certificates, authority)
+            .Renewals()
+            .FirstOrDefault(one => Uncovered(context, certificates, one) is null)
             is { } renewal
             ? new(renewal)
             : null;
@@ -72,9 +74,9 @@ internal static class CertificateRules
     /// Another authority takes the place of the operator's own, since a document asks for it or the present one gets old. One replacement
     /// is finished before the next begins: all members trust the authority that is replaced, and all certificates are signed by it.
     /// </summary>
-    private static Act? AnotherAuthority(EtcdPlanningContext s, CertificateNeeds needs, AuthorityLive authority)
+    private static Act? AnotherAuthority(EtcdPlanningContext context, CertificateNeeds needs, AuthorityLive authority)
     {
-        if (s.Accepted.Spec.Tls is not { Outside: null } tls)
+        if (context.Accepted.Spec.Tls is not { Outside: null } tls)
         {
             return null;
         }
@@ -97,39 +99,53 @@ internal static class CertificateRules
     /// Nobody can give a member a certificate that the others accept. One that has not begun to join waits until they do, so that nothing
     /// else waits for it.
     /// </summary>
-    private static Decision<EtcdStep> WithoutCertificate(EtcdPlanningContext s, AuthorityLive authority, int index) =>
-        s.Intent is EtcdIntent.Add { Index: var joining } && joining == index && s.IntentIsUntouched
-            ? Write(s, s.Record with { Intent = null }, $"{s.Name(index)} joins once there is a certificate that the others accept")
-            : Unusable(s, authority);
+    private static Decision<EtcdStep> WithoutCertificate(EtcdPlanningContext context, AuthorityLive authority, int index) =>
+        context.Intent is EtcdIntent.Add { Index: var joining } && joining == index && context.IntentIsUntouched
+            ? Write(
+                context,
+                context.Record with
+                {
+                    Intent = null,
+                },
+                $"{context.Name(index)} joins once there is a certificate that the others accept"
+            )
+            : Unusable(context, authority);
 
     /// <summary>
     /// Returns why no member can join now: nobody can give it a certificate that the others accept. Null if somebody can.
     /// </summary>
-    public static Decision<EtcdStep>? NewcomerRefused(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? NewcomerRefused(EtcdPlanningContext context)
     {
-        if (s.Accepted.Transport.Trust is null || s.Live.Certificates is not { Authority: { IsAbsent: false } authority } certificates)
+        if (
+            context.Accepted.Transport.Trust is null
+            || context.Live.Certificates is not { Authority: { IsAbsent: false } authority } certificates
+        )
         {
             return null;
         }
 
-        var newcomer = new CertificateHolder.Member(s.Record.NextIndex);
-        return new CertificateNeeds(s, certificates, authority).Accepted(newcomer) is { } certificate
-                ? Uncovered(s, certificates, certificate)
-            : authority.Fault is not null || s.Accepted.Spec.Storage is EtcdStorage.Ephemeral ? Unusable(s, authority)
-            : new Progress($"all to trust the authority that signs the certificate of {s.Name(newcomer.Index)}");
+        var newcomer = new CertificateHolder.Member(context.Record.NextIndex);
+        if (new CertificateNeeds(context, certificates, authority).Accepted(newcomer) is { } certificate)
+        {
+            return Uncovered(context, certificates, certificate);
+        }
+
+        return authority.Fault is not null || context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
+            ? Unusable(context, authority)
+            : new Progress($"all to trust the authority that signs the certificate of {context.Name(newcomer.Index)}");
     }
 
     /// <summary>
     /// Returns why a successor of the cluster would get no certificates. No member is stopped for it until it can. Null if it can.
     /// </summary>
-    public static Blocked? SuccessorRefused(EtcdPlanningContext s, EtcdSpec spec)
+    public static Blocked? SuccessorRefused(EtcdPlanningContext context, EtcdSpec spec)
     {
         if (spec.Tls is not { } tls)
         {
             return null;
         }
 
-        if (s.Live.Certificates is not { } certificates)
+        if (context.Live.Certificates is not { } certificates)
         {
             return new Blocked(NotManaged());
         }
@@ -139,48 +155,59 @@ internal static class CertificateRules
             ? new(
                 EtcdBlockers.AuthorityUnusable,
                 $"the members that are there do not make way yet, since new ones could be given no certificates: {fault}",
-                Remediation(s, tls)
+                Remediation(context, tls)
             )
             : null;
     }
 
     /// <summary>The key of a member or a user that is gone goes, too: nobody needs it, and somebody might find it.</summary>
-    public static Act? CertificateOfNobody(EtcdPlanningContext s) =>
-        s.Live.Certificates is not { } certificates ? null
-        : certificates
-            .Members.Keys.Except(CertificateNeeds.Members(s))
-            .Select(CertificateHolder (index) => new CertificateHolder.Member(index))
-            .Concat(certificates.Users.Keys.Except(CertificateNeeds.Users(s)).Select(user => new CertificateHolder.User(user)))
-            .FirstOrDefault()
-            is { } gone
-            ? new(new EtcdStep.DeleteCertificate(gone))
-        : null;
+    public static Act? CertificateOfNobody(EtcdPlanningContext context)
+    {
+        if (context.Live.Certificates is not { } certificates)
+        {
+            return null;
+        }
+
+        if (
+            certificates
+                .Members.Keys.Except(CertificateNeeds.Members(context))
+                .Select(CertificateHolder (index) => new CertificateHolder.Member(index))
+                .Concat(certificates.Users.Keys.Except(CertificateNeeds.Users(context)).Select(user => new CertificateHolder.User(user)))
+                .FirstOrDefault() is
+            { } gone
+        )
+        {
+            return new(new EtcdStep.DeleteCertificate(gone));
+        }
+
+        return null;
+    }
 
     /// <summary>etcd reads its certificate at each connection, and the kubelet needs up to two minutes to bring it another one.</summary>
-    public static Progress? CertificateNotShown(EtcdPlanningContext s) =>
-        s.Live.Certificates?.Members.FirstOrDefault(member =>
-            !member.Value.IsTakenUp && s.Member(member.Key) is { } holder && MemberHealth.IsUp(holder)
+    public static Progress? CertificateNotShown(EtcdPlanningContext context) =>
+        context.Live.Certificates?.Members.FirstOrDefault(member =>
+            !member.Value.IsTakenUp && context.Member(member.Key) is { } holder && MemberHealth.IsUp(holder)
         )
             is { Value: not null } late
-            ? new($"{s.Name(late.Key)} to show its new certificate")
+            ? new($"{context.Name(late.Key)} to show its new certificate")
             : null;
 
     /// <summary>
     /// Ends the trust in a former authority once its overlap is over and nothing that is in use was signed by it. A member that showed a
     /// certificate of an authority which another one does not trust would be cut off.
     /// </summary>
-    public static Decision<EtcdStep>? RetireAuthority(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? RetireAuthority(EtcdPlanningContext context)
     {
         if (
-            s.Accepted.Transport.Trust is null
-            || s.Accepted.Spec.Tls is null
-            || s.Live.Certificates is not { Authority: { Fault: null } authority } certificates
+            context.Accepted.Transport.Trust is null
+            || context.Accepted.Spec.Tls is null
+            || context.Live.Certificates is not { Authority: { Fault: null } authority } certificates
         )
         {
             return null;
         }
 
-        var areAllCurrent = new CertificateNeeds(s, certificates, authority).AreAllCurrent;
+        var areAllCurrent = new CertificateNeeds(context, certificates, authority).AreAllCurrent;
         if (areAllCurrent && authority.Leaving is null)
         {
             return null;
@@ -197,50 +224,49 @@ internal static class CertificateRules
     }
 
     /// <summary>Nothing else is left to do.</summary>
-    public static Blocked? AuthorityUnusable(EtcdPlanningContext s)
+    public static Blocked? AuthorityUnusable(EtcdPlanningContext context)
     {
         if (
-            s.Accepted is not { Transport.Trust: not null, Spec.Tls: { } tls }
-            || s.Live.Certificates is not { Authority: { } authority } certificates
+            context.Accepted is not { Transport.Trust: not null, Spec.Tls: { } tls }
+            || context.Live.Certificates is not { Authority: { } authority } certificates
         )
         {
             return null;
         }
 
-        var needs = new CertificateNeeds(s, certificates, authority);
+        var needs = new CertificateNeeds(context, certificates, authority);
         if (authority.Fault is not null)
         {
-            return tls.Outside is not null || needs.IsAnyUnmet ? Unusable(s, authority) : null;
+            return tls.Outside is not null || needs.IsAnyUnmet ? Unusable(context, authority) : null;
         }
 
-        return needs.Next() is { } next ? Uncovered(s, certificates, next) : null;
+        return needs.Next() is { } next ? Uncovered(context, certificates, next) : null;
     }
 
     /// <summary>Nothing needs the operator's own authority yet, and some day a certificate will.</summary>
-    public static Blocked? AuthoritySpoilt(EtcdPlanningContext s) =>
-        s.Accepted is { Transport.Trust: not null, Spec.Tls.Outside: null }
-        && s.Live.Certificates is { Authority: { Fault: { } fault } authority }
+    public static Blocked? AuthoritySpoilt(EtcdPlanningContext context) =>
+        context.Accepted is { Transport.Trust: not null, Spec.Tls.Outside: null }
+        && context.Live.Certificates is { Authority: { Fault: { } fault } authority }
         && fault != AuthorityLive.NotNamed
-            ? Unusable(s, authority)
+            ? Unusable(context, authority)
             : null;
 
-    private static Blocked Unusable(EtcdPlanningContext s, AuthorityLive authority) =>
+    private static Blocked Unusable(EtcdPlanningContext context, AuthorityLive authority) =>
         new(
             EtcdBlockers.AuthorityUnusable,
-            $"no member can be given another certificate: {Reason(s, authority)}. Members go on with those that they have",
-            Remediation(s, s.Accepted.Spec.Tls)
+            $"no member can be given another certificate: {Reason(context, authority)}. Members go on with those that they have",
+            Remediation(context, context.Accepted.Spec.Tls)
         );
 
-    private static string Remediation(EtcdPlanningContext s, EtcdTls? tls) =>
+    private static string Remediation(EtcdPlanningContext context, EtcdTls? tls) =>
         tls switch
         {
             { Certificates: { } given } =>
                 $"Put certificate, key and whom to trust into Secrets {given.MemberSecret} and {given.ClientSecret} as "
                     + "tls.crt, tls.key and ca.crt",
             { Issuer: { } issuer } => $"Put an authority with its key into Secret {issuer}, best the one that was there",
-            _ =>
-                $"Put Secret {s.Names.Authority} back as it was, with its labels; or, where its key is lost for good, give spec.tls.rotate "
-                    + "another value, and another authority takes its place",
+            _ => $"Put Secret {context.Names.Authority} back as it was, with its labels; or, where its key is lost for good, give "
+                + "spec.tls.rotate another value, and another authority takes its place",
         };
 
     public static Blocker NotManaged() =>
@@ -250,33 +276,39 @@ internal static class CertificateRules
             "Set etcd.tls: true in the operator's configuration, and give it the rights in deploy/etcd-tls"
         );
 
-    private static string Reason(EtcdPlanningContext s, AuthorityLive authority) =>
+    private static string Reason(EtcdPlanningContext context, AuthorityLive authority) =>
         authority.Fault
         ?? "not all members trust the authority that signs now, and the key of the one before is not there"
-            + (s.Accepted.Spec.Storage is EtcdStorage.Ephemeral ? "; with ephemeral storage none can be restarted to trust it" : "");
+            + (context.Accepted.Spec.Storage is EtcdStorage.Ephemeral ? "; with ephemeral storage none can be restarted to trust it" : "");
 
     /// <summary>
     /// Members look up who connects to them, by each name in a certificate; and clients check the name that they connect to.
     /// </summary>
-    private static Blocked? Uncovered(EtcdPlanningContext s, CertificatesLive certificates, EtcdStep.IssueCertificate needed)
+    private static Blocked? Uncovered(EtcdPlanningContext context, CertificatesLive certificates, EtcdStep.IssueCertificate needed)
     {
         if (
             needed is not { From: not null, Holder: CertificateHolder.Member { Index: var index } }
-            || needed.From != s.Accepted.Spec.Tls?.Certificates?.MemberSecret
+            || needed.From != context.Accepted.Spec.Tls?.Certificates?.MemberSecret
             || certificates.GivenToMembers is not { } given
         )
         {
             return null;
         }
 
-        var missing = EtcdRendering.NamesOfMember(s.Accepted, index).Where(name => !CertificateNeeds.Covers(given.Names, name)).ToArray();
-        return missing.Length == 0
-            ? null
-            : new(
-                EtcdBlockers.AuthorityUnusable,
-                $"the certificate in Secret {needed.From} is not valid for {string.Join(", ", missing)}, by which "
-                    + $"{s.Name(index)} is reached",
-                $"Have it made for those names, too; *.{s.Names.PeerService}.{s.Live.Cluster.Namespace}.svc is one for all members"
-            );
+        var missing = EtcdRendering
+            .NamesOfMember(context.Accepted, index)
+            .Where(name => !CertificateNeeds.Covers(given.Names, name))
+            .ToArray();
+        if (missing.Length == 0)
+        {
+            return null;
+        }
+
+        return new(
+            EtcdBlockers.AuthorityUnusable,
+            $"the certificate in Secret {needed.From} is not valid for {string.Join(", ", missing)}, by which "
+                + $"{context.Name(index)} is reached",
+            $"Have it made for those names, too; *.{context.Names.PeerService}.{context.Live.Cluster.Namespace}.svc is one for all members"
+        );
     }
 }

@@ -105,7 +105,8 @@ internal static class ClientEffects
     /// <summary>Describes the connections that members refuse with the new settings, or whose clients refuse the members.</summary>
     private static string RefusedConnections(EtcdTls? was, EtcdTls? becomes)
     {
-        var (before, after) = (was?.Clients ?? TlsMode.Disabled, becomes?.Clients ?? TlsMode.Disabled);
+        var before = was?.Clients ?? TlsMode.Disabled;
+        var after = becomes?.Clients ?? TlsMode.Disabled;
         if (before != TlsMode.Required && after == TlsMode.Required)
         {
             return "from then on, clients without TLS and a certificate are refused";

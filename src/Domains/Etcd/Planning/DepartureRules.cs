@@ -18,27 +18,28 @@ internal static class DepartureRules
     /// Asked at each pass before anything that follows from the list: while it may be another history's, no member is added, restarted or
     /// removed on its word either.
     /// </summary>
-    public static Decision<EtcdStep>? DepartureUnconfirmed(EtcdPlanningContext s) =>
-        s
-            .Live.Members.Where(m => IsUnlisted(s, m))
-            .Select(m => Unconfirmed(s, m, announced: IsRemovalAnnounced(s, m)))
+    public static Decision<EtcdStep>? DepartureUnconfirmed(EtcdPlanningContext context) =>
+        context
+            .Live.Members.Where(m => IsUnlisted(context, m))
+            .Select(m => Unconfirmed(context, m, announced: IsRemovalAnnounced(context, m)))
             .FirstOrDefault(answer => answer is not null);
 
-    private static bool IsUnlisted(EtcdPlanningContext s, MemberLive member) =>
-        MemberHealth.IsUnlisted(member) && !HistoryChoice.IsDiscarded(s.Desired, s.Record, member);
+    private static bool IsUnlisted(EtcdPlanningContext context, MemberLive member) =>
+        MemberHealth.IsUnlisted(member) && !HistoryChoice.IsDiscarded(context.Desired, context.Record, member);
 
-    private static bool IsRemovalAnnounced(EtcdPlanningContext s, MemberLive gone) =>
-        s.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0, Index: var leaving } && leaving == gone.Index;
+    private static bool IsRemovalAnnounced(EtcdPlanningContext context, MemberLive gone) =>
+        context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0, Index: var leaving }
+        && leaving == gone.Index;
 
-    public static Decision<EtcdStep>? DepartedMember(EtcdPlanningContext s) =>
-        s.Intent is null && s.Live.Members.FirstOrDefault(m => IsUnlisted(s, m)) is { } departed
+    public static Decision<EtcdStep>? DepartedMember(EtcdPlanningContext context) =>
+        context.Intent is null && context.Live.Members.FirstOrDefault(m => IsUnlisted(context, m)) is { } departed
             ? Write(
-                s,
-                s.Record with
+                context,
+                context.Record with
                 {
                     Intent = new EtcdIntent.Remove(departed.Index, 0, RemovalReason.Departed),
                 },
-                $"etcd no longer lists {s.Name(departed.Index)}; what is left of it goes"
+                $"etcd no longer lists {context.Name(departed.Index)}; what is left of it goes"
             )
             : null;
 
@@ -46,7 +47,7 @@ internal static class DepartureRules
     /// The record announced the removal of just this member, so its own vote does not count: two could never become one.
     /// </param>
     /// <returns>What it waits for or is held back by; null where it is certain that the member has left.</returns>
-    private static Decision<EtcdStep>? Unconfirmed(EtcdPlanningContext s, MemberLive gone, bool announced)
+    private static Decision<EtcdStep>? Unconfirmed(EtcdPlanningContext context, MemberLive gone, bool announced)
     {
         // Of one whose StatefulSet, pod and volume somebody has deleted nothing is left that could go.
         if (gone is { Claim: null, Pod: null, StatefulSet: null })
@@ -54,90 +55,107 @@ internal static class DepartureRules
             return null;
         }
 
-        var known = s
-            .Live.Members.Where(m => (!announced || m.Index != gone.Index) && !HistoryChoice.IsDiscarded(s.Desired, s.Record, m))
+        var known = context
+            .Live.Members.Where(m =>
+                (!announced || m.Index != gone.Index) && !HistoryChoice.IsDiscarded(context.Desired, context.Record, m)
+            )
             .ToArray();
         var confirming = known
-            .Where(m => MemberHealth.IsHealthyVoter(m) && s.Live.OtherLists.All(other => other.Index != m.Index))
+            .Where(m => MemberHealth.IsHealthyVoter(m) && context.Live.OtherLists.All(other => other.Index != m.Index))
             .ToArray();
-        var foreign = ForeignMemberRules.Witnesses(s);
-        var (all, witnesses) = (known.Length + foreign.Known, confirming.Length + foreign.Confirming);
+        var foreign = ForeignMemberRules.Witnesses(context);
+        var all = known.Length + foreign.Known;
+        var witnesses = confirming.Length + foreign.Confirming;
         var quorum = Quorum.Majority(all);
-        if ((witnesses >= quorum && (announced || MemberHealth.IsSilent(gone))) || (IsDepartureApproved(s, gone) && !IsBehind(s)))
+        if (
+            (witnesses >= quorum && (announced || MemberHealth.IsSilent(gone)))
+            || (IsDepartureApproved(context, gone) && !IsBehind(context))
+        )
         {
             return null;
         }
 
-        var (name, silent) = (s.Name(gone.Index), HistoryChoice.OfTheSilent(s.Live));
-        return !s.Live.Settled
+        var name = context.Name(gone.Index);
+        var silent = HistoryChoice.OfTheSilent(context.Live);
+        if (
+            !context.Live.Settled
             || known.Any(m => m.Entry is { IsLearner: false } && MemberHealth.IsSilent(m) && !MemberHealth.IsSilentForLong(m))
-                ? new Progress($"a quorum of the members known here to confirm that {name} has left")
-            : HistoryRules.IsChosen(s, silent) ? HistoryRules.Discard(s, silent)
-            : new Blocked(
-                EtcdBlockers.DepartureUnconfirmed,
-                $"etcd no longer lists {name}, and only {witnesses} of {all} members that are known here confirm "
-                    + $"that ({quorum} would do): the others "
-                    + "may have another history, in which it lives, so nothing of it is deleted"
-                    + Behind(s),
-                "Bring the others back; or "
-                    + Remedy.Join("; or ", new[] { RemovedOnPurpose(s, gone), ForcedToBeAlone(s, silent) }.OfType<Remedy>())
-            );
+        )
+        {
+            return new Progress($"a quorum of the members known here to confirm that {name} has left");
+        }
+
+        if (HistoryRules.IsChosen(context, silent))
+        {
+            return HistoryRules.Discard(context, silent);
+        }
+
+        return new Blocked(
+            EtcdBlockers.DepartureUnconfirmed,
+            $"etcd no longer lists {name}, and only {witnesses} of {all} members that are known here confirm "
+                + $"that ({quorum} would do): the others "
+                + "may have another history, in which it lives, so nothing of it is deleted"
+                + Behind(context),
+            "Bring the others back; or "
+                + Remedy.Join("; or ", new[] { RemovedOnPurpose(context, gone), ForcedToBeAlone(context, silent) }.OfType<Remedy>())
+        );
     }
 
     /// <summary>
     /// Returns whether the members that answer have less data than was seen before. Then they are wrong, and the others have not left.
     /// </summary>
-    private static bool IsBehind(EtcdPlanningContext s) =>
-        s.Record.Reached is { } reached && Furthest(s) is { } furthest && furthest.IsBehind(reached);
+    private static bool IsBehind(EtcdPlanningContext context) =>
+        context.Record.Reached is { } reached && Furthest(context) is { } furthest && furthest.IsBehind(reached);
 
-    private static LogPosition? Furthest(EtcdPlanningContext s) =>
-        s
+    private static LogPosition? Furthest(EtcdPlanningContext context) =>
+        context
             .Voters.Select(MemberHealth.Status)
             .OfType<EndpointStatus>()
             .Where(status => status.LinearizableRead)
             .Select(LogPosition.FromStatus)
             .MaxBy(position => position.Index);
 
-    private static string Behind(EtcdPlanningContext s) =>
-        IsBehind(s)
+    private static string Behind(EtcdPlanningContext context) =>
+        IsBehind(context)
             ? string.Create(
                 CultureInfo.InvariantCulture,
-                $". Those that answer are at index {Furthest(s)!.Index}, and the record knows of {s.Record.Reached!.Index}: "
+                $". Those that answer are at index {Furthest(context)!.Index}, and the record knows of {context.Record.Reached!.Index}: "
             ) + "theirs is not the history that was"
             : "";
 
-    private static Remedy? RemovedOnPurpose(EtcdPlanningContext s, MemberLive gone)
+    private static Remedy? RemovedOnPurpose(EtcdPlanningContext context, MemberLive gone)
     {
-        if (IsBehind(s))
+        if (IsBehind(context))
         {
             return null;
         }
 
-        var approve = new Cure.Approve(DepartureDigest(s, gone)) { Members = [s.Name(gone.Index)] };
-        return $"if {s.Name(gone.Index)} was removed on purpose, approve that what is left of it goes, its volume too: put the annotation "
-            + $"{approve} on its document in {s.Desired.Source.Path}";
+        var approve = new Cure.Approve(DepartureDigest(context, gone)) { Members = [context.Name(gone.Index)] };
+        return $"if {context.Name(gone.Index)} was removed on purpose, approve that what is left of it goes, its volume too: put the "
+            + $"annotation {approve} on its document in {context.Desired.Source.Path}";
     }
 
-    private static Remedy? ForcedToBeAlone(EtcdPlanningContext s, HistoryChoice.Side silent)
+    private static Remedy? ForcedToBeAlone(EtcdPlanningContext context, HistoryChoice.Side silent)
     {
         if (silent.Others.Members.Count == 0)
         {
             return null;
         }
 
-        return $"if those that answer were forced to be alone or run on an older volume, {HistoryRules.Annotation(s, silent)} on the "
-            + $"document in {s.Desired.Source.Path} keeps the history of {s.NamesOf(silent.Followers)}{HistoryRules.Loss(s, silent)}";
+        return $"if those that answer were forced to be alone or run on an older volume, {HistoryRules.Annotation(context, silent)} on the "
+            + $"document in {context.Desired.Source.Path} keeps the history of "
+            + $"{context.NamesOf(silent.Followers)}{HistoryRules.Loss(context, silent)}";
     }
 
-    private static bool IsDepartureApproved(EtcdPlanningContext s, MemberLive gone) =>
-        s.Desired.Approvals.Contains(DepartureDigest(s, gone));
+    private static bool IsDepartureApproved(EtcdPlanningContext context, MemberLive gone) =>
+        context.Desired.Approvals.Contains(DepartureDigest(context, gone));
 
     /// <summary>It holds for this volume alone, and goes with it.</summary>
-    private static string DepartureDigest(EtcdPlanningContext s, MemberLive gone) =>
+    private static string DepartureDigest(EtcdPlanningContext context, MemberLive gone) =>
         ApprovalDigest.Compute(
-            s.Desired.Cluster,
-            [s.Record.Incarnation, gone.Claim?.Uid ?? "ephemeral"],
-            [new DataEffect($"delete {s.Name(gone.Index)}", "not listed", $"what {s.Name(gone.Index)} has stored")],
+            context.Desired.Cluster,
+            [context.Record.Incarnation, gone.Claim?.Uid ?? "ephemeral"],
+            [new DataEffect($"delete {context.Name(gone.Index)}", "not listed", $"what {context.Name(gone.Index)} has stored")],
             used: 0
         );
 }

@@ -46,13 +46,13 @@ internal static class DriftRules
     /// <summary>Rules that restart members one by one, which mode <c>report</c> lets them do for other authorities alone.</summary>
     internal static readonly ImmutableHashSet<string> Restarting = ["update-failed", "update-in-flight", "roll"];
 
-    public static Act? Revert(EtcdPlanningContext s) =>
-        s.Live.Drifts.FirstOrDefault(fact => fact.Reverts) is { } fact
+    public static Act? Revert(EtcdPlanningContext context) =>
+        context.Live.Drifts.FirstOrDefault(fact => fact.Reverts) is { } fact
             ? new(
                 new EtcdStep.RevertDrift(
                     fact.Target,
-                    s.Live.Members.Select(m => (int?)m.Index).FirstOrDefault(index => IsOf(s.Names, index!.Value, fact.Target)),
-                    s.MinAvailable
+                    context.Live.Members.Select(m => (int?)m.Index).FirstOrDefault(index => IsOf(context.Names, index!.Value, fact.Target)),
+                    context.MinAvailable
                 )
             )
             : null;
@@ -61,7 +61,8 @@ internal static class DriftRules
         target == $"StatefulSet/{names.Member(index)}" || target == $"ConfigMap/{names.Boot(index)}" || target == $"Pod/{names.Pod(index)}";
 
     /// <summary>Nothing that git says is under way, and the mode lets nothing else be changed.</summary>
-    public static bool IsReportOnly(EtcdPlanningContext s) => s.Desired.KeepsChanges(s.Live) && s.Intent is null or EtcdIntent.Update;
+    public static bool IsReportOnly(EtcdPlanningContext context) =>
+        context.Desired.KeepsChanges(context.Live) && context.Intent is null or EtcdIntent.Update;
 
     /// <summary>
     /// Decides among what the rules would do: a duty is done, and what would revert a change of the live cluster is only reported. Such a
@@ -70,11 +71,11 @@ internal static class DriftRules
     /// </summary>
     /// <param name="decisions">In the order of the rules.</param>
     public static Decision<EtcdStep>? DecideInReportMode(
-        EtcdPlanningContext s,
+        EtcdPlanningContext context,
         IEnumerable<(Decision<EtcdStep> Decision, string Rule)> decisions
     )
     {
-        var isRestarting = s.Intent is not null || HasOtherTrust(s);
+        var isRestarting = context.Intent is not null || HasOtherTrust(context);
         Blocked? notDone = null;
         foreach (var (decision, rule) in decisions)
         {
@@ -88,7 +89,7 @@ internal static class DriftRules
                 return decision;
             }
 
-            notDone ??= NotDone(s, step);
+            notDone ??= NotDone(context, step);
             if (!Reverting.Contains(rule))
             {
                 return notDone;
@@ -101,25 +102,25 @@ internal static class DriftRules
     /// <summary>
     /// Whether the authorities of a member were replaced, or renewed with their keys. Once the old ones have expired it accepts nobody.
     /// </summary>
-    private static bool HasOtherTrust(EtcdPlanningContext s) =>
-        s.Accepted.Transport.TrustDigest is { } trusted
-        && s.Live.Members.Any(member => member.StatefulSet?.TrustDigest is { } made && made != trusted);
+    private static bool HasOtherTrust(EtcdPlanningContext context) =>
+        context.Accepted.Transport.TrustDigest is { } trusted
+        && context.Live.Members.Any(member => member.StatefulSet?.TrustDigest is { } made && made != trusted);
 
-    private static Blocked NotDone(EtcdPlanningContext s, EtcdStep step) =>
+    private static Blocked NotDone(EtcdPlanningContext context, EtcdStep step) =>
         new(
             ReconcileBlockers.ReportOnly,
-            $"the mode is report, so this is not done: {step.Describe(s.Live).Sentence}",
+            $"the mode is report, so this is not done: {step.Describe(context.Live).Sentence}",
             "Set spec.mode to correct, or change the live cluster back by hand"
         );
 
-    public static Decision<EtcdStep>? Reached(EtcdPlanningContext s) =>
-        s.Record.Unreached
-        && s.Intent is null
-        && ObjectRules.ClientServiceRefused(s) is null
-        && (s.Record.Accepted == s.Desired.Source || VersionChangeRules.ChangeRefused(s) is not null)
+    public static Decision<EtcdStep>? Reached(EtcdPlanningContext context) =>
+        context.Record.Unreached
+        && context.Intent is null
+        && ObjectRules.ClientServiceRefused(context) is null
+        && (context.Record.Accepted == context.Desired.Source || VersionChangeRules.ChangeRefused(context) is not null)
             ? Write(
-                s,
-                s.Record with
+                context,
+                context.Record with
                 {
                     Unreached = false,
                 },
@@ -128,11 +129,15 @@ internal static class DriftRules
             : null;
 
     /// <summary>A document that changes nothing but the mode is reached already, unless the one before it is half way.</summary>
-    public static bool IsUnreached(EtcdPlanningContext s) =>
-        s.Desired.Mode == DriftMode.Report
-        && (s.Record.Unreached || IsHalfWay(s) || s.Accepted.Spec with { Mode = null } != s.Desired.Spec with { Mode = null });
+    public static bool IsUnreached(EtcdPlanningContext context) =>
+        context.Desired.Mode == DriftMode.Report
+        && (
+            context.Record.Unreached
+            || IsHalfWay(context)
+            || context.Accepted.Spec with { Mode = null } != context.Desired.Spec with { Mode = null }
+        );
 
     /// <summary>Whether members are still to be restarted, added or removed. One that was lost is none of these.</summary>
-    private static bool IsHalfWay(EtcdPlanningContext s) =>
-        s.Voters.Any(s.IsOutdated) || (s.Record.Voters > 0 && s.Record.Voters != s.Accepted.Spec.Size);
+    private static bool IsHalfWay(EtcdPlanningContext context) =>
+        context.Voters.Any(context.IsOutdated) || (context.Record.Voters > 0 && context.Record.Voters != context.Accepted.Spec.Size);
 }

@@ -177,8 +177,8 @@ public static class EtcdForecast
             .. IsAuthorityReplaced(desired, start, actions) && desired.Spec.Tls!.TimeToChangeOver is { Ticks: > 0 } overlap
                 ? new[]
                 {
-                    $"clients change over to the new authority within {AgeText.Format(overlap)}; then the one before is trusted no more, and "
-                        + "each member is restarted once again",
+                    $"clients change over to the new authority within {AgeText.Format(overlap)}; then the one before is trusted no more, "
+                        + "and each member is restarted once again",
                 }
                 : [],
             .. Version(start, actions),

@@ -197,18 +197,35 @@ public static class EtcdPlanner
         new(desired, live, hashes, gate, CompareWithReviewed);
 
     /// <summary>The plan for the change as if it had not been reviewed, against what was.</summary>
-    private static string? CompareWithReviewed(EtcdPlanningContext s) =>
-        ReviewRules.Reviewed(s) is not { } reviewed
-            ? null
-            : PlanReview.WorseThan(
-                reviewed,
-                EtcdForecast.Unfold(s.Desired with { Reviewed = null }, s.Live with { Record = s.Record with { Held = null } }, s.Hashes)
-            );
+    private static string? CompareWithReviewed(EtcdPlanningContext context)
+    {
+        if (ReviewRules.Reviewed(context) is not { } reviewed)
+        {
+            return null;
+        }
+
+        return PlanReview.WorseThan(
+            reviewed,
+            EtcdForecast.Unfold(
+                context.Desired with
+                {
+                    Reviewed = null,
+                },
+                context.Live with
+                {
+                    Record = context.Record with { Held = null },
+                },
+                context.Hashes
+            )
+        );
+    }
 
     /// <summary>
     /// Once what git says has been reached, mode <c>report</c> lets the rules below do only what the operator owes the cluster whatever
     /// anybody has changed. A change of git has been accepted by then, and is carried out until it is reached.
     /// </summary>
-    private static Decision<EtcdStep>? ReportOnly(EtcdPlanningContext s) =>
-        DriftRules.IsReportOnly(s) ? DriftRules.DecideInReportMode(s, Rules.DecisionsAfter(ReconcileBlockers.ReportOnly.Id, s)) : null;
+    private static Decision<EtcdStep>? ReportOnly(EtcdPlanningContext context) =>
+        DriftRules.IsReportOnly(context)
+            ? DriftRules.DecideInReportMode(context, Rules.DecisionsAfter(ReconcileBlockers.ReportOnly.Id, context))
+            : null;
 }

@@ -12,24 +12,43 @@ public static class EtcdVersionRules
     public static Blocker? Check(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired)
     {
         // The cluster's own version is the minor of its oldest member, and it is that which decides what may join and what may go back.
-        var (lowest, highest) = (running.Min(), running.Max());
-        return EtcdReleases.Find(desired) is not { } release || EtcdReleases.Find(lowest) is null ? Unknown(running, desired)
-            : desired.Major != lowest.Major || desired.Minor < lowest.Minor || desired.Minor < highest.Minor - 1 ? Back(highest, desired)
-            : desired.Minor > lowest.Minor + 1 ? Jump(lowest, desired)
-            : EtcdReleases.WithdrawalOf(desired) is { } reason
-                ? new(
-                    EtcdBlockers.VersionWithdrawn,
-                    $"etcd {desired} is not to be used: {reason}",
-                    $"Give a later release of {desired.Major}.{desired.Minor}"
-                )
-            : desired.Minor == lowest.Minor + 1 && running.Where(version => version < release.Floor).ToArray() is { Length: > 0 } behind
-                ? new(
-                    EtcdBlockers.VersionFloor,
-                    $"every member has to run {release.Floor} or later before one may run {desired.MinorRelease} ({release.Source}), and "
-                        + $"{behind.Min()} is running",
-                    $"Go this way, a commit for each: {string.Join(" -> ", Hops(lowest, desired))}"
-                )
-            : null;
+        var lowest = running.Min();
+        var highest = running.Max();
+        if (EtcdReleases.Find(desired) is not { } release || EtcdReleases.Find(lowest) is null)
+        {
+            return Unknown(running, desired);
+        }
+
+        if (desired.Major != lowest.Major || desired.Minor < lowest.Minor || desired.Minor < highest.Minor - 1)
+        {
+            return Back(highest, desired);
+        }
+
+        if (desired.Minor > lowest.Minor + 1)
+        {
+            return Jump(lowest, desired);
+        }
+
+        if (EtcdReleases.WithdrawalOf(desired) is { } reason)
+        {
+            return new(
+                EtcdBlockers.VersionWithdrawn,
+                $"etcd {desired} is not to be used: {reason}",
+                $"Give a later release of {desired.Major}.{desired.Minor}"
+            );
+        }
+
+        if (desired.Minor == lowest.Minor + 1 && running.Where(version => version < release.Floor).ToArray() is { Length: > 0 } behind)
+        {
+            return new(
+                EtcdBlockers.VersionFloor,
+                $"every member has to run {release.Floor} or later before one may run {desired.MinorRelease} ({release.Source}), and "
+                    + $"{behind.Min()} is running",
+                $"Go this way, a commit for each: {string.Join(" -> ", Hops(lowest, desired))}"
+            );
+        }
+
+        return null;
     }
 
     /// <summary>Whether a cluster may begin with a snapshot of another version. Null where it may.</summary>
@@ -57,22 +76,36 @@ public static class EtcdVersionRules
         [
             .. EtcdReleases.Known.Where(r => r.Major == from.Major && to.Minor < r.Minor && r.Minor <= from.Minor).Reverse(),
         ];
-        return EtcdReleases.Find(from) is null ? Unknown([from], to)
-            : left.FirstOrDefault(release => release.Downgrade is null) is { } without ? Downgrade(from, to, without)
-            : left.Length > 1
-                ? new(
-                    EtcdBlockers.VersionJump,
-                    $"{from} -> {to} leaves out {Skipped(to, from)}, and etcd goes back one minor at a time",
-                    $"Go this way, a commit for each: {string.Join(" -> ", HopsBack(from, to, left))}"
-                )
-            : to < left[0].Floor
-                ? new(
-                    EtcdBlockers.VersionFloor,
-                    $"{from.MinorRelease} takes members of {left[0].Floor} or later only ({left[0].Source}), so from {to} there would "
-                        + "be no way on again, nor back in the middle of the change",
-                    $"Give {left[0].Floor} or a later release of {to.MinorRelease}"
-                )
-            : null;
+        if (EtcdReleases.Find(from) is null)
+        {
+            return Unknown([from], to);
+        }
+
+        if (left.FirstOrDefault(release => release.Downgrade is null) is { } without)
+        {
+            return Downgrade(from, to, without);
+        }
+
+        if (left.Length > 1)
+        {
+            return new(
+                EtcdBlockers.VersionJump,
+                $"{from} -> {to} leaves out {Skipped(to, from)}, and etcd goes back one minor at a time",
+                $"Go this way, a commit for each: {string.Join(" -> ", HopsBack(from, to, left))}"
+            );
+        }
+
+        if (to < left[0].Floor)
+        {
+            return new(
+                EtcdBlockers.VersionFloor,
+                $"{from.MinorRelease} takes members of {left[0].Floor} or later only ({left[0].Source}), so from {to} there would "
+                    + "be no way on again, nor back in the middle of the change",
+                $"Give {left[0].Floor} or a later release of {to.MinorRelease}"
+            );
+        }
+
+        return null;
     }
 
     /// <param name="left">The minors that are left, the newest first.</param>

@@ -17,28 +17,28 @@ internal static class FailedRestartRules
     /// Asked before the member list is needed: a restarted member may be the missing quorum, and then only this can bring it back. What git
     /// says by now is in force already, so that a newer document is the remediation.
     /// </summary>
-    public static Decision<EtcdStep>? UpdateFailed(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? UpdateFailed(EtcdPlanningContext context)
     {
-        if (s.Intent is not EtcdIntent.Update { Index: var index } || s.Member(index) is not { } member)
+        if (context.Intent is not EtcdIntent.Update { Index: var index } || context.Member(index) is not { } member)
         {
             return null;
         }
 
         if (!MemberHealth.IsSilent(member))
         {
-            return IsAtFormerAddress(s, member) ? new Act(RollingRules.Update(s, member)) : null;
+            return IsAtFormerAddress(context, member) ? new Act(RollingRules.Update(context, member)) : null;
         }
 
         // Whoever answers lists it no more: it may have been told to end by a member that was forced to be alone.
-        if (s.Live.Membership is not null && member.Entry is null)
+        if (context.Live.Membership is not null && member.Entry is null)
         {
             return null;
         }
 
-        var version = s.Accepted.Spec.Version;
+        var version = context.Accepted.Spec.Version;
         if (!MemberHealth.IsSilentForLong(member))
         {
-            return s.Live.Membership is null ? new Progress($"{s.Name(index)} to come back with {version}") : null;
+            return context.Live.Membership is null ? new Progress($"{context.Name(index)} to come back with {version}") : null;
         }
 
         if (MemberHealth.IsWiped(member))
@@ -46,47 +46,67 @@ internal static class FailedRestartRules
             return null;
         }
 
-        if (RollingRules.IsToRestart(s, member))
+        if (RollingRules.IsToRestart(context, member))
         {
-            return s.IsOutdated(member) && VersionChangeRules.VersionRefusal(s, version) is { } far
+            return context.IsOutdated(member) && VersionChangeRules.VersionRefusal(context, version) is { } far
                 ? new Blocked(far)
-                : RestartSilent(s, member);
+                : RestartSilent(context, member);
         }
 
         // What one that Kubernetes does not run lacks may be its own, such as its node.
-        if ((s.Live.Membership is null || MemberHealth.Hindrance(member) is not null) && StartAnew(s) is { } other)
+        if ((context.Live.Membership is null || MemberHealth.Hindrance(member) is not null) && StartAnew(context) is { } other)
         {
             return other;
         }
 
-        return VersionChangeRules.ChangeRefused(s) is { } refused ? refused
-            : MemberHealth.IsOutOfReach(member)
-                ? s.Live.Membership is null ? null
-                    : RepairRules.OutOfReach(s, [member])
-            : IsHindered(s, index) && HinderedMember.IsReplacementApproved(s, member) ? null
-            : IsHindered(s, index) && MemberHealth.NodeNotReadyReason(member) is not null ? HinderedMember.Hindered(s, s.Hindered)
-            : member.Pod is { Terminating: true, StuckOn: null } ? new Progress($"pod {s.Names.Pod(index)} to end")
-            : s.Live.Membership is null && LostQuorumRules.Approved(s) is { } on ? on
-            : NotBack(s, member);
+        if (VersionChangeRules.ChangeRefused(context) is { } refused)
+        {
+            return refused;
+        }
+
+        if (MemberHealth.IsOutOfReach(member))
+        {
+            return context.Live.Membership is null ? null : RepairRules.OutOfReach(context, [member]);
+        }
+
+        if (IsHindered(context, index) && HinderedMember.IsReplacementApproved(context, member))
+        {
+            return null;
+        }
+
+        if (IsHindered(context, index) && MemberHealth.NodeNotReadyReason(member) is not null)
+        {
+            return HinderedMember.Hindered(context, context.Hindered);
+        }
+
+        if (member.Pod is { Terminating: true, StuckOn: null })
+        {
+            return new Progress($"pod {context.Names.Pod(index)} to end");
+        }
+
+        return context.Live.Membership is null && LostQuorumRules.Approved(context) is { } on ? on : NotBack(context, member);
     }
 
     /// <summary>
     /// The others look for the member at its new address, and it was not restarted yet, since the operator was stopped in between. Of two
     /// members none reaches the other then, and nobody can be asked for the list.
     /// </summary>
-    private static bool IsAtFormerAddress(EtcdPlanningContext s, MemberLive member)
+    private static bool IsAtFormerAddress(EtcdPlanningContext context, MemberLive member)
     {
-        var transport = s.Accepted.Transport;
-        if (s.Live.Membership is not null || !transport.Addresses.TryGetValue(member.Index, out var isEncrypted))
+        var transport = context.Accepted.Transport;
+        if (context.Live.Membership is not null || !transport.Addresses.TryGetValue(member.Index, out var isEncrypted))
         {
             return false;
         }
 
-        var former = s.Accepted with { Transport = transport with { Addresses = transport.Addresses.SetItem(member.Index, !isEncrypted) } };
-        return member.Pod is { Terminating: false, SpecHash: { } made } && made == s.Hashes.StatefulSet(former, member.Index);
+        var former = context.Accepted with
+        {
+            Transport = transport with { Addresses = transport.Addresses.SetItem(member.Index, !isEncrypted) },
+        };
+        return member.Pod is { Terminating: false, SpecHash: { } made } && made == context.Hashes.StatefulSet(former, member.Index);
     }
 
-    private static Blocked NotBack(EtcdPlanningContext s, MemberLive member)
+    private static Blocked NotBack(EtcdPlanningContext context, MemberLive member)
     {
         var isAwaited = MemberHealth.NodeNotReadyReason(member) is not null || member is { Pod: { Phase: PodPhase.Pending, Fault: null } };
         var remedy = isAwaited
@@ -96,10 +116,11 @@ internal static class FailedRestartRules
                 + "refused, delete its StatefulSet and its claim, and a new member takes its place";
         return new(
             EtcdBlockers.UpdateFailed,
-            $"{s.Name(member.Index)} does not come back with {s.Accepted.Spec.Version}: {Why(member)}; no other member is touched"
-                + AcceptanceRules.Waiting(s),
+            $"{context.Name(member.Index)} does not come back with {context.Accepted.Spec.Version}: "
+                + $"{Why(member)}; no other member is touched"
+                + AcceptanceRules.Waiting(context),
             // It may be the missing majority, and gone for good.
-            remedy + (s.Live.Membership is null ? LostQuorumRules.Further(s) : Remedy.None)
+            remedy + (context.Live.Membership is null ? LostQuorumRules.Further(context) : Remedy.None)
         );
     }
 
@@ -108,16 +129,19 @@ internal static class FailedRestartRules
     /// that runs the gate is asked, which needs the member list; without one, only a member that nobody finds well is restarted, and the
     /// single one, which has no other to lose.
     /// </summary>
-    private static Decision<EtcdStep>? RestartSilent(EtcdPlanningContext s, MemberLive member)
+    private static Decision<EtcdStep>? RestartSilent(EtcdPlanningContext context, MemberLive member)
     {
         var isLost = member.Pod is { Terminating: false, Node: not null, NodeNotReadyReason: not null };
         var isFree =
             MemberHealth.RunsNowhere(member)
-            || (s.Live.Membership is null && !isLost && (!MemberHealth.IsOutOfReach(member) || s.Live.Members.Length == 1));
-        return isFree && DowngradeRules.Unready(s).Length == 0 ? new Act(RollingRules.Update(s, member))
-            // Nobody can ask it to hand over.
-            : s.Leader?.Index == member.Index ? RepairRules.OutOfReach(s, [member])
-            : null;
+            || (context.Live.Membership is null && !isLost && (!MemberHealth.IsOutOfReach(member) || context.Live.Members.Length == 1));
+        if (isFree && DowngradeRules.Unready(context).Length == 0)
+        {
+            return new Act(RollingRules.Update(context, member));
+        }
+
+        // Nobody can ask it to hand over.
+        return context.Leader?.Index == member.Index ? RepairRules.OutOfReach(context, [member]) : null;
     }
 
     /// <summary>
@@ -125,50 +149,56 @@ internal static class FailedRestartRules
     /// keeps it from running. It has its volume and its seal still, and no vote or write is lost by it, so that neither the gate nor the
     /// member list is needed. One at a time: the next once this one answers, or Kubernetes still does not run it.
     /// </summary>
-    public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext s) => MayGiveUpIntent(s) ? StartAnew(s) : null;
+    public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) => MayGiveUpIntent(context) ? StartAnew(context) : null;
 
     /// <summary>
     /// Returns whether another restart may be announced in the place of what is. Without a quorum no member is added or removed, and a
     /// restarted one that answers has had its turn; that a member joins or leaves is seen again once there is a list. Of the last two
     /// members nobody could say then which has left.
     /// </summary>
-    private static bool MayGiveUpIntent(EtcdPlanningContext s) =>
-        s.Intent switch
+    private static bool MayGiveUpIntent(EtcdPlanningContext context) =>
+        context.Intent switch
         {
             null => true,
-            _ when s.Live.Membership is not null => false,
+            _ when context.Live.Membership is not null => false,
             EtcdIntent.Add => true,
-            EtcdIntent.Remove => s.Live.Members.Length > 2,
-            EtcdIntent.Update { Index: var index } => s.Member(index) is { } restarted && !MemberHealth.IsSilent(restarted),
+            EtcdIntent.Remove => context.Live.Members.Length > 2,
+            EtcdIntent.Update { Index: var index } => context.Member(index) is { } restarted && !MemberHealth.IsSilent(restarted),
             _ => false,
         };
 
-    private static Decision<EtcdStep>? StartAnew(EtcdPlanningContext s) =>
-        s.Stopped.FirstOrDefault(member => IsToStartAnew(s, member)) is { } stopped && IsVersionProven(s)
+    private static Decision<EtcdStep>? StartAnew(EtcdPlanningContext context) =>
+        context.Stopped.FirstOrDefault(member => IsToStartAnew(context, member)) is { } stopped && IsVersionProven(context)
             ? Write(
-                s,
-                (s.Intent is EtcdIntent.Remove { Index: var leaving } ? RetentionRules.NoLonger(s.Record, leaving) : s.Record) with
+                context,
+                (
+                    context.Intent is EtcdIntent.Remove { Index: var leaving }
+                        ? RetentionRules.NoLonger(context.Record, leaving)
+                        : context.Record
+                ) with
                 {
-                    Intent = new EtcdIntent.Update(stopped.Index, VersionChangeRules.LastVersionOf(s, stopped)),
+                    Intent = new EtcdIntent.Update(stopped.Index, VersionChangeRules.LastVersionOf(context, stopped)),
                 },
-                $"{s.Name(stopped.Index)} does not run, and is restarted with what git says by now"
+                $"{context.Name(stopped.Index)} does not run, and is restarted with what git says by now"
             )
             : null;
 
-    private static bool IsToStartAnew(EtcdPlanningContext s, MemberLive member) =>
+    private static bool IsToStartAnew(EtcdPlanningContext context, MemberLive member) =>
         !MemberHealth.IsWiped(member)
-        && s.Accepted.Spec.Storage is EtcdStorage.Persistent storage
+        && context.Accepted.Spec.Storage is EtcdStorage.Persistent storage
         && member.StatefulSet is { } set
         && (set.ClaimSize, set.StorageClass) == (storage.Size, storage.StorageClassName)
-        && s.IsOutdated(member);
+        && context.IsOutdated(member);
 
     /// <summary>Nothing is left to be done before a member is restarted with the version that is accepted.</summary>
-    private static bool IsVersionProven(EtcdPlanningContext s) =>
-        !s.Record.SnapshotDue
-        && VersionChangeRules.VersionRefusal(s, s.Accepted.Spec.Version) is null
+    private static bool IsVersionProven(EtcdPlanningContext context) =>
+        !context.Record.SnapshotDue
+        && VersionChangeRules.VersionRefusal(context, context.Accepted.Spec.Version) is null
         && (
-            s.Record.DowngradedFrom is null
-            || s.Live.Members.Any(member => MemberHealth.VersionOf(member) is { } runs && !runs.IsOfNewerMinorThan(s.Accepted.Spec.Version))
+            context.Record.DowngradedFrom is null
+            || context.Live.Members.Any(member =>
+                MemberHealth.VersionOf(member) is { } runs && !runs.IsOfNewerMinorThan(context.Accepted.Spec.Version)
+            )
         );
 
     private static string Why(MemberLive member)
@@ -184,5 +214,5 @@ internal static class FailedRestartRules
         return $"{why}{MemberCircumstances.LastWords([member])}";
     }
 
-    private static bool IsHindered(EtcdPlanningContext s, int index) => s.Hindered.Any(member => member.Index == index);
+    private static bool IsHindered(EtcdPlanningContext context, int index) => context.Hindered.Any(member => member.Index == index);
 }

@@ -12,14 +12,14 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class ForeignMemberRules
 {
     /// <summary>Neither ours nor the others say who is a member: the data is not lost with ours, so nothing else is concluded.</summary>
-    public static Decision<EtcdStep>? Unreachable(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? Unreachable(EtcdPlanningContext context)
     {
-        if (s.Live.Membership is not null || s.Record.Import is not { } import)
+        if (context.Live.Membership is not null || context.Record.Import is not { } import)
         {
             return null;
         }
 
-        if (s.Live.Import is { Fault: { } fault })
+        if (context.Live.Import is { Fault: { } fault })
         {
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
@@ -28,65 +28,74 @@ internal static class ForeignMemberRules
             );
         }
 
-        var own = s.Live.Members.Where(MemberHealth.IsSilent).ToArray();
-        var foreign = s.ForeignVoters.Where(m => m.Endpoint is EndpointLive.Unreachable).ToArray();
+        var own = context.Live.Members.Where(MemberHealth.IsSilent).ToArray();
+        var foreign = context.ForeignVoters.Where(m => m.Endpoint is EndpointLive.Unreachable).ToArray();
         var isForLong = own.Any(MemberHealth.IsSilentForLong) || foreign.Any(m => m.IsSilentForLong);
-        string[] silent = [.. own.Select(m => s.Name(m.Index)), .. foreign.Select(m => m.Member.Name)];
-        return !s.Live.Settled || (silent.Length > 0 && !isForLong) ? new Progress("a linearizable read of the member list")
-            : silent.Length > 0
-                ? new Blocked(
-                    EtcdBlockers.ImportUnreachable,
-                    $"the member list cannot be read while the etcd at {import.From.Endpoint} is being taken over, and "
-                        + $"{string.Join(", ", silent)} has not answered beyond the grace period{MemberCircumstances.Circumstances(own)}",
-                    "Bring enough members back, of either cluster, and it resumes automatically"
-                )
-            : new Blocked(
+        string[] silent = [.. own.Select(m => context.Name(m.Index)), .. foreign.Select(m => m.Member.Name)];
+        if (!context.Live.Settled || (silent.Length > 0 && !isForLong))
+        {
+            return new Progress("a linearizable read of the member list");
+        }
+
+        if (silent.Length > 0)
+        {
+            return new Blocked(
                 EtcdBlockers.ImportUnreachable,
-                $"while the etcd at {import.From.Endpoint} is being taken over, its members and those of this cluster contradict "
-                    + "each other on who is a member",
-                "Find the one that was forced to be alone or runs on an older volume (etcdctl member list at each), and take it away"
+                $"the member list cannot be read while the etcd at {import.From.Endpoint} is being taken over, and "
+                    + $"{string.Join(", ", silent)} has not answered beyond the grace period{MemberCircumstances.Circumstances(own)}",
+                "Bring enough members back, of either cluster, and it resumes automatically"
             );
+        }
+
+        return new Blocked(
+            EtcdBlockers.ImportUnreachable,
+            $"while the etcd at {import.From.Endpoint} is being taken over, its members and those of this cluster contradict "
+                + "each other on who is a member",
+            "Find the one that was forced to be alone or runs on an older volume (etcdctl member list at each), and take it away"
+        );
     }
 
     /// <summary>
     /// One of its own that etcd does not list any more has left where that was announced, or where a quorum of all members known here says
     /// so: one that was forced to be alone lists nobody else.
     /// </summary>
-    public static Decision<EtcdStep>? Departed(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? Departed(EtcdPlanningContext context)
     {
-        if (s.Record.Import is not { } import || s.Live.Membership is null)
+        if (context.Record.Import is not { } import || context.Live.Membership is null)
         {
             return null;
         }
 
-        var gone = Unlisted(s);
+        var gone = Unlisted(context);
         if (gone.Length == 0)
         {
             return null;
         }
 
-        var own = s.Live.Members.Where(m => !HistoryChoice.IsDiscarded(s.Desired, s.Record, m)).ToArray();
-        var (known, confirming) = Witnesses(s);
+        var own = context.Live.Members.Where(m => !HistoryChoice.IsDiscarded(context.Desired, context.Record, m)).ToArray();
+        var (known, confirming) = Witnesses(context);
         known += own.Length;
-        confirming += own.Count(m => MemberHealth.IsHealthyVoter(m) && s.Live.OtherLists.All(other => other.Index != m.Index));
-        var (names, quorum, digest) = (string.Join(", ", gone.Select(m => m.Name)), Quorum.Majority(known), DepartureDigest(s, gone));
-        if (confirming < quorum && !s.Desired.Approvals.Contains(digest))
+        confirming += own.Count(m => MemberHealth.IsHealthyVoter(m) && context.Live.OtherLists.All(other => other.Index != m.Index));
+        var names = string.Join(", ", gone.Select(m => m.Name));
+        var quorum = Quorum.Majority(known);
+        var digest = DepartureDigest(context, gone);
+        if (confirming < quorum && !context.Desired.Approvals.Contains(digest))
         {
-            return s.Live.Settled
+            return context.Live.Settled
                 ? new Blocked(
                     EtcdBlockers.DepartureUnconfirmed,
                     $"etcd no longer lists {names}, and only {confirming} of {known} members that are known here confirm "
                         + $"that ({quorum} would do): the others may have another history",
                     $"Bring the others back; or if {names} was removed on purpose, put the annotation "
-                        + $"{new Cure.Approve(digest)} on the document in {s.Desired.Source.Path}"
+                        + $"{new Cure.Approve(digest)} on the document in {context.Desired.Source.Path}"
                 )
                 : new Progress($"a quorum of the members known here to confirm that {names} has left");
         }
 
         ForeignMember[] left = [.. import.Members.Except(gone)];
         return Write(
-            s,
-            s.Record with
+            context,
+            context.Record with
             {
                 Import = left.Length == 0 ? null : import with { Members = left, Leaving = null },
             },
@@ -98,44 +107,53 @@ internal static class ForeignMemberRules
     /// How many of its own members are known here, be they listed or not, and how many of them give the list that is believed. One that is
     /// announced to leave is no witness of that.
     /// </summary>
-    public static (int Known, int Confirming) Witnesses(EtcdPlanningContext s) =>
-        s.Record.Import is { } import
-            ? (import.Members.Count(m => m.Id != import.Leaving || IsListed(s, m)), s.ForeignVoters.Count(m => m.IsHealthy))
+    public static (int Known, int Confirming) Witnesses(EtcdPlanningContext context) =>
+        context.Record.Import is { } import
+            ? (import.Members.Count(m => m.Id != import.Leaving || IsListed(context, m)), context.ForeignVoters.Count(m => m.IsHealthy))
             : (0, 0);
 
     /// <summary>Once as many of ours vote as are desired: the dead first, the leader last, and it hands over to one of ours.</summary>
-    public static Decision<EtcdStep>? Leave(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? Leave(EtcdPlanningContext context)
     {
-        if (s.Record.Import is not { } import || s.ForeignVoters.IsEmpty || s.Size == 0)
+        if (context.Record.Import is not { } import || context.ForeignVoters.IsEmpty || context.Size == 0)
         {
             return null;
         }
 
         var next =
-            s.ForeignVoters.FirstOrDefault(m => m.Id == import.Leaving)
-            ?? s.ForeignVoters.OrderBy(m => m.IsHealthy).ThenBy(m => m.Id == s.ForeignLeader?.Id).ThenBy(m => m.Member.Name).First();
-        return Gated(
-            s,
-            new EtcdStep.RemoveForeignMember(next.Member),
-            () =>
-                import.Leaving != next.Id
-                    ? new EtcdStep.WriteRecord(s.Record with { Import = import with { Leaving = next.Id } }, $"{next.Member.Name} leaves")
-                : next.Id == s.ForeignLeader?.Id && s.Heir(s.Voters) is { Entry: { } entry } heir
-                    ? new EtcdStep.TakeLeadership(next.Member, next.Url, heir.Index, entry.Id)
-                : new EtcdStep.RemoveForeignMember(next.Member)
-        );
+            context.ForeignVoters.FirstOrDefault(m => m.Id == import.Leaving)
+            ?? context
+                .ForeignVoters.OrderBy(m => m.IsHealthy)
+                .ThenBy(m => m.Id == context.ForeignLeader?.Id)
+                .ThenBy(m => m.Member.Name)
+                .First();
+        return Gated(context, new EtcdStep.RemoveForeignMember(next.Member), NextStep);
+
+        EtcdStep NextStep()
+        {
+            if (import.Leaving != next.Id)
+            {
+                var announced = context.Record with { Import = import with { Leaving = next.Id } };
+                return new EtcdStep.WriteRecord(announced, $"{next.Member.Name} leaves");
+            }
+
+            return next.Id == context.ForeignLeader?.Id && context.Heir(context.Voters) is { Entry: { } entry } heir
+                ? new EtcdStep.TakeLeadership(next.Member, next.Url, heir.Index, entry.Id)
+                : new EtcdStep.RemoveForeignMember(next.Member);
+        }
     }
 
-    private static string DepartureDigest(EtcdPlanningContext s, IEnumerable<ForeignMember> gone) =>
+    private static string DepartureDigest(EtcdPlanningContext context, IEnumerable<ForeignMember> gone) =>
         ApprovalDigest.Compute(
-            s.Desired.Cluster,
-            [s.Record.Incarnation],
+            context.Desired.Cluster,
+            [context.Record.Incarnation],
             gone.Select(m => new DataEffect(string.Create(CultureInfo.InvariantCulture, $"go on without {m.Id:x}"), "not listed", m.Name)),
             used: 0
         );
 
-    private static ForeignMember[] Unlisted(EtcdPlanningContext s) => [.. s.Record.Import!.Members.Where(m => !IsListed(s, m))];
+    private static ForeignMember[] Unlisted(EtcdPlanningContext context) =>
+        [.. context.Record.Import!.Members.Where(m => !IsListed(context, m))];
 
-    private static bool IsListed(EtcdPlanningContext s, ForeignMember member) =>
-        s.Live.Membership?.Entries.Any(entry => entry.Id == member.Id) == true;
+    private static bool IsListed(EtcdPlanningContext context, ForeignMember member) =>
+        context.Live.Membership?.Entries.Any(entry => entry.Id == member.Id) == true;
 }

@@ -14,22 +14,26 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class HibernationRules
 {
-    public static Decision<EtcdStep>? Hibernate(EtcdPlanningContext s) =>
-        (s.Desired.Spec.Hibernate, s.Record.Hibernates) switch
+    public static Decision<EtcdStep>? Hibernate(EtcdPlanningContext context) =>
+        (context.Desired.Spec.Hibernate, context.Record.Hibernates) switch
         {
             (false, false) => null,
-            (false, true) => Wake(s),
-            (true, true) when s.Live.Snapshot is { Terminating: false, Uid: var done } => new Act(new EtcdStep.EndSnapshot(done)),
-            (true, true) => ObjectRules.DeleteObjects(s, s.Live.Members.OrderByDescending(member => member.Index), withClaims: false)
-                ?? (Decision<EtcdStep>?)SuccessionRules.RestoreRefused(s)
+            (false, true) => Wake(context),
+            (true, true) when context.Live.Snapshot is { Terminating: false, Uid: var done } => new Act(new EtcdStep.EndSnapshot(done)),
+            (true, true) => ObjectRules.DeleteObjects(
+                context,
+                context.Live.Members.OrderByDescending(member => member.Index),
+                withClaims: false
+            )
+                ?? (Decision<EtcdStep>?)SuccessionRules.RestoreRefused(context)
                 ?? new Converged(),
 
-            _ => MayBegin(s) ? Begin(s) : null,
+            _ => MayBegin(context) ? Begin(context) : null,
         };
 
     /// <summary>Waits where nothing else is left to do and the members still run, although git says that they are to stop.</summary>
-    public static Progress? HibernationAwaited(EtcdPlanningContext s) =>
-        s.Desired.Spec.Hibernate && !s.Record.Hibernates
+    public static Progress? HibernationAwaited(EtcdPlanningContext context) =>
+        context.Desired.Spec.Hibernate && !context.Record.Hibernates
             ? new("the members to agree on a leader and to say their version, before they are stopped")
             : null;
 
@@ -37,28 +41,28 @@ internal static class HibernationRules
     /// A document that is refused or held back stops nobody. What is broken or half done would be so in the end as well, and nobody would
     /// see it.
     /// </summary>
-    private static bool MayBegin(EtcdPlanningContext s) =>
-        s.Accepted.Spec.Hibernate
-        && s.Record is { ClusterId: not null, Intent: null, Import: null, DowngradedFrom: null }
-        && s.Live.Membership is not null
-        && s.Leader is not null
-        && s.HealthyVoters >= s.Record.Voters
-        && s.Learners.IsEmpty
-        && !s.Voters.Any(s.IsOutdated);
+    private static bool MayBegin(EtcdPlanningContext context) =>
+        context.Accepted.Spec.Hibernate
+        && context.Record is { ClusterId: not null, Intent: null, Import: null, DowngradedFrom: null }
+        && context.Live.Membership is not null
+        && context.Leader is not null
+        && context.HealthyVoters >= context.Record.Voters
+        && context.Learners.IsEmpty
+        && !context.Voters.Any(context.IsOutdated);
 
     /// <summary>A document of which a part is refused wakes nobody: nothing of it is applied.</summary>
-    private static Decision<EtcdStep> Wake(EtcdPlanningContext s)
+    private static Decision<EtcdStep> Wake(EtcdPlanningContext context)
     {
-        if (VersionChangeRules.ChangeRefused(s) is { } refused)
+        if (VersionChangeRules.ChangeRefused(context) is { } refused)
         {
             return refused;
         }
 
         // All members ran the accepted release when they were stopped, whatever the record of an earlier operator says.
-        var awake = s.Record with
+        var awake = context.Record with
         {
             Hibernates = false,
-            Unreached = s.Desired.Mode == DriftMode.Report,
+            Unreached = context.Desired.Mode == DriftMode.Report,
             DowngradedFrom = null,
         };
         if (awake.Accepted is { Spec: { Hibernate: true } spec } accepted)
@@ -70,28 +74,35 @@ internal static class HibernationRules
             };
         }
 
-        return Write(s, awake, "the members come back with what their volumes hold");
+        return Write(context, awake, "the members come back with what their volumes hold");
     }
 
     /// <summary>While they sleep nobody would notice that a volume is lost.</summary>
-    private static Decision<EtcdStep>? Begin(EtcdPlanningContext s)
+    private static Decision<EtcdStep>? Begin(EtcdPlanningContext context)
     {
-        var purpose = $"{PlanText.ShortCommit(s.Desired.Source.Commit)}-before-hibernation";
-        if (s.Record.Snapshot?.For == purpose && !s.Record.SnapshotDue)
+        var purpose = $"{PlanText.ShortCommit(context.Desired.Source.Commit)}-before-hibernation";
+        if (context.Record.Snapshot?.For == purpose && !context.Record.SnapshotDue)
         {
-            return SnapshotRules.TakeAgain(s)
-                ?? Write(s, s.Record with { Hibernates = true }, "the members are stopped, as git says; their volumes are kept");
+            return SnapshotRules.TakeAgain(context)
+                ?? Write(
+                    context,
+                    context.Record with
+                    {
+                        Hibernates = true,
+                    },
+                    "the members are stopped, as git says; their volumes are kept"
+                );
         }
 
-        var member = s.Voters.OrderBy(voter => voter.Index == s.Leader?.Index).First();
+        var member = context.Voters.OrderBy(voter => voter.Index == context.Leader?.Index).First();
         return member is { Pod.Image: { } image } && MemberHealth.VersionOf(member) is { } of
             ? KeptSnapshots.Keep(
-                s,
+                context,
                 $"{purpose}.db",
                 "the snapshot before hibernation",
                 "or put spec.hibernate back",
-                KeptSnapshots.Take(s, $"{purpose}.db", member.Index, of, image),
-                kept => KeptSnapshots.WithKept(s, kept, of) with { SnapshotDue = false }
+                KeptSnapshots.Take(context, $"{purpose}.db", member.Index, of, image),
+                kept => KeptSnapshots.WithKept(context, kept, of) with { SnapshotDue = false }
             )
             : null;
     }

@@ -14,9 +14,9 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class HinderedMember
 {
     /// <summary>Whether somebody approves that a member which is listed is replaced, or that its node is gone for good.</summary>
-    public static bool IsReplacementApproved(EtcdPlanningContext s, MemberLive lost) =>
-        s.Desired.Approvals.Contains(ReplacementDigest(s, lost))
-        || (NodeDigest(lost) is { } node && s.Desired.Approvals.Concat(s.Desired.RepositoryApprovals).Contains(node));
+    public static bool IsReplacementApproved(EtcdPlanningContext context, MemberLive lost) =>
+        context.Desired.Approvals.Contains(ReplacementDigest(context, lost))
+        || (NodeDigest(lost) is { } node && context.Desired.Approvals.Concat(context.Desired.RepositoryApprovals).Contains(node));
 
     public static string ForGood(MemberLive held) =>
         MemberHealth.NodeNotReadyReason(held) is not null
@@ -24,68 +24,75 @@ internal static class HinderedMember
             : "cannot be started for good, as somebody has approved,";
 
     /// <summary>What is said of members that Kubernetes does not run. They have their data, and their silence says nothing.</summary>
-    public static Blocked Hindered(EtcdPlanningContext s, ImmutableArray<MemberLive> held)
+    public static Blocked Hindered(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
     {
         var isNode = held.Any(member => MemberHealth.NodeNotReadyReason(member) is not null);
-        var (names, one) = (s.NamesOf(held), held.Length == 1);
+        var names = context.NamesOf(held);
+        var one = held.Length == 1;
         var reasons = string.Join("; ", held.Select(member => MemberHealth.Hindrance(member)).Distinct());
         return new(
             isNode ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
             $"{names} {(one ? "does" : "do")} not run: {reasons}. What {(one ? "it has" : "they have")} stored "
                 + $"{(isNode ? "comes back with the node" : "is kept")}, so {(one ? "it is" : "they are")} not replaced"
-                + AcceptanceRules.Waiting(s),
-            isNode ? BringNodeBack(s, held) : FixStart(s, held)
+                + AcceptanceRules.Waiting(context),
+            isNode ? BringNodeBack(context, held) : FixStart(context, held)
         );
     }
 
-    private static Remedy BringNodeBack(EtcdPlanningContext s, ImmutableArray<MemberLive> held)
+    private static Remedy BringNodeBack(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
     {
         if (held.All(member => member.Pod is { Node: null }))
         {
             return "If the document keeps the pod from every node (nodeSelector, affinity, tolerations, resources), correct it or put the "
                 + "former fields back, and the member is restarted with them: another member in its place would not run either. If its "
                 + "volume is on a node that is missing, bring the node back; only if that is gone for good, "
-                + Approve(s, held);
+                + Approve(context, held);
         }
 
         return "Bring the node back, or let the pod on another, also by a commit (nodeSelector, tolerations, resources); if it is gone for "
             + "good, "
-            + Approve(s, held);
+            + Approve(context, held);
     }
 
-    private static Remedy FixStart(EtcdPlanningContext s, ImmutableArray<MemberLive> held)
+    private static Remedy FixStart(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
     {
-        var events = string.Join(", ", held.Select(member => MemberCircumstances.Evented(s, member)));
+        var events = string.Join(", ", held.Select(member => MemberCircumstances.Evented(context, member)));
         return $"Fix what Kubernetes names (image, registry, volume, quota; see the events of {events}), and it resumes automatically; "
-            + $"or correct the document, and what does not run is restarted with that; if that cannot be, {Approve(s, held)}";
+            + $"or correct the document, and what does not run is restarted with that; if that cannot be, {Approve(context, held)}";
     }
 
     /// <summary>
     /// Returns the remedy that approves replacing the members. One approval of a lost node covers everything on it, in all clusters.
     /// </summary>
-    private static Remedy Approve(EtcdPlanningContext s, ImmutableArray<MemberLive> held)
+    private static Remedy Approve(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
     {
-        ImmutableArray<string> names = [.. held.Select(member => s.Name(member.Index))];
+        ImmutableArray<string> names = [.. held.Select(member => context.Name(member.Index))];
         if (held.Select(NodeDigest).Distinct().ToArray() is [{ } node])
         {
             return $"approve that other members take the place of all that were on {held[0].Pod!.Node}, of this and of other clusters, and "
                 + $"that their volumes go: put the annotation {new Cure.Approve(node) { Members = names }} on the document in "
-                + $"{s.Desired.Source.Path}, or on any other one of the repository";
+                + $"{context.Desired.Source.Path}, or on any other one of the repository";
         }
 
-        var digests = string.Join(", ", held.Select(member => ReplacementDigest(s, member)));
-        return $"approve that another member takes the place of {s.NamesOf(held)} and that its volume goes: put the annotation "
-            + $"{new Cure.Approve(digests) { Members = names }} on its document in {s.Desired.Source.Path}";
+        var digests = string.Join(", ", held.Select(member => ReplacementDigest(context, member)));
+        return $"approve that another member takes the place of {context.NamesOf(held)} and that its volume goes: put the annotation "
+            + $"{new Cure.Approve(digests) { Members = names }} on its document in {context.Desired.Source.Path}";
     }
 
     /// <summary>
     /// It holds for this member on this volume alone. Neither comes back under its id once it has gone, so it counts only once.
     /// </summary>
-    private static string ReplacementDigest(EtcdPlanningContext s, MemberLive lost) =>
+    private static string ReplacementDigest(EtcdPlanningContext context, MemberLive lost) =>
         ApprovalDigest.Compute(
-            s.Desired.Cluster,
-            [s.Record.Incarnation, lost.Claim?.Uid ?? "ephemeral"],
-            [new DataEffect($"replace {s.Name(lost.Index)}", $"member {lost.Entry!.Id:x}", $"what {s.Name(lost.Index)} has stored")],
+            context.Desired.Cluster,
+            [context.Record.Incarnation, lost.Claim?.Uid ?? "ephemeral"],
+            [
+                new DataEffect(
+                    $"replace {context.Name(lost.Index)}",
+                    $"member {lost.Entry!.Id:x}",
+                    $"what {context.Name(lost.Index)} has stored"
+                ),
+            ],
             used: 0
         );
 

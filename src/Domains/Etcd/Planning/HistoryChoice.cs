@@ -102,10 +102,15 @@ internal static class HistoryChoice
     }
 
     /// <summary>Whom a member lists; null where it serves no reads or did not say.</summary>
-    private static MembershipLive? ListOf(EtcdLive live, MemberLive member) =>
-        MemberHealth.Status(member) is not { LinearizableRead: true } ? null
-        : live.OtherLists.FirstOrDefault(other => other.Index == member.Index) is { } other ? other.List
-        : live.Membership;
+    private static MembershipLive? ListOf(EtcdLive live, MemberLive member)
+    {
+        if (MemberHealth.Status(member) is not { LinearizableRead: true })
+        {
+            return null;
+        }
+
+        return live.OtherLists.FirstOrDefault(other => other.Index == member.Index) is { } other ? other.List : live.Membership;
+    }
 
     private static MemberVolume Volume(MemberLive member) => new(member.Index, member.Claim?.Uid);
 }

@@ -16,9 +16,9 @@ internal static class ImportRules
 {
     /// <summary>The record names whom it is taken over from before anything is changed there.</summary>
     /// <param name="record">Of a new cluster.</param>
-    public static Decision<EtcdStep> Begin(EtcdPlanningContext s, OtherEtcd from, EtcdRecord record)
+    public static Decision<EtcdStep> Begin(EtcdPlanningContext context, OtherEtcd from, EtcdRecord record)
     {
-        if (s.Live.Import is not { IsAskedAfterMerge: false } import)
+        if (context.Live.Import is not { IsAskedAfterMerge: false } import)
         {
             return new Progress($"the etcd at {from.Endpoint} to be asked for its members");
         }
@@ -34,7 +34,7 @@ internal static class ImportRules
         }
 
         var silent = import.Members.Where(m => m.Endpoint is EndpointLive.Unreachable).ToArray();
-        if (silent.Length > 0 || s.Live.Membership is null)
+        if (silent.Length > 0 || context.Live.Membership is null)
         {
             return silent.Any(m => m.IsSilentForLong)
                 ? new Blocked(
@@ -46,86 +46,117 @@ internal static class ImportRules
                 : new Progress($"all members of the etcd at {from.Endpoint} to answer");
         }
 
-        return Unsuitable(s, import, s.Live.Membership) is var (why, remediation)
-                ? new Blocked(
-                    EtcdBlockers.ImportUnsuitable,
-                    $"the etcd at {from.Endpoint} is not taken over as it is: {why}",
-                    $"{remediation}; or copy it into a new cluster (docs/migrating.md)"
-                )
-            : !s.Live.Settled ? new Progress($"the members of the etcd at {from.Endpoint} to be steady")
-            : new Act(
-                new EtcdStep.WriteRecord(
-                    record with
-                    {
-                        ClusterId = s.Live.Membership.ClusterId,
-                        Intent = null,
-                        NextIndex = Math.Max(record.Intent!.Index, FreeIndex(s, import)),
-                        Import = new(from, [.. import.Members.Select(m => m.Member)]),
-                    },
-                    $"cluster {s.Live.Membership.ClusterId:x} of {NamesOf(import.Members)} is taken over"
-                )
+        if (Unsuitable(context, import, context.Live.Membership) is var (why, remediation))
+        {
+            return new Blocked(
+                EtcdBlockers.ImportUnsuitable,
+                $"the etcd at {from.Endpoint} is not taken over as it is: {why}",
+                $"{remediation}; or copy it into a new cluster (docs/migrating.md)"
             );
+        }
+
+        if (!context.Live.Settled)
+        {
+            return new Progress($"the members of the etcd at {from.Endpoint} to be steady");
+        }
+
+        return new Act(
+            new EtcdStep.WriteRecord(
+                record with
+                {
+                    ClusterId = context.Live.Membership.ClusterId,
+                    Intent = null,
+                    NextIndex = Math.Max(record.Intent!.Index, FreeIndex(context, import)),
+                    Import = new(from, [.. import.Members.Select(m => m.Member)]),
+                },
+                $"cluster {context.Live.Membership.ClusterId:x} of {NamesOf(import.Members)} is taken over"
+            )
+        );
     }
 
     /// <summary>A member is known to the others by its name, at its first start.</summary>
-    private static int FreeIndex(EtcdPlanningContext s, ImportLive import) =>
-        import.Members.Select(m => s.Names.IndexOfMember(m.Member.Name) + 1 ?? 0).Max();
+    private static int FreeIndex(EtcdPlanningContext context, ImportLive import) =>
+        import.Members.Select(m => context.Names.IndexOfMember(m.Member.Name) + 1 ?? 0).Max();
 
-    private static (string Why, string Remediation)? Unsuitable(EtcdPlanningContext s, ImportLive import, MembershipLive list)
+    private static (string Why, string Remediation)? Unsuitable(EtcdPlanningContext context, ImportLive import, MembershipLive list)
     {
-        var version = s.Desired.Spec.Version;
-        var quota = EtcdRoom.QuotaOf(s.Desired.Spec);
-        return import.Members.Any(m => m.Endpoint is EndpointLive.Closed || m.Status is { NeedsUser: true })
-                ? (
-                    "its authentication is on, and this operator has no user there",
-                    "Have somebody with its root user run etcdctl auth disable"
-                )
-            : list.Entries.FirstOrDefault(entry => entry.IsLearner || !entry.Started) is { } joining
-                ? (
-                    $"the member at {joining.PeerUrl} is still joining",
-                    "Promote it (etcdctl member promote), or remove it (etcdctl member remove)"
-                )
-            : FindManaged(s, list) is { } managed ? managed
-            : list.Entries.FirstOrDefault(entry => entry.PeerUrl.Contains("https://", StringComparison.Ordinal)) is { } encrypted
-                ? (
-                    $"its members talk to each other over TLS ({encrypted.PeerUrl}), and those that join would have to be known to its "
-                        + "authority",
-                    "Have them talk in plain text first (etcdctl member update, --listen-peer-urls)"
-                )
-            : import.Members.FirstOrDefault(m => m.Status!.Version != version.ToString()) is { } other
-                ? ($"{other.Member.Name} runs etcd {other.Status!.Version}, and spec.version is {version}", "Give the version that it runs")
-            : import.Members.SelectMany(m => m.Status!.Alarms.Concat(m.Status.OtherAlarms.Select(a => a.Name))).FirstOrDefault()
-                is { } alarm
-                ? ($"it has raised the alarm {alarm}", "Cure that first, and disarm it (etcdctl alarm disarm)")
-            : import.Members.FirstOrDefault(m => m.Status!.DbSizeBytes >= quota) is { } large
-                ? (
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"{large.Member.Name} has stored {large.Status!.DbSizeBytes >> 20}Mi, and the quota here is {quota >> 20}Mi"
-                    ),
-                    "Raise options.quotaBackendBytes, and storage.size with it"
-                )
-            : null;
+        var version = context.Desired.Spec.Version;
+        var quota = EtcdRoom.QuotaOf(context.Desired.Spec);
+        if (import.Members.Any(m => m.Endpoint is EndpointLive.Closed || m.Status is { NeedsUser: true }))
+        {
+            return (
+                "its authentication is on, and this operator has no user there",
+                "Have somebody with its root user run etcdctl auth disable"
+            );
+        }
+
+        if (list.Entries.FirstOrDefault(entry => entry.IsLearner || !entry.Started) is { } joining)
+        {
+            return (
+                $"the member at {joining.PeerUrl} is still joining",
+                "Promote it (etcdctl member promote), or remove it (etcdctl member remove)"
+            );
+        }
+
+        if (FindManaged(context, list) is { } managed)
+        {
+            return managed;
+        }
+
+        if (list.Entries.FirstOrDefault(entry => entry.PeerUrl.Contains("https://", StringComparison.Ordinal)) is { } encrypted)
+        {
+            return (
+                $"its members talk to each other over TLS ({encrypted.PeerUrl}), and those that join would have to be known to its "
+                    + "authority",
+                "Have them talk in plain text first (etcdctl member update, --listen-peer-urls)"
+            );
+        }
+
+        if (import.Members.FirstOrDefault(m => m.Status!.Version != version.ToString()) is { } other)
+        {
+            return (
+                $"{other.Member.Name} runs etcd {other.Status!.Version}, and spec.version is {version}",
+                "Give the version that it runs"
+            );
+        }
+
+        if (import.Members.SelectMany(m => m.Status!.Alarms.Concat(m.Status.OtherAlarms.Select(a => a.Name))).FirstOrDefault() is { } alarm)
+        {
+            return ($"it has raised the alarm {alarm}", "Cure that first, and disarm it (etcdctl alarm disarm)");
+        }
+
+        if (import.Members.FirstOrDefault(m => m.Status!.DbSizeBytes >= quota) is { } large)
+        {
+            return (
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"{large.Member.Name} has stored {large.Status!.DbSizeBytes >> 20}Mi, and the quota here is {quota >> 20}Mi"
+                ),
+                "Raise options.quotaBackendBytes, and storage.size with it"
+            );
+        }
+
+        return null;
     }
 
     /// <summary>
     /// An import goes on only while git asks for it: whoever may edit ConfigMaps could have written into the record that somebody else's
     /// etcd is taken over. Another operator may have begun to manage it since, too.
     /// </summary>
-    public static Decision<EtcdStep>? GoesOn(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? GoesOn(EtcdPlanningContext context)
     {
-        if (s.Record.Import is not { } import)
+        if (context.Record.Import is not { } import)
         {
             return null;
         }
 
-        if (IsNotAskedFor(s.Desired, s.Record))
+        if (IsNotAskedFor(context.Desired, context.Record))
         {
             // Who has left is written down all the same, and with the last of them the import is over.
-            return ForeignMemberRules.Departed(s) is Act departed ? departed : NotAsked(s, import.From);
+            return ForeignMemberRules.Departed(context) is Act departed ? departed : NotAsked(context, import.From);
         }
 
-        if (IsUndone(s) || s.Live.Membership is not { } list || FindManaged(s, list) is not var (why, remediation))
+        if (IsUndone(context) || context.Live.Membership is not { } list || FindManaged(context, list) is not var (why, remediation))
         {
             return null;
         }
@@ -137,15 +168,15 @@ internal static class ImportRules
         );
     }
 
-    private static Blocked NotAsked(EtcdPlanningContext s, OtherEtcd from)
+    private static Blocked NotAsked(EtcdPlanningContext context, OtherEtcd from)
     {
-        var git = s.Desired.IsFromGit ? $"{s.Desired.Source.Path} does not ask for that" : "the document in git cannot be read";
+        var git = context.Desired.IsFromGit ? $"{context.Desired.Source.Path} does not ask for that" : "the document in git cannot be read";
         return new(
             EtcdBlockers.ImportNotAsked,
             $"the record of the cluster says that the etcd at {from.Endpoint} is being taken over, and {git}; nothing is changed, and "
                 + "members of both keep running",
             $"Have the document give spec.importFrom with the endpoint {from.Endpoint} until the cluster has been taken over; or if nobody "
-                + $"has ever asked for that, remove import from the ConfigMap {s.Names.Record}"
+                + $"has ever asked for that, remove import from the ConfigMap {context.Names.Record}"
         );
     }
 
@@ -153,10 +184,10 @@ internal static class ImportRules
     public static bool IsNotAskedFor(EtcdDesired desired, EtcdRecord record) => record.Import is { } import && !desired.AsksFor(import);
 
     /// <summary>Finds members that an operator like this one manages for another cluster.</summary>
-    private static (string Why, string Remediation)? FindManaged(EtcdPlanningContext s, MembershipLive list) =>
+    private static (string Why, string Remediation)? FindManaged(EtcdPlanningContext context, MembershipLive list) =>
         list
             .Entries.Select(entry => EtcdNames.ClusterOfPeerUrl(entry.PeerUrl))
-            .FirstOrDefault(known => known is not null && known != s.Live.Cluster)
+            .FirstOrDefault(known => known is not null && known != context.Live.Cluster)
             is { } managed
             ? (
                 $"its members are those of cluster {managed}, which has an operator like this one, and that would put back whoever leaves",
@@ -167,10 +198,10 @@ internal static class ImportRules
     /// <summary>
     /// Whoever added the field to a cluster that runs may have meant a new one. Where it was there at the beginning it has done its work.
     /// </summary>
-    public static Refused? IntoExisting(EtcdPlanningContext s) =>
-        s.Desired.Spec.ImportFrom is { } from
-        && s.Accepted.Spec.ImportFrom?.Endpoint != from.Endpoint
-        && s.Live.Record?.Import?.From.Endpoint != from.Endpoint
+    public static Refused? IntoExisting(EtcdPlanningContext context) =>
+        context.Desired.Spec.ImportFrom is { } from
+        && context.Accepted.Spec.ImportFrom?.Endpoint != from.Endpoint
+        && context.Live.Record?.Import?.From.Endpoint != from.Endpoint
             ? new(
                 EtcdBlockers.ImportIntoExisting,
                 $"spec.importFrom names {from.Endpoint}, and this cluster is there already, with data of its own; nothing of this commit "
@@ -182,33 +213,63 @@ internal static class ImportRules
     /// <summary>
     /// A tombstone while its own members are still there: ours leave, and it is as it was, but for those of its own that have left.
     /// </summary>
-    public static bool IsUndone(EtcdPlanningContext s) =>
-        s.Live.Record is { Import: not null, Deleted: null } record && s.Desired.Tombstone == record.Incarnation;
+    public static bool IsUndone(EtcdPlanningContext context) =>
+        context.Live.Record is { Import: not null, Deleted: null } record && context.Desired.Tombstone == record.Incarnation;
 
     /// <summary>
     /// Ours leave by the rules that any shrinking has, and only then is anything deleted: whoever is still listed when its process is gone
     /// counts against the others' quorum.
     /// </summary>
     /// <returns>What no other rule does for it; null where that is nothing.</returns>
-    public static Decision<EtcdStep>? GiveBack(EtcdPlanningContext s) =>
-        s.Record.Import is { IsGivenBack: false } import && s.Intent is not EtcdIntent.Remove
-            ? Write(s, s.Record with { Import = import with { IsGivenBack = true } }, "the import is undone by a tombstone")
-        : s is { Live.Membership: not null, Intent: EtcdIntent.Add { Index: var joining }, IntentIsUntouched: true }
-            ? Write(s, s.Record with { Intent = null }, $"{s.Name(joining)} does not join, since the import is undone")
-        : null;
+    public static Decision<EtcdStep>? GiveBack(EtcdPlanningContext context)
+    {
+        if (context.Record.Import is { IsGivenBack: false } import && context.Intent is not EtcdIntent.Remove)
+        {
+            return Write(
+                context,
+                context.Record with
+                {
+                    Import = import with { IsGivenBack = true },
+                },
+                "the import is undone by a tombstone"
+            );
+        }
+
+        return context is { Live.Membership: not null, Intent: EtcdIntent.Add { Index: var joining }, IntentIsUntouched: true }
+            ? Write(context, context.Record with { Intent = null }, $"{context.Name(joining)} does not join, since the import is undone")
+            : null;
+    }
 
     /// <summary>The tombstone is gone before all has been given back: the import continues.</summary>
-    public static Decision<EtcdStep>? Continue(EtcdPlanningContext s) =>
-        s.Record.Import is { IsGivenBack: true } import && s.Intent is not EtcdIntent.Remove
-            ? Write(s, s.Record with { Import = import with { IsGivenBack = false } }, "the tombstone is gone, and the import continues")
+    public static Decision<EtcdStep>? Continue(EtcdPlanningContext context) =>
+        context.Record.Import is { IsGivenBack: true } import && context.Intent is not EtcdIntent.Remove
+            ? Write(
+                context,
+                context.Record with
+                {
+                    Import = import with { IsGivenBack = false },
+                },
+                "the tombstone is gone, and the import continues"
+            )
             : null;
 
     /// <summary>What is said of it in a status; null where nothing is being taken over.</summary>
-    public static string? Progress(EtcdPlanningContext s) =>
-        s.Live.Record?.Import is not { } import ? null
-        : IsUndone(s) ? $"giving the etcd at {import.From.Endpoint} back, {s.Voters.Length} to leave"
-        : s.Voters.Length < s.Size ? $"taking over the etcd at {import.From.Endpoint}, {s.Voters.Length} of {s.Size} joined"
-        : $"taking over the etcd at {import.From.Endpoint}, {import.Members.Count} of its own to leave";
+    public static string? Progress(EtcdPlanningContext context)
+    {
+        if (context.Live.Record?.Import is not { } import)
+        {
+            return null;
+        }
+
+        if (IsUndone(context))
+        {
+            return $"giving the etcd at {import.From.Endpoint} back, {context.Voters.Length} to leave";
+        }
+
+        return context.Voters.Length < context.Size
+            ? $"taking over the etcd at {import.From.Endpoint}, {context.Voters.Length} of {context.Size} joined"
+            : $"taking over the etcd at {import.From.Endpoint}, {import.Members.Count} of its own to leave";
+    }
 
     private static string NamesOf(IEnumerable<ForeignMemberLive> members) => string.Join(", ", members.Select(m => m.Member.Name));
 }

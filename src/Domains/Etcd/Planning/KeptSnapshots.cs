@@ -25,7 +25,8 @@ internal static class KeptSnapshots
         Func<SnapshotLive, EtcdRecord> noted
     )
     {
-        var (pod, names) = (context.Live.Snapshot, context.Names);
+        var pod = context.Live.Snapshot;
+        var names = context.Names;
         if (EndStuck(pod) is { } end)
         {
             return end;

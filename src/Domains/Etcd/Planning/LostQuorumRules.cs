@@ -14,19 +14,24 @@ internal static class LostQuorumRules
     /// <summary>
     /// Goes on with the cluster in the way that a person has approved, since it can have no quorum any more. Null where nobody has.
     /// </summary>
-    public static Decision<EtcdStep>? Approved(EtcdPlanningContext context) =>
-        WaysOn(context).FirstOrDefault(way => context.Desired.Approvals.Contains(way.Digest)) is not { } approved
-            ? null
-            : SuccessionRules.Announce(
-                context,
-                new(context.Desired.NewIncarnation, context.Record.NextIndex, approved.Digest, context.Accepted.Source)
-                {
-                    OnlyWithoutQuorum = true,
-                    Survivor = approved.Survivor,
-                    From = approved.From,
-                },
-                approved.With
-            );
+    public static Decision<EtcdStep>? Approved(EtcdPlanningContext context)
+    {
+        if (WaysOn(context).FirstOrDefault(way => context.Desired.Approvals.Contains(way.Digest)) is not { } approved)
+        {
+            return null;
+        }
+
+        return SuccessionRules.Announce(
+            context,
+            new(context.Desired.NewIncarnation, context.Record.NextIndex, approved.Digest, context.Accepted.Source)
+            {
+                OnlyWithoutQuorum = true,
+                Survivor = approved.Survivor,
+                From = approved.From,
+            },
+            approved.With
+        );
+    }
 
     /// <summary>As <see cref="Ways"/>, after a sentence without a full stop and with none at the end.</summary>
     public static Remedy Further(EtcdPlanningContext context) => Offer(context) is { } offer ? $". {offer}" : Remedy.None;
@@ -110,18 +115,23 @@ internal static class LostQuorumRules
     /// <summary>
     /// Finds the voter that knows most of those that answer: what it has applied is in its snapshot. Null where none can be asked for one.
     /// </summary>
-    private static MemberLive? Survivor(EtcdPlanningContext context) =>
-        context.Accepted.Spec.Storage is not EtcdStorage.Persistent
-            ? null
-            : context
-                .Live.Members.Where(member =>
-                    member.Pod is { Image: not null, Terminating: false }
-                    && MemberHealth.VersionOf(member) is not null
-                    && MemberHealth.Status(member) is { IsLearner: false, NeedsUser: false }
-                )
-                .OrderByDescending(member => MemberHealth.Status(member)!.AppliedIndex)
-                .ThenBy(member => member.Index)
-                .FirstOrDefault();
+    private static MemberLive? Survivor(EtcdPlanningContext context)
+    {
+        if (context.Accepted.Spec.Storage is not EtcdStorage.Persistent)
+        {
+            return null;
+        }
+
+        return context
+            .Live.Members.Where(member =>
+                member.Pod is { Image: not null, Terminating: false }
+                && MemberHealth.VersionOf(member) is not null
+                && MemberHealth.Status(member) is { IsLearner: false, NeedsUser: false }
+            )
+            .OrderByDescending(member => MemberHealth.Status(member)!.AppliedIndex)
+            .ThenBy(member => member.Index)
+            .FirstOrDefault();
+    }
 
     /// <summary>The store that an object is in, by what the document says of it now where it names the same one.</summary>
     private static EtcdObjectStore? StoreOf(EtcdPlanningContext context, KeptSnapshot kept)

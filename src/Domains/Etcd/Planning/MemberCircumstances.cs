@@ -43,8 +43,8 @@ internal static class MemberCircumstances
         };
 
     /// <summary>The object whose events say more about a member that does not run.</summary>
-    public static string Evented(EtcdPlanningContext s, MemberLive member) =>
-        member.Pod is null ? $"StatefulSet {s.Name(member.Index)}" : $"pod {s.Names.Pod(member.Index)}";
+    public static string Evented(EtcdPlanningContext context, MemberLive member) =>
+        member.Pod is null ? $"StatefulSet {context.Name(member.Index)}" : $"pod {context.Names.Pod(member.Index)}";
 
     public static string LastWords(IEnumerable<MemberLive> members) =>
         string.Concat(

@@ -9,7 +9,8 @@ internal static class QuorumFigures
 {
     public static ImmutableArray<PlanFigure> Compare(EtcdLive before, EtcdLive after)
     {
-        var (was, becomes) = (Count(before), Count(after));
+        var was = Count(before);
+        var becomes = Count(after);
         return
         [
             new("voters", was.Voters, becomes.Voters),

@@ -11,32 +11,32 @@ internal delegate GateResult QuorumGate(EtcdPlanningContext context, IGatedStep 
 /// <summary>The one gate before every step that changes etcd's membership or leader.</summary>
 internal static class QuorumGateChecks
 {
-    public static GateResult Check(EtcdPlanningContext situation, IGatedStep step) =>
+    public static GateResult Check(EtcdPlanningContext context, IGatedStep step) =>
         new([
-            MembershipKnown(situation),
-            OneClusterId(situation),
-            OneLeader(situation),
-            NoOtherLearner(situation, step),
-            NoAlarm(situation, step),
-            VotersAnswer(situation, step),
-            QuorumAfter(situation, step),
-            Settled(situation, step),
+            MembershipKnown(context),
+            OneClusterId(context),
+            OneLeader(context),
+            NoOtherLearner(context, step),
+            NoAlarm(context, step),
+            VotersAnswer(context, step),
+            QuorumAfter(context, step),
+            Settled(context, step),
         ]);
 
-    private static GateCheck MembershipKnown(EtcdPlanningContext s) =>
-        s.Live.Membership is { } membership
+    private static GateCheck MembershipKnown(EtcdPlanningContext context) =>
+        context.Live.Membership is { } membership
             ? Ok(EtcdBlockers.MembershipKnown, $"a linearizable read lists {Count(membership.Entries.Length, "member")}")
             : Waits(EtcdBlockers.MembershipKnown, "no linearizable read of the member list succeeded");
 
-    private static GateCheck OneClusterId(EtcdPlanningContext s)
+    private static GateCheck OneClusterId(EtcdPlanningContext context)
     {
-        var ids = s
+        var ids = context
             .Statuses.Select(status => status.ClusterId)
-            .Append(s.Live.Membership?.ClusterId ?? 0)
+            .Append(context.Live.Membership?.ClusterId ?? 0)
             .Where(id => id != 0)
             .Distinct()
             .ToArray();
-        return ids.Length == 1 && (s.Record.ClusterId is not { } latched || latched == ids[0])
+        return ids.Length == 1 && (context.Record.ClusterId is not { } latched || latched == ids[0])
             ? Ok(EtcdBlockers.OneClusterId, $"every member that answers is of cluster {ids[0]:x}")
             : Stops(
                 EtcdBlockers.OneClusterId,
@@ -44,41 +44,43 @@ internal static class QuorumGateChecks
             );
     }
 
-    private static GateCheck OneLeader(EtcdPlanningContext s) =>
-        (s.Leader is { } leader ? s.Name(leader.Index) : s.ForeignLeader?.Member.Name) is { } name
+    private static GateCheck OneLeader(EtcdPlanningContext context) =>
+        (context.Leader is { } leader ? context.Name(leader.Index) : context.ForeignLeader?.Member.Name) is { } name
             ? Ok(EtcdBlockers.OneLeader, $"every member that answers follows {name}")
             : Waits(EtcdBlockers.OneLeader, "the members that answer do not agree on a leader");
 
-    private static GateCheck NoOtherLearner(EtcdPlanningContext s, IGatedStep step)
+    private static GateCheck NoOtherLearner(EtcdPlanningContext context, IGatedStep step)
     {
         // Of two learners, which somebody may have added, one has to vote first.
-        var others = step.Effect == GatedEffect.Promotes ? [] : s.Learners.Where(m => m.Index != step.Subject).ToArray();
+        var others = step.Effect == GatedEffect.Promotes ? [] : context.Learners.Where(m => m.Index != step.Subject).ToArray();
         return others.Length == 0
             ? Ok(EtcdBlockers.NoOtherLearner, "no other member is a learner")
-            : Stops(EtcdBlockers.NoOtherLearner, $"{s.NamesOf(others)} is still a learner, and etcd takes one at a time");
+            : Stops(EtcdBlockers.NoOtherLearner, $"{context.NamesOf(others)} is still a learner, and etcd takes one at a time");
     }
 
-    private static GateCheck NoAlarm(EtcdPlanningContext s, IGatedStep step)
+    private static GateCheck NoAlarm(EtcdPlanningContext context, IGatedStep step)
     {
         // Of a full quota the cure is a restart with a larger one, and no member comes to harm by a change meanwhile. One that is corrupt
         // may hand its data to a newcomer, so it goes first; what is dead may go before it.
-        var raised = s
-            .Voters.Concat(s.Learners)
+        var raised = context
+            .Voters.Concat(context.Learners)
             .Where(m =>
                 step.Effect != GatedEffect.Removes
                 && m.Index != step.Subject
                 && MemberHealth.Status(m)?.Alarms.Contains(MemberAlarm.Corrupt) == true
             )
-            .Select(m => $"{s.Name(m.Index)} {MemberAlarm.Corrupt}")
+            .Select(m => $"{context.Name(m.Index)} {MemberAlarm.Corrupt}")
             .Concat(
-                s.ForeignVoters.Where(m =>
+                context
+                    .ForeignVoters.Where(m =>
                         step.Effect is not (GatedEffect.Removes or GatedEffect.RemovesForeign)
                         && m.Status?.Alarms.Contains(MemberAlarm.Corrupt) == true
                     )
                     .Select(m => $"{m.Member.Name} {MemberAlarm.Corrupt}")
             )
             .Concat(
-                AlarmRules.IsSomebodyCorrupt(s) && step.Effect is GatedEffect.AddsLearner or GatedEffect.Promotes or GatedEffect.Restarts
+                AlarmRules.IsSomebodyCorrupt(context)
+                && step.Effect is GatedEffect.AddsLearner or GatedEffect.Promotes or GatedEffect.Restarts
                     ? [$"{MemberAlarm.Corrupt} of a member that etcd does not name"]
                     : []
             )
@@ -88,33 +90,33 @@ internal static class QuorumGateChecks
             : Stops(EtcdBlockers.NoAlarm, $"alarms are raised: {string.Join(", ", raised)}");
     }
 
-    private static GateCheck VotersAnswer(EtcdPlanningContext s, IGatedStep step)
+    private static GateCheck VotersAnswer(EtcdPlanningContext context, IGatedStep step)
     {
         // Before 3.5.30, 3.6.11 and 3.7 etcd refuses an addition while any member is down: remove first, then add. A second member is never
         // taken down while one is, nor a healthy one removed; one that is down already may be.
-        var silent = s.Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToArray();
-        var foreign = s.ForeignVoters.Where(m => !m.IsHealthy).ToArray();
+        var silent = context.Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToArray();
+        var foreign = context.ForeignVoters.Where(m => !m.IsHealthy).ToArray();
         var did = step.Effect switch
         {
             GatedEffect.AddsLearner => "added",
             GatedEffect.Restarts when silent.Any(m => m.Index != step.Subject) || foreign.Length > 0 => "restarted",
-            GatedEffect.Removes when s.Voters.Any(m => m.Index == step.Subject && MemberHealth.IsHealthyVoter(m)) => "removed",
+            GatedEffect.Removes when context.Voters.Any(m => m.Index == step.Subject && MemberHealth.IsHealthyVoter(m)) => "removed",
             GatedEffect.RemovesForeign when foreign.All(m => m.Id != step.ForeignSubject) => "removed",
             _ => null,
         };
         return did is null || silent.Length + foreign.Length == 0
-            ? Ok(EtcdBlockers.VotersAnswer, $"{s.HealthyCount} of {Count(s.VoterCount, "voter")} answer")
+            ? Ok(EtcdBlockers.VotersAnswer, $"{context.HealthyCount} of {Count(context.VoterCount, "voter")} answer")
             : new(
                 EtcdBlockers.VotersAnswer,
                 false,
                 !silent.Any(MemberHealth.IsSilentForLong) && !foreign.Any(m => m.IsSilentForLong),
-                $"{s.NamesOfSilent} does not answer, and {(did == "removed" ? "nobody who does" : "nothing")} is {did} meanwhile"
+                $"{context.NamesOfSilent} does not answer, and {(did == "removed" ? "nobody who does" : "nothing")} is {did} meanwhile"
             );
     }
 
-    private static GateCheck QuorumAfter(EtcdPlanningContext s, IGatedStep step)
+    private static GateCheck QuorumAfter(EtcdPlanningContext context, IGatedStep step)
     {
-        var (voters, healthy) = After(s, step);
+        var (voters, healthy) = After(context, step);
         var says = $"{healthy} of {Count(voters, "voter")} healthy afterwards, quorum {Quorum.Majority(voters)}";
         if (step.Effect == GatedEffect.Restarts && voters <= 2)
         {
@@ -125,19 +127,19 @@ internal static class QuorumGateChecks
         }
 
         var known =
-            s.Voters.All(m => MemberHealth.IsHealthyVoter(m) || MemberHealth.IsSilentForLong(m) || MemberHealth.IsWiped(m))
-            && s.ForeignVoters.All(m => m.IsHealthy || m.IsSilentForLong);
+            context.Voters.All(m => MemberHealth.IsHealthyVoter(m) || MemberHealth.IsSilentForLong(m) || MemberHealth.IsWiped(m))
+            && context.ForeignVoters.All(m => m.IsHealthy || m.IsSilentForLong);
         return voters > 0 && healthy >= Quorum.Majority(voters)
             ? Ok(EtcdBlockers.QuorumAfter, says)
             : new(EtcdBlockers.QuorumAfter, false, !known, says);
     }
 
-    private static (int Voters, int Healthy) After(EtcdPlanningContext s, IGatedStep step)
+    private static (int Voters, int Healthy) After(EtcdPlanningContext context, IGatedStep step)
     {
-        var left = step.Effect == GatedEffect.Removes ? s.Voters.RemoveAll(m => m.Index == step.Subject) : s.Voters;
-        var promoted = step.Effect == GatedEffect.Promotes ? s.Learners.Where(m => m.Index == step.Subject).ToArray() : [];
+        var left = step.Effect == GatedEffect.Removes ? context.Voters.RemoveAll(m => m.Index == step.Subject) : context.Voters;
+        var promoted = step.Effect == GatedEffect.Promotes ? context.Learners.Where(m => m.Index == step.Subject).ToArray() : [];
         var down = step.Effect == GatedEffect.Restarts ? step.Subject : null;
-        var foreign = s.ForeignVoters.RemoveAll(m => m.Id == step.ForeignSubject);
+        var foreign = context.ForeignVoters.RemoveAll(m => m.Id == step.ForeignSubject);
         return (
             left.Length + promoted.Length + foreign.Length,
             left.Count(m => m.Index != down && MemberHealth.IsHealthyVoter(m))
@@ -146,26 +148,38 @@ internal static class QuorumGateChecks
         );
     }
 
-    private static GateCheck Settled(EtcdPlanningContext s, IGatedStep step) =>
+    private static GateCheck Settled(EtcdPlanningContext context, IGatedStep step)
+    {
         // A learner has no vote: what changed last is its own arrival, and etcd itself judges whether it has caught up.
-        step.Effect == GatedEffect.Promotes
-            ? Ok(EtcdBlockers.Settled, "a promotion follows the learner's own arrival")
-        : s.Live.Settled ? Ok(EtcdBlockers.Settled, "membership, leader and health have been steady")
-        : IsRollingOn(s, step) ? Ok(EtcdBlockers.Settled, "the change has proven itself, and every voter is level with the leader")
-        : Waits(EtcdBlockers.Settled, "membership, leader or health changed a moment ago");
+        if (step.Effect == GatedEffect.Promotes)
+        {
+            return Ok(EtcdBlockers.Settled, "a promotion follows the learner's own arrival");
+        }
+
+        if (context.Live.Settled)
+        {
+            return Ok(EtcdBlockers.Settled, "membership, leader and health have been steady");
+        }
+
+        return IsRollingOn(context, step)
+            ? Ok(EtcdBlockers.Settled, "the change has proven itself, and every voter is level with the leader")
+            : Waits(EtcdBlockers.Settled, "membership, leader or health changed a moment ago");
+    }
 
     /// <summary>
     /// Returns whether a rolling change continues without waiting. It waits twice: before the first member, and while that member proves
     /// its new template, since crashes come within seconds. After that, observed facts are enough. etcd itself considers the past only for
     /// changes of membership.
     /// </summary>
-    private static bool IsRollingOn(EtcdPlanningContext s, IGatedStep step) =>
+    private static bool IsRollingOn(EtcdPlanningContext context, IGatedStep step) =>
         step.Effect is GatedEffect.Restarts or GatedEffect.MovesLeader
-        && s.ForeignVoters.IsEmpty
-        && s.Voters.Any(s.IsOutdated)
-        && s.Voters.Count(member => !s.IsOutdated(member)) >= 2
-        && s.Voters.All(member => MemberHealth.IsHealthyVoter(member) && !MemberHealth.IsUnready(member) && s.IsCaughtUp(member))
-        && s.Voters.Select(member => MemberHealth.Status(member)!.RaftTerm).Distinct().Count() == 1;
+        && context.ForeignVoters.IsEmpty
+        && context.Voters.Any(context.IsOutdated)
+        && context.Voters.Count(member => !context.IsOutdated(member)) >= 2
+        && context.Voters.All(member =>
+            MemberHealth.IsHealthyVoter(member) && !MemberHealth.IsUnready(member) && context.IsCaughtUp(member)
+        )
+        && context.Voters.Select(member => MemberHealth.Status(member)!.RaftTerm).Distinct().Count() == 1;
 
     private static GateCheck Ok(BlockerRule rule, string says) => new(rule, true, true, says);
 

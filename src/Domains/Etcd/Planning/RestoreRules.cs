@@ -23,7 +23,8 @@ internal static class RestoreRules
         Func<Decision<EtcdStep>> done
     )
     {
-        var (claim, pod) = (context.Member(seed)?.Claim, context.Names.RestorePod);
+        var claim = context.Member(seed)?.Claim;
+        var pod = context.Names.RestorePod;
         var what = from.Describe(context.Names.SnapshotClaim);
         if (context.Live.Restore is null && Unfit(context, from) is { } unfit)
         {
@@ -53,8 +54,10 @@ internal static class RestoreRules
 
             // A newer document may name another node, volume or credential.
             { Commit: { } commit, Uid: var uid } restore
-                when commit != Begun(context).Commit && (restore is { State: SnapshotState.Failed } or { CannotStart: true } || claim is null) =>
-                new Act(new EtcdStep.EndRestore(uid)),
+                when commit != Begun(context).Commit
+                    && (restore is { State: SnapshotState.Failed } or { CannotStart: true } || claim is null) => new Act(
+                new EtcdStep.EndRestore(uid)
+            ),
 
             // The operator was stopped between the two.
             { State: SnapshotState.UnderWay } when claim is null => new Act(new EtcdStep.RestoreSnapshot(seed, incarnation, from)),

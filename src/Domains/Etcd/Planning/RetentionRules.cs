@@ -30,15 +30,29 @@ internal static class RetentionRules
                 Retained = left.Length == 0 ? null : new(left),
             };
 
-    public static bool IsRetained(EtcdPlanningContext s, MemberLive member) =>
-        s.Record.Retained is { } retained && member.Claim is not null && retained.Members.Any(volume => volume.IsOf(member));
+    public static bool IsRetained(EtcdPlanningContext context, MemberLive member) =>
+        context.Record.Retained is { } retained && member.Claim is not null && retained.Members.Any(volume => volume.IsOf(member));
 
     /// <summary>Asked where every voter is healthy and there are as many as desired.</summary>
-    public static Decision<EtcdStep>? ReleaseVolume(EtcdPlanningContext s) =>
-        s.Record.Retained is null || s.Intent is not null || ImportRules.IsUndone(s) ? null
-        : !s.Live.Settled ? new Progress("the members in the place of those that were replaced to stay")
-        : s.Live.RetainedVolumes.FirstOrDefault() is not { } kept
-            ? Write(s, s.Record with { Retained = null }, "the volumes of the members that were replaced are gone")
-        : kept.Claim.Terminating ? new Progress($"claim {s.Names.Claim(kept.Index)} to be gone")
-        : new Act(new EtcdStep.DeleteClaim(kept.Index, kept.Claim.Uid));
+    public static Decision<EtcdStep>? ReleaseVolume(EtcdPlanningContext context)
+    {
+        if (context.Record.Retained is null || context.Intent is not null || ImportRules.IsUndone(context))
+        {
+            return null;
+        }
+
+        if (!context.Live.Settled)
+        {
+            return new Progress("the members in the place of those that were replaced to stay");
+        }
+
+        if (context.Live.RetainedVolumes.FirstOrDefault() is not { } kept)
+        {
+            return Write(context, context.Record with { Retained = null }, "the volumes of the members that were replaced are gone");
+        }
+
+        return kept.Claim.Terminating
+            ? new Progress($"claim {context.Names.Claim(kept.Index)} to be gone")
+            : new Act(new EtcdStep.DeleteClaim(kept.Index, kept.Claim.Uid));
+    }
 }

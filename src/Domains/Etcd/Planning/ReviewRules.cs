@@ -15,14 +15,19 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class ReviewRules
 {
     /// <summary>Why what git says now is not taken over though no rule forbids it; null where it is in force, or may be.</summary>
-    public static Blocked? WorseThanReviewed(EtcdPlanningContext s) =>
-        Reviewed(s) is { } reviewed && s.WorseThanReviewed is { } worse ? new(PlanReview.Blocks(reviewed, worse)) : null;
+    public static Blocked? WorseThanReviewed(EtcdPlanningContext context) =>
+        Reviewed(context) is { } reviewed && context.WorseThanReviewed is { } worse ? new(PlanReview.Blocks(reviewed, worse)) : null;
 
     /// <summary>What was shown of the change that is to be taken over; null where it was not reviewed, or where nothing changes.</summary>
-    public static ReviewedPlan? Reviewed(EtcdPlanningContext s) =>
-        s.Live.Record is not { Accepted: { } accepted } record || accepted.Spec == s.Desired.Spec ? null
-        : record.Held is { } held && IsStillPostponed(held, s.Desired) ? held.Reviewed
-        : s.Desired.Reviewed;
+    public static ReviewedPlan? Reviewed(EtcdPlanningContext context)
+    {
+        if (context.Live.Record is not { Accepted: { } accepted } record || accepted.Spec == context.Desired.Spec)
+        {
+            return null;
+        }
+
+        return record.Held is { } held && IsStillPostponed(held, context.Desired) ? held.Reviewed : context.Desired.Reviewed;
+    }
 
     /// <summary>
     /// Returns whether git still says what is held back. Whoever commits the document again without a review has seen why it waits, and
@@ -34,16 +39,21 @@ internal static class ReviewRules
     private static bool IsOfSameCommit(HeldChange held, EtcdDesired desired) => held.Commit is null || held.Commit == desired.Source.Commit;
 
     /// <summary>Written down before anything else, so that it stays held back when the operator is started anew.</summary>
-    public static Decision<EtcdStep>? Postpone(EtcdPlanningContext s, string worse) =>
-        s.Record.Held is { } held && held.Spec == s.Desired.Spec && IsOfSameCommit(held, s.Desired)
-            ? null
-            : Write(
-                s,
-                s.Record with
-                {
-                    Held = new(s.Desired.Spec, Reviewed(s)!) { Commit = s.Desired.Source.Commit },
-                },
-                $"the document of {PlanText.ShortCommit(s.Desired.Source.Commit)} is held back, its plan is worse than what was "
-                    + $"reviewed: {worse}"
-            );
+    public static Decision<EtcdStep>? Postpone(EtcdPlanningContext context, string worse)
+    {
+        if (context.Record.Held is { } held && held.Spec == context.Desired.Spec && IsOfSameCommit(held, context.Desired))
+        {
+            return null;
+        }
+
+        return Write(
+            context,
+            context.Record with
+            {
+                Held = new(context.Desired.Spec, Reviewed(context)!) { Commit = context.Desired.Source.Commit },
+            },
+            $"the document of {PlanText.ShortCommit(context.Desired.Source.Commit)} is held back, its plan is worse than what was "
+                + $"reviewed: {worse}"
+        );
+    }
 }

@@ -11,36 +11,46 @@ internal static class RuleAnswers
     /// <summary>
     /// Sends <paramref name="step"/> through the gate; <paramref name="then"/> is what to do if it is open, by default the step itself.
     /// </summary>
-    public static Decision<EtcdStep> Gated<TGated>(EtcdPlanningContext s, TGated step, Func<EtcdStep>? then = null)
+    public static Decision<EtcdStep> Gated<TGated>(EtcdPlanningContext context, TGated step, Func<EtcdStep>? then = null)
         where TGated : EtcdStep, IGatedStep
     {
-        var result = s.Gate(s, step);
-        var sentence = step.Describe(s.Live).Sentence;
+        var result = context.Gate(context, step);
+        var sentence = step.Describe(context.Live).Sentence;
         return result switch
         {
             { Open: true } => new Act(then?.Invoke() ?? step),
             { FirstBlocker: { Passes: true } soon } => new Progress($"{soon.Says} (before: {sentence})"),
-            _ when s.Hindered is { IsEmpty: false } held => HinderedMember.Hindered(s, held),
+            _ when context.Hindered is { IsEmpty: false } held => HinderedMember.Hindered(context, held),
             { FirstBlocker: { } blocker } => new Blocked(blocker.Rule, $"{sentence} is held back: {blocker.Says}", Remediation(blocker)),
             _ => throw new InvalidOperationException("A gate is either open or has a blocker"),
         };
     }
 
     /// <summary>An alarm stays raised until somebody disarms it, even where its member is gone; all else is over by itself.</summary>
-    private static string Remediation(GateCheck blocker) =>
-        blocker.Rule == EtcdBlockers.NoAlarm ? "It resumes automatically once the corrupt member is replaced"
-        : blocker.Rule == EtcdBlockers.OneClusterId
-            ? "Find out where the other cluster came from (a restored or copied volume), and take it away"
-        : blocker.Rule == EtcdBlockers.NoOtherLearner ? "It resumes automatically once that member votes or has left"
-        : "It resumes automatically once the members answer and are healthy";
+    private static string Remediation(GateCheck blocker)
+    {
+        if (blocker.Rule == EtcdBlockers.NoAlarm)
+        {
+            return "It resumes automatically once the corrupt member is replaced";
+        }
+
+        if (blocker.Rule == EtcdBlockers.OneClusterId)
+        {
+            return "Find out where the other cluster came from (a restored or copied volume), and take it away";
+        }
+
+        return blocker.Rule == EtcdBlockers.NoOtherLearner
+            ? "It resumes automatically once that member votes or has left"
+            : "It resumes automatically once the members answer and are healthy";
+    }
 
     /// <summary>Answers that data which somebody has approved to delete stays until the approval can be read again.</summary>
     /// <param name="what">What was approved, as a sentence without a full stop.</param>
-    public static Blocked ApprovalUnread(EtcdPlanningContext s, string what) =>
+    public static Blocked ApprovalUnread(EtcdPlanningContext context, string what) =>
         new(
             EtcdBlockers.ApprovalUnread,
-            $"{what}, as somebody has approved, and {s.Desired.Source.Path} cannot be used since this operator was started: no more data "
-                + "is deleted until it can",
+            $"{what}, as somebody has approved, and {context.Desired.Source.Path} cannot be used since this operator was started: no more "
+                + "data is deleted until it can",
             "Correct the document. With the approval in it this continues; without, what is left is kept"
         );
 
@@ -48,28 +58,28 @@ internal static class RuleAnswers
     /// Returns the step that writes the record. It also stores the cluster's log position, which never goes back, that git does not suspend
     /// it, which addresses are encrypted, whether a change that has begun is complete, and which members wait for the accepted document.
     /// </summary>
-    public static Decision<EtcdStep> Write(EtcdPlanningContext s, EtcdRecord record, string why)
+    public static Decision<EtcdStep> Write(EtcdPlanningContext context, EtcdRecord record, string why)
     {
-        if (s.CertainPosition is { } now && (record.Reached is not { } reached || !now.IsBehind(reached)))
+        if (context.CertainPosition is { } now && (record.Reached is not { } reached || !now.IsBehind(reached)))
         {
             record = record with { Reached = now };
         }
 
-        if (record.Suspended is null && s.Desired.IsFromGit)
+        if (record.Suspended is null && context.Desired.IsFromGit)
         {
             record = record with { Suspended = false };
         }
 
-        if (s.Live.Membership is not null)
+        if (context.Live.Membership is not null)
         {
-            record = record with { Encrypted = EtcdTransport.Note(s.Live) };
+            record = record with { Encrypted = EtcdTransport.Note(context.Live) };
         }
 
-        if (record.HasBegun && !s.IsDisruptionLeft)
+        if (record.HasBegun && !context.IsDisruptionLeft)
         {
             record = record with { HasBegun = false };
         }
 
-        return new Act(new EtcdStep.WriteRecord(WaitingRules.Note(s, record), why));
+        return new Act(new EtcdStep.WriteRecord(WaitingRules.Note(context, record), why));
     }
 }

@@ -9,13 +9,13 @@ internal static class RunningSpec
     /// <summary>
     /// What git says and live is not is then a change like any other, with all that is asked before one: what was refused stays so.
     /// </summary>
-    public static EtcdSpec Read(EtcdPlanningContext s, MemberLive[] left) =>
-        WithReleaseOf(left, s.Desired.Spec) with
+    public static EtcdSpec Read(EtcdPlanningContext context, MemberLive[] left) =>
+        WithReleaseOf(left, context.Desired.Spec) with
         {
             Size = Math.Clamp(left.Count(m => m.Entry is { IsLearner: false }), 1, 7),
-            Storage = StorageOf(left, s.Desired.Spec.Storage),
-            Tls = TlsOf(left, s.Desired.Spec.Tls),
-            Auth = s.Live.Auth is { IsOn: true } ? s.Desired.Spec.Auth : null,
+            Storage = StorageOf(left, context.Desired.Spec.Storage),
+            Tls = TlsOf(left, context.Desired.Spec.Tls),
+            Auth = context.Live.Auth is { IsOn: true } ? context.Desired.Spec.Auth : null,
         };
 
     /// <summary>
@@ -54,10 +54,15 @@ internal static class RunningSpec
             .FirstOrDefault(asked);
 
     /// <summary>Clients that connect in plain text are given time to change that, as at any other time.</summary>
-    private static EtcdTls? TlsOf(MemberLive[] left, EtcdTls? asked) =>
-        asked is not { Clients: TlsMode.Required } || ClientsOf(left) != TlsMode.Disabled ? asked
-        : left.Any(m => m.StatefulSet is { HasPeerCertificates: true }) ? asked with { Clients = TlsMode.Disabled }
-        : null;
+    private static EtcdTls? TlsOf(MemberLive[] left, EtcdTls? asked)
+    {
+        if (asked is not { Clients: TlsMode.Required } || ClientsOf(left) != TlsMode.Disabled)
+        {
+            return asked;
+        }
+
+        return left.Any(m => m.StatefulSet is { HasPeerCertificates: true }) ? asked with { Clients = TlsMode.Disabled } : null;
+    }
 
     /// <summary>How clients connect to the members; the furthest way that one of them is on.</summary>
     public static TlsMode ClientsOf(MemberLive[] left) => left.Max(m => m.StatefulSet?.Clients ?? TlsMode.Disabled);

@@ -19,80 +19,110 @@ internal static class SafetyRules
     /// Whoever has documents of another operator read may have forgotten that it still runs. A cluster beside its own would be empty, and
     /// clients would find the one or the other. Once there is a record the name is ours, and a Service of that name somebody's alias.
     /// </summary>
-    public static Refused? ClusterOfOtherOperator(EtcdPlanningContext s) =>
-        s is not { Desired.WrittenFor: { } project, Live: { Record: null, RecordFault: null, Namesake: { } namesake } }
-            ? null
-            : new(
-                EtcdBlockers.ClusterOfOtherOperator,
-                $"the document is one of {project}, and {namesake} is there, as that operator has one for each of its clusters: this one "
-                    + "is not taken over, and none is made beside it",
-                "To leave it to that operator, take the document's group out of repositories.alsoRead in this operator's configuration. To "
-                    + "move it, have gitops-operator convert write the document anew, and give it another metadata.name and restore: "
-                    + "{endpoint: URL} for a copy of the data (docs/migrating.md). If the data may go, delete the cluster in that "
-                    + "operator's way"
-            );
+    public static Refused? ClusterOfOtherOperator(EtcdPlanningContext context)
+    {
+        if (context is not { Desired.WrittenFor: { } project, Live: { Record: null, RecordFault: null, Namesake: { } namesake } })
+        {
+            return null;
+        }
 
-    public static Refused? ForeignObjects(EtcdPlanningContext s) =>
-        s.Live.Foreign.IsEmpty
-            ? null
-            : new(
-                ReconcileBlockers.ForeignObjects,
-                $"objects with this cluster's names belong to someone else: {string.Join(", ", s.Live.Foreign)}",
-                $"{ReconcileBlockers.ForeignObjectsRemediation}. Where somebody has changed the labels of an object of this cluster, give "
-                    + $"{ObjectLabels.Owner}: {s.Desired.Owner.Label} and {ObjectLabels.Cluster}: {s.Desired.Cluster.Name} back to it. A "
-                    + "cluster made by other means is taken over by a new one, or copied (docs/migrating.md)"
-            );
+        return new(
+            EtcdBlockers.ClusterOfOtherOperator,
+            $"the document is one of {project}, and {namesake} is there, as that operator has one for each of its clusters: this one "
+                + "is not taken over, and none is made beside it",
+            "To leave it to that operator, take the document's group out of repositories.alsoRead in this operator's configuration. To "
+                + "move it, have gitops-operator convert write the document anew, and give it another metadata.name and restore: "
+                + "{endpoint: URL} for a copy of the data (docs/migrating.md). If the data may go, delete the cluster in that "
+                + "operator's way"
+        );
+    }
 
-    public static Blocked? RecordUnreadable(EtcdPlanningContext s) =>
-        s.Live.RecordFault is not { } fault
-            ? null
-            : new(
-                EtcdBlockers.RecordUnreadable,
-                $"the record, ConfigMap {s.Names.Record}, cannot be read: {fault}",
-                "Put its last good content back; guessing what was in flight could remove a member twice"
-            );
+    public static Refused? ForeignObjects(EtcdPlanningContext context)
+    {
+        if (context.Live.Foreign.IsEmpty)
+        {
+            return null;
+        }
 
-    public static Refused? ForeignOwner(EtcdPlanningContext s) =>
-        s.Live.Record is not { } record || record.OwnerId == s.Desired.Owner.Value
-            ? null
-            : new(
-                EtcdBlockers.ForeignOwner,
-                $"the record, ConfigMap {s.Names.Record}, belongs to operator '{record.OwnerId}', this one is '{s.Desired.Owner.Value}'",
-                "Let the other operator manage the cluster, or give this one the same operator id after the other has stopped"
-            );
+        return new(
+            ReconcileBlockers.ForeignObjects,
+            $"objects with this cluster's names belong to someone else: {string.Join(", ", context.Live.Foreign)}",
+            $"{ReconcileBlockers.ForeignObjectsRemediation}. Where somebody has changed the labels of an object of this cluster, give "
+                + $"{ObjectLabels.Owner}: {context.Desired.Owner.Label} and {ObjectLabels.Cluster}: {context.Desired.Cluster.Name} back to "
+                + "it. A cluster made by other means is taken over by a new one, or copied (docs/migrating.md)"
+        );
+    }
+
+    public static Blocked? RecordUnreadable(EtcdPlanningContext context)
+    {
+        if (context.Live.RecordFault is not { } fault)
+        {
+            return null;
+        }
+
+        return new(
+            EtcdBlockers.RecordUnreadable,
+            $"the record, ConfigMap {context.Names.Record}, cannot be read: {fault}",
+            "Put its last good content back; guessing what was in flight could remove a member twice"
+        );
+    }
+
+    public static Refused? ForeignOwner(EtcdPlanningContext context)
+    {
+        if (context.Live.Record is not { } record || record.OwnerId == context.Desired.Owner.Value)
+        {
+            return null;
+        }
+
+        return new(
+            EtcdBlockers.ForeignOwner,
+            $"the record, ConfigMap {context.Names.Record}, belongs to operator '{record.OwnerId}', "
+                + $"this one is '{context.Desired.Owner.Value}'",
+            "Let the other operator manage the cluster, or give this one the same operator id after the other has stopped"
+        );
+    }
 
     /// <summary>
     /// Whoever notices it stops, and by that the other one would never notice: so it is told, by the only thing that both of them read.
     /// </summary>
-    public static Decision<EtcdStep>? OtherOperator(EtcdPlanningContext s) =>
-        s.Live.OtherWriter is not { } other ? null
-        : other is { IsTold: false, Name: var name } && s.Live.Record is { } record
-            ? new Act(
+    public static Decision<EtcdStep>? OtherOperator(EtcdPlanningContext context)
+    {
+        if (context.Live.OtherWriter is not { } other)
+        {
+            return null;
+        }
+
+        if (other is { IsTold: false, Name: var name } && context.Live.Record is { } record)
+        {
+            return new Act(
                 new EtcdStep.WriteRecord(record, $"{name} writes it in turn with this operator, and neither changes anything any more")
                 {
                     Contender = name,
                 }
-            )
-        : new Blocked(
+            );
+        }
+
+        return new Blocked(
             EtcdBlockers.OtherOperator,
             $"{other.Name} writes the record of this cluster in turn with this operator: both have the operator id "
-                + $"'{s.Desired.Owner.Value}' and not the same lease, so each undoes what the other does"
-                + (s.Live.Record?.Accepted is { } accepted ? $"; last accepted was {accepted.Path} at {accepted.Commit}" : ""),
+                + $"'{context.Desired.Owner.Value}' and not the same lease, so each undoes what the other does"
+                + (context.Live.Record?.Accepted is { } accepted ? $"; last accepted was {accepted.Path} at {accepted.Commit}" : ""),
             "Stop one of them, or give it another operator id. This one continues when the other has written nothing for "
                 + $"{RecordWriters.Quiet.TotalMinutes:0} minutes"
         );
+    }
 
     /// <summary>
     /// Reads the field from git rather than from what was accepted: a pause must work in the middle of a change too. The record notes it
     /// for a restart of the operator at which the document cannot be used.
     /// </summary>
-    public static Decision<EtcdStep>? Suspended(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? Suspended(EtcdPlanningContext context)
     {
-        var suspends = s.Desired.Spec.Suspend;
-        if (s.Desired.IsFromGit && s.Live.Record is { } record && (record.Suspended ?? false) != suspends)
+        var suspends = context.Desired.Spec.Suspend;
+        if (context.Desired.IsFromGit && context.Live.Record is { } record && (record.Suspended ?? false) != suspends)
         {
             return Write(
-                s,
+                context,
                 record with
                 {
                     Suspended = suspends,
@@ -102,50 +132,59 @@ internal static class SafetyRules
         }
 
         return suspends
-            ? new Blocked(EtcdBlockers.Suspended, $"spec.suspend is true in {s.Desired.Source.Path}", "Set spec.suspend to false")
+            ? new Blocked(EtcdBlockers.Suspended, $"spec.suspend is true in {context.Desired.Source.Path}", "Set spec.suspend to false")
             : null;
     }
 
-    public static Blocked? IndexAheadOfRecord(EtcdPlanningContext s)
+    public static Blocked? IndexAheadOfRecord(EtcdPlanningContext context)
     {
-        var ahead = s.Live.Members.Where(m => m.Index >= s.Record.NextIndex).ToArray();
-        return ahead.Length == 0
-            ? null
-            : new(
-                EtcdBlockers.IndexAheadOfRecord,
-                $"{s.NamesOf(ahead)} exists, though the record says that the next index is {s.Record.NextIndex}: the record is older "
-                    + "than the cluster",
-                $"Put the newest content of ConfigMap {s.Names.Record} back"
-            );
-    }
-
-    public static Blocked? OtherClusterId(EtcdPlanningContext s)
-    {
-        if (s.Record.ClusterId is not { } latched)
+        var ahead = context.Live.Members.Where(m => m.Index >= context.Record.NextIndex).ToArray();
+        if (ahead.Length == 0)
         {
             return null;
         }
 
-        var strays = s.Live.Members.Where(m => MemberHealth.Status(m) is { } status && status.ClusterId != latched).ToArray();
-        return strays.Length == 0 && (s.Live.Membership is null || s.Live.Membership.ClusterId == latched)
-            ? null
-            : new(
-                EtcdBlockers.OtherClusterId,
-                $"{(strays.Length == 0 ? "the member list" : s.NamesOf(strays))} answers for another etcd cluster than {latched:x}, "
-                    + "which the record remembers",
-                "Find out where that cluster came from (a restored or copied volume, a second writer); nothing is changed meanwhile"
-            );
+        return new(
+            EtcdBlockers.IndexAheadOfRecord,
+            $"{context.NamesOf(ahead)} exists, though the record says that the next index is {context.Record.NextIndex}: the record is "
+                + "older than the cluster",
+            $"Put the newest content of ConfigMap {context.Names.Record} back"
+        );
+    }
+
+    public static Blocked? OtherClusterId(EtcdPlanningContext context)
+    {
+        if (context.Record.ClusterId is not { } latched)
+        {
+            return null;
+        }
+
+        var strays = context.Live.Members.Where(m => MemberHealth.Status(m) is { } status && status.ClusterId != latched).ToArray();
+        if (strays.Length == 0 && (context.Live.Membership is null || context.Live.Membership.ClusterId == latched))
+        {
+            return null;
+        }
+
+        return new(
+            EtcdBlockers.OtherClusterId,
+            $"{(strays.Length == 0 ? "the member list" : context.NamesOf(strays))} answers for another etcd cluster than {latched:x}, "
+                + "which the record remembers",
+            "Find out where that cluster came from (a restored or copied volume, a second writer); nothing is changed meanwhile"
+        );
     }
 
     /// <summary>
     /// Whoever may edit ConfigMaps could have members started with an image or with flags that no policy has seen. Where nothing is in
     /// flight, what git says now is accepted in its place anyway.
     /// </summary>
-    public static Decision<EtcdStep>? AcceptedEdited(EtcdPlanningContext s) =>
-        s.Intent is not null && s.Record.Accepted is { } accepted && s.Desired.SpecOf(accepted.BlobId) is { } read && read != accepted.Spec
+    public static Decision<EtcdStep>? AcceptedEdited(EtcdPlanningContext context) =>
+        context.Intent is not null
+        && context.Record.Accepted is { } accepted
+        && context.Desired.SpecOf(accepted.BlobId) is { } read
+        && read != accepted.Spec
             ? Write(
-                s,
-                s.Record with
+                context,
+                context.Record with
                 {
                     Accepted = accepted with { Spec = read },
                 },
@@ -154,21 +193,21 @@ internal static class SafetyRules
             : null;
 
     // One that has never started holds nothing and only counts against the quorum. One that runs may be somebody's means to an end.
-    public static Decision<EtcdStep>? UnknownMembers(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? UnknownMembers(EtcdPlanningContext context)
     {
-        var unknown = s.Live.UnknownEntries;
+        var unknown = context.Live.UnknownEntries;
         if (unknown.IsEmpty)
         {
             return null;
         }
 
         if (
-            s.Desired.Mode == DriftMode.Correct
-            && s.Record.ClusterId is not null
+            context.Desired.Mode == DriftMode.Correct
+            && context.Record.ClusterId is not null
             && unknown.FirstOrDefault(entry => !entry.Started) is { } idle
         )
         {
-            return Gated(s, new EtcdStep.RemoveUnknownMember(idle.Id, idle.PeerUrl));
+            return Gated(context, new EtcdStep.RemoveUnknownMember(idle.Id, idle.PeerUrl));
         }
 
         return new Blocked(
@@ -183,8 +222,8 @@ internal static class SafetyRules
     /// etcd lets nobody change its members then who has no user there. That it asks for one proves a quorum: the question comes after the
     /// linearizable read.
     /// </summary>
-    public static Blocked? AuthenticationEnabled(EtcdPlanningContext s) =>
-        s.Live.Members.Any(m => m.Endpoint is EndpointLive.Closed or EndpointLive.Reachable { Status.NeedsUser: true })
+    public static Blocked? AuthenticationEnabled(EtcdPlanningContext context) =>
+        context.Live.Members.Any(m => m.Endpoint is EndpointLive.Closed or EndpointLive.Reachable { Status.NeedsUser: true })
             ? new(
                 EtcdBlockers.AuthenticationEnabled,
                 "etcd's authentication is on, and this operator has no user there: the members run and serve clients, and none is added, "
@@ -194,40 +233,63 @@ internal static class SafetyRules
             )
             : null;
 
-    public static Decision<EtcdStep>? MembershipUnknown(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? MembershipUnknown(EtcdPlanningContext context)
     {
-        if (s.Live.Membership is not null)
+        if (context.Live.Membership is not null)
         {
             return null;
         }
 
-        var silent = s.Live.Members.Where(MemberHealth.IsSilentForLong).ToArray();
+        var silent = context.Live.Members.Where(MemberHealth.IsSilentForLong).ToArray();
 
         // Members may have stopped since their volumes are full, and larger ones need nobody's vote.
-        if (silent.Length > 0 && LostQuorumRules.Approved(s) is null && (VolumeRules.Grow(s) ?? VolumeRules.OtherTemplate(s)) is { } larger)
+        if (
+            silent.Length > 0
+            && LostQuorumRules.Approved(context) is null
+            && (VolumeRules.Grow(context) ?? VolumeRules.OtherTemplate(context)) is { } larger
+        )
         {
             return larger;
         }
 
-        return s.Live.Members.IsEmpty ? LossRules.NothingLeft(s)
-            : LossRules.DataGone(s) is { } gone ? gone
-            // An election is over in less than the settle time.
-            : s.Live.Settled && !s.Live.Members.Any(MemberHealth.IsSilent)
-                ? LostQuorumRules.Approved(s)
-                    ?? new Blocked(
-                        EtcdBlockers.QuorumLost,
-                        $"the member list cannot be read: {s.NamesOf(s.Live.Members)} can reach no majority, and of the others neither a "
-                            + "pod nor a volume is left",
-                        BringThemBack + LostQuorumRules.Further(s)
-                    )
-            : silent.Length == 0 ? new Progress("a linearizable read of the member list")
-            : silent.All(MemberHealth.IsOutOfReach) ? RepairRules.OutOfReach(s, silent)
-            : LostQuorumRules.Approved(s)
+        if (context.Live.Members.IsEmpty)
+        {
+            return LossRules.NothingLeft(context);
+        }
+
+        if (LossRules.DataGone(context) is { } gone)
+        {
+            return gone;
+        }
+
+        // An election is over in less than the settle time.
+        if (context.Live.Settled && !context.Live.Members.Any(MemberHealth.IsSilent))
+        {
+            return LostQuorumRules.Approved(context)
                 ?? new Blocked(
                     EtcdBlockers.QuorumLost,
-                    $"the member list cannot be read, and {s.NamesOf(silent)} {(silent.Length == 1 ? "has" : "have")} not answered "
-                        + $"beyond the grace period{MemberCircumstances.Circumstances(silent)}{AcceptanceRules.Waiting(s)}",
-                    BringThemBack + LostQuorumRules.Further(s)
+                    $"the member list cannot be read: {context.NamesOf(context.Live.Members)} can reach no majority, and of the others "
+                        + "neither a pod nor a volume is left",
+                    BringThemBack + LostQuorumRules.Further(context)
                 );
+        }
+
+        if (silent.Length == 0)
+        {
+            return new Progress("a linearizable read of the member list");
+        }
+
+        if (silent.All(MemberHealth.IsOutOfReach))
+        {
+            return RepairRules.OutOfReach(context, silent);
+        }
+
+        return LostQuorumRules.Approved(context)
+            ?? new Blocked(
+                EtcdBlockers.QuorumLost,
+                $"the member list cannot be read, and {context.NamesOf(silent)} {(silent.Length == 1 ? "has" : "have")} not answered "
+                    + $"beyond the grace period{MemberCircumstances.Circumstances(silent)}{AcceptanceRules.Waiting(context)}",
+                BringThemBack + LostQuorumRules.Further(context)
+            );
     }
 }

@@ -9,22 +9,22 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>The size that is accepted, reached one member at a time.</summary>
 internal static class ScalingRules
 {
-    public static Decision<EtcdStep>? Grow(EtcdPlanningContext s) => s.Voters.Length >= s.Size ? null : Add(s);
+    public static Decision<EtcdStep>? Grow(EtcdPlanningContext context) => context.Voters.Length >= context.Size ? null : Add(context);
 
-    public static Decision<EtcdStep> Add(EtcdPlanningContext s)
+    public static Decision<EtcdStep> Add(EtcdPlanningContext context)
     {
-        if (CertificateRules.NewcomerRefused(s) is { } refused)
+        if (CertificateRules.NewcomerRefused(context) is { } refused)
         {
             return refused;
         }
 
-        var index = s.Record.NextIndex;
-        return s.Record.FailedJoins >= EtcdRecord.JoinsBeforePause && !s.Live.JoinIsDue
+        var index = context.Record.NextIndex;
+        return context.Record.FailedJoins >= EtcdRecord.JoinsBeforePause && !context.Live.JoinIsDue
             ? new Blocked(
                 EtcdBlockers.JoinsKeepFailing,
-                $"{s.Record.FailedJoins} new members in a row never joined and were removed again",
+                $"{context.Record.FailedJoins} new members in a row never joined and were removed again",
                 (
-                    s.Record.Import is null
+                    context.Record.Import is null
                         ? ""
                         : "Have the members of both clusters reach each other at the addresses that etcdctl member list shows. "
                 )
@@ -32,47 +32,47 @@ internal static class ScalingRules
                     + "after a pause, of five minutes at first and of an hour in the end; a new commit to the document is tried at once"
             )
             : Gated(
-                s,
+                context,
                 new EtcdStep.AddLearner(index),
                 () =>
                     new EtcdStep.WriteRecord(
-                        s.Record with
+                        context.Record with
                         {
                             NextIndex = index + 1,
                             Intent = new EtcdIntent.Add(index),
                         },
-                        $"{s.Name(index)} joins"
+                        $"{context.Name(index)} joins"
                     )
             );
     }
 
     /// <summary>Notes that no voter is missing where the size was reached by members that were lost, and not by removing any.</summary>
-    public static Decision<EtcdStep>? SizeReached(EtcdPlanningContext s) =>
-        s.Record is { Intent: null, Import: null } && s.Voters.Length == s.Size && s.Record.Voters > s.Size
-            ? Write(s, s.Record with { Voters = s.Size }, $"no voter is missing: the size is {s.Size}")
+    public static Decision<EtcdStep>? SizeReached(EtcdPlanningContext context) =>
+        context.Record is { Intent: null, Import: null } && context.Voters.Length == context.Size && context.Record.Voters > context.Size
+            ? Write(context, context.Record with { Voters = context.Size }, $"no voter is missing: the size is {context.Size}")
             : null;
 
-    public static Decision<EtcdStep>? Shrink(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? Shrink(EtcdPlanningContext context)
     {
-        if (s.Voters.Length <= s.Size)
+        if (context.Voters.Length <= context.Size)
         {
             return null;
         }
 
         // The rules of repair have taken the dead by now; one that is merely silent still goes before a healthy one.
-        var victim = s.Voters.LastOrDefault(m => !MemberHealth.IsHealthyVoter(m)) ?? s.Voters[^1];
+        var victim = context.Voters.LastOrDefault(m => !MemberHealth.IsHealthyVoter(m)) ?? context.Voters[^1];
         return (MemberHealth.IsSilent(victim) || victim.Pod is { Terminating: true }) && !MemberHealth.IsSilentForLong(victim)
-            ? new Progress($"{s.Name(victim.Index)} to answer again, or to be out of the grace period")
+            ? new Progress($"{context.Name(victim.Index)} to answer again, or to be out of the grace period")
             : Gated(
-                s,
+                context,
                 new EtcdStep.RemoveMember(victim.Index, victim.Entry!.Id),
                 () =>
                     new EtcdStep.WriteRecord(
-                        s.Record with
+                        context.Record with
                         {
                             Intent = new EtcdIntent.Remove(victim.Index, victim.Entry!.Id, RemovalReason.Shrink),
                         },
-                        $"{s.Name(victim.Index)} leaves"
+                        $"{context.Name(victim.Index)} leaves"
                     )
             );
     }

@@ -15,14 +15,16 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class SnapshotRules
 {
     /// <summary>The pod is not needed any more, or what it was to come before has not to be done any more.</summary>
-    public static Decision<EtcdStep>? SnapshotOver(EtcdPlanningContext s) =>
-        s switch
+    public static Decision<EtcdStep>? SnapshotOver(EtcdPlanningContext context) =>
+        context switch
         {
             { Record.SnapshotDue: false, Live.Snapshot: { Terminating: false, Uid: var uid } snapshot }
-                when !AskedSnapshotRules.IsAsked(s) || snapshot.File != s.Live.AskedSnapshot => new Act(new EtcdStep.EndSnapshot(uid)),
-            { Record.SnapshotDue: true, Intent: null } when !s.Voters.Any(s.IsOutdated) || GoesBack(s) => Write(
-                s,
-                s.Record with
+                when !AskedSnapshotRules.IsAsked(context) || snapshot.File != context.Live.AskedSnapshot => new Act(
+                new EtcdStep.EndSnapshot(uid)
+            ),
+            { Record.SnapshotDue: true, Intent: null } when !context.Voters.Any(context.IsOutdated) || GoesBack(context) => Write(
+                context,
+                context.Record with
                 {
                     SnapshotDue = false,
                 },
@@ -31,15 +33,18 @@ internal static class SnapshotRules
             _ => null,
         };
 
-    private static bool GoesBack(EtcdPlanningContext s) =>
-        s.Voters.Select(MemberHealth.VersionOf).OfType<EtcdVersion>().ToArray() is { Length: > 0 } running
-        && running.Min() == s.Accepted.Spec.Version;
+    private static bool GoesBack(EtcdPlanningContext context) =>
+        context.Voters.Select(MemberHealth.VersionOf).OfType<EtcdVersion>().ToArray() is { Length: > 0 } running
+        && running.Min() == context.Accepted.Spec.Version;
 
-    public static Decision<EtcdStep>? SnapshotFirst(EtcdPlanningContext s)
+    public static Decision<EtcdStep>? SnapshotFirst(EtcdPlanningContext context)
     {
         if (
-            !s.Record.SnapshotDue
-            || (s.Voters.FirstOrDefault(m => s.IsOutdated(m) && m.Index != s.Leader?.Index) ?? s.Voters.FirstOrDefault(s.IsOutdated))
+            !context.Record.SnapshotDue
+            || (
+                context.Voters.FirstOrDefault(m => context.IsOutdated(m) && m.Index != context.Leader?.Index)
+                ?? context.Voters.FirstOrDefault(context.IsOutdated)
+            )
                 is not { } member
             || MemberHealth.VersionOf(member) is not { } of
             || member.Pod?.Image is not { } image
@@ -48,74 +53,83 @@ internal static class SnapshotRules
             return null;
         }
 
-        var accepted = s.Accepted.Source;
-        var (version, file) = (accepted.Spec.Version, $"{PlanText.ShortCommit(accepted.Commit)}-before-{accepted.Spec.Version}.db");
+        var accepted = context.Accepted.Source;
+        var version = accepted.Spec.Version;
+        var file = $"{PlanText.ShortCommit(accepted.Commit)}-before-{accepted.Spec.Version}.db";
         return
             version >= of
-            && s.Live.Snapshot is { Terminating: false } taken
+            && context.Live.Snapshot is { Terminating: false } taken
             && taken.File == file
-            && Unfit(s, accepted.Spec, taken) is { } unfit
+            && Unfit(context, accepted.Spec, taken) is { } unfit
             ? unfit
             : KeptSnapshots.Keep(
-                s,
+                context,
                 file,
                 $"the snapshot before etcd {accepted.Spec.Version}",
                 "or put spec.version back",
-                KeptSnapshots.Take(s, file, member.Index, of, image) with
+                KeptSnapshots.Take(context, file, member.Index, of, image) with
                 {
                     ServedBy = version >= of ? accepted.Spec.Image : null,
                 },
-                kept => KeptSnapshots.WithKept(s, kept, of) with { SnapshotDue = false }
+                kept => KeptSnapshots.WithKept(context, kept, of) with { SnapshotDue = false }
             );
     }
 
     /// <summary>Has the snapshot before another version taken again where it has become old before the first restart.</summary>
-    public static Act? TakeAgainBeforeVersion(EtcdPlanningContext s) =>
-        s.Accepted.Spec.Storage is EtcdStorage.Persistent
-        && s.Record is { SnapshotDue: false, HasBegun: false }
-        && s.Voters.All(voter => MemberHealth.VersionOf(voter) is { } runs && runs != s.Accepted.Spec.Version)
-            ? TakeAgain(s)
+    public static Act? TakeAgainBeforeVersion(EtcdPlanningContext context) =>
+        context.Accepted.Spec.Storage is EtcdStorage.Persistent
+        && context.Record is { SnapshotDue: false, HasBegun: false }
+        && context.Voters.All(voter => MemberHealth.VersionOf(voter) is { } runs && runs != context.Accepted.Spec.Version)
+            ? TakeAgain(context)
             : null;
 
     /// <summary>
     /// Has a snapshot taken again that has become old while the step after it waited, such as for a maintenance window: it would lack what
     /// was written since. Null where it is recent.
     /// </summary>
-    public static Act? TakeAgain(EtcdPlanningContext s)
+    public static Act? TakeAgain(EtcdPlanningContext context)
     {
-        if (!s.Live.IsSnapshotOld)
+        if (!context.Live.IsSnapshotOld)
         {
             return null;
         }
 
         // The pod of the old one would be taken for that of the new one.
-        if (s.Live.Snapshot is { State: SnapshotState.Verified, Terminating: false, Uid: var uid })
+        if (context.Live.Snapshot is { State: SnapshotState.Verified, Terminating: false, Uid: var uid })
         {
             return new(new EtcdStep.EndSnapshot(uid));
         }
 
         const string Why = "the last snapshot is old, and another one is taken right before the change";
-        return new(new EtcdStep.WriteRecord(s.Record with { SnapshotDue = true }, Why) { PrecedesDisruption = true });
+        return new(new EtcdStep.WriteRecord(context.Record with { SnapshotDue = true }, Why) { PrecedesDisruption = true });
     }
 
     /// <summary>
     /// What git asks for is started on a copy of the data first: whatever is wrong with it is known before a member has it. Null where
     /// nothing is.
     /// </summary>
-    private static Blocked? Unfit(EtcdPlanningContext s, EtcdSpec asked, SnapshotLive taken) =>
-        taken is { IsNotServed: true } && (taken.State == SnapshotState.Failed || taken.CannotStart)
-            ? new(
+    private static Blocked? Unfit(EtcdPlanningContext context, EtcdSpec asked, SnapshotLive taken)
+    {
+        if (taken is { IsNotServed: true } && (taken.State == SnapshotState.Failed || taken.CannotStart))
+        {
+            return new(
                 EtcdBlockers.VersionDoesNotStart,
                 $"{asked.Image} does not run on a copy of the members' data: "
                     + $"{MemberCircumstances.FatalLine(taken.Fault) ?? taken.WaitingReason ?? "it has ended"}; no member is touched",
                 "Give a version, an image and options.extraFlags that do, or put spec.version back; or fix what is named and delete pod "
-                    + $"{s.Names.SnapshotPod}, and it is tried again"
-            )
-        : taken.Served?.Content is { By: var by } && by != asked.Version
-            ? new(
+                    + $"{context.Names.SnapshotPod}, and it is tried again"
+            );
+        }
+
+        if (taken.Served?.Content is { By: var by } && by != asked.Version)
+        {
+            return new(
                 EtcdBlockers.AnotherVersionAnswers,
                 $"{asked.Image} answers as etcd {by}, not as {asked.Version}; no member is touched",
                 "Give the version that this image holds, or an image that holds this version"
-            )
-        : null;
+            );
+        }
+
+        return null;
+    }
 }

@@ -56,7 +56,8 @@ internal static class SuccessionRules
             return null;
         }
 
-        var (was, newest) = (successor.Accepted.Spec, context.Desired.Source);
+        var was = successor.Accepted.Spec;
+        var newest = context.Desired.Source;
         var isSame = from.IsSameDataAs(newest.Spec.Restore);
 
         // Without a majority only the snapshot can say whether another version fits, which Unfit has asked if the record lists it.
@@ -150,11 +151,24 @@ internal static class SuccessionRules
     /// Returns why a restore that git asks for is not begun; null where there is none, or where it may be. It is not done unasked: whoever
     /// added the field to a cluster that runs may have meant a new one.
     /// </summary>
-    public static Refused? RestoreRefused(EtcdPlanningContext context) =>
-        Asked(context) is not { } from ? null
-        : Unfit(context, from) is { } unfit ? new(unfit)
-        : context.Desired.Approvals.Contains(Digest(context, from)) ? null
-        : new(
+    public static Refused? RestoreRefused(EtcdPlanningContext context)
+    {
+        if (Asked(context) is not { } from)
+        {
+            return null;
+        }
+
+        if (Unfit(context, from) is { } unfit)
+        {
+            return new(unfit);
+        }
+
+        if (context.Desired.Approvals.Contains(Digest(context, from)))
+        {
+            return null;
+        }
+
+        return new(
             new Blocker(
                 ReconcileBlockers.NeedsApproval,
                 $"spec.restore puts {Described(context, from)} in the place of all that this cluster has stored, and what was written "
@@ -167,6 +181,7 @@ internal static class SuccessionRules
                 Approval = Digest(context, from),
             }
         );
+    }
 
     /// <summary>
     /// Says that the record lists no such file on the cluster's own claim, as the end of a sentence. Somebody may have put it there, so it
@@ -192,7 +207,8 @@ internal static class SuccessionRules
     /// </summary>
     private static Blocker? Unfit(EtcdPlanningContext context, EtcdRestore from)
     {
-        var (was, desired) = (context.Accepted.Spec, context.Desired.Spec);
+        var was = context.Accepted.Spec;
+        var desired = context.Desired.Spec;
         if (context.Record.Import is not null)
         {
             return new(
@@ -281,12 +297,25 @@ internal static class SuccessionRules
     /// <summary>
     /// Why nothing of it is done any more; null where it goes on. Members that were stopped already have their volumes, and come back.
     /// </summary>
-    private static string? Obsolete(EtcdPlanningContext context, SuccessorCluster successor) =>
-        successor.OnlyWithoutQuorum && context.Live.Membership is not null ? "a majority of the members answers again"
-        : !context.Desired.Approvals.Contains(successor.Approval) ? "git does not approve it any more"
-        : IsAskedNoMore(context, successor) ? "git does not ask for it any more"
-        : IsOtherFile(context, successor) ? $"{successor.From!.File} was written anew since it was approved"
-        : null;
+    private static string? Obsolete(EtcdPlanningContext context, SuccessorCluster successor)
+    {
+        if (successor.OnlyWithoutQuorum && context.Live.Membership is not null)
+        {
+            return "a majority of the members answers again";
+        }
+
+        if (!context.Desired.Approvals.Contains(successor.Approval))
+        {
+            return "git does not approve it any more";
+        }
+
+        if (IsAskedNoMore(context, successor))
+        {
+            return "git does not ask for it any more";
+        }
+
+        return IsOtherFile(context, successor) ? $"{successor.From!.File} was written anew since it was approved" : null;
+    }
 
     /// <summary>
     /// Its approval may still stand in the document. Where that cannot be read, what was approved goes on: the record does not say what git

@@ -10,32 +10,33 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class VersionChangeRules
 {
     /// <summary>What git asks for and is not done, by a rule. Nothing of such a document is applied.</summary>
-    public static Refused? ChangeRefused(EtcdPlanningContext s)
+    public static Refused? ChangeRefused(EtcdPlanningContext context)
     {
-        var (was, desired) = (s.Accepted.Spec, s.Desired.Spec);
-        return SuccessionRules.RestoreRefused(s)
-            ?? ImportRules.IntoExisting(s)
-            ?? VolumeRules.Refusal(s, was.Storage, desired.Storage)
-            ?? VersionRefused(s, was.Version, desired.Version)
-            ?? AlarmRules.QuotaRefused(s)
-            ?? CutOff(s, ClientsOf(was), ClientsOf(desired))
-            ?? AuthenticationRules.CutOff(s, was, desired)
-            ?? NotManaged(s, was, desired);
+        var was = context.Accepted.Spec;
+        var desired = context.Desired.Spec;
+        return SuccessionRules.RestoreRefused(context)
+            ?? ImportRules.IntoExisting(context)
+            ?? VolumeRules.Refusal(context, was.Storage, desired.Storage)
+            ?? VersionRefused(context, was.Version, desired.Version)
+            ?? AlarmRules.QuotaRefused(context)
+            ?? CutOff(context, ClientsOf(was), ClientsOf(desired))
+            ?? AuthenticationRules.CutOff(context, was, desired)
+            ?? NotManaged(context, was, desired);
     }
 
-    private static Refused? VersionRefused(EtcdPlanningContext s, EtcdVersion was, EtcdVersion desired) =>
-        was != desired && VersionRefusal(s, desired) is { } refusal
+    private static Refused? VersionRefused(EtcdPlanningContext context, EtcdVersion was, EtcdVersion desired) =>
+        was != desired && VersionRefusal(context, desired) is { } refusal
             ? new(refusal with { Reason = $"{refusal.Reason}; nothing of this commit is applied" })
             : null;
 
     /// <summary>
     /// Returns what this operator cannot carry out, as it is configured. A cluster that runs stays as it is, and is repaired as ever.
     /// </summary>
-    private static Refused? NotManaged(EtcdPlanningContext s, EtcdSpec was, EtcdSpec desired)
+    private static Refused? NotManaged(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
     {
         var blocker =
-            was.Tls is null && desired.Tls is not null && s.Live.Certificates is null ? CertificateRules.NotManaged()
-            : was.Clients is null && desired.Clients is not null && s.Live.NetworkPolicy is null ? ObjectRules.PoliciesNotManaged()
+            was.Tls is null && desired.Tls is not null && context.Live.Certificates is null ? CertificateRules.NotManaged()
+            : was.Clients is null && desired.Clients is not null && context.Live.NetworkPolicy is null ? ObjectRules.PoliciesNotManaged()
             : null;
         return blocker is null ? null : new(blocker with { Reason = $"{blocker.Reason}; nothing of this commit is applied" });
     }
@@ -44,7 +45,7 @@ internal static class VersionChangeRules
     /// Who connects in one way only has to be given time to change it. Members move to the other way without a pause, one by one, but
     /// clients are other people's.
     /// </summary>
-    private static Refused? CutOff(EtcdPlanningContext s, TlsMode accepted, TlsMode desired)
+    private static Refused? CutOff(EtcdPlanningContext context, TlsMode accepted, TlsMode desired)
     {
         if (desired == accepted || desired == TlsMode.Allowed)
         {
@@ -53,7 +54,7 @@ internal static class VersionChangeRules
 
         // What is accepted may wait for its restarts for days, so the members are judged by what they run.
         var opposite = desired == TlsMode.Required ? TlsMode.Disabled : TlsMode.Required;
-        if (!Listed(s).Select(member => ClientsOf(s, member)).DefaultIfEmpty(accepted).Contains(opposite))
+        if (!Listed(context).Select(member => ClientsOf(context, member)).DefaultIfEmpty(accepted).Contains(opposite))
         {
             return null;
         }
@@ -68,7 +69,7 @@ internal static class VersionChangeRules
     }
 
     /// <summary>Returns how clients connect to a member, or did before it was stopped.</summary>
-    private static TlsMode ClientsOf(EtcdPlanningContext s, MemberLive member)
+    private static TlsMode ClientsOf(EtcdPlanningContext context, MemberLive member)
     {
         if (member.StatefulSet is { } set)
         {
@@ -76,7 +77,9 @@ internal static class VersionChangeRules
         }
 
         return ClientsOf(
-            s.Record.Waiting is { } waiting && waiting.Indexes.Contains(member.Index) ? s.Desired.Ran(waiting) : s.Accepted.Spec
+            context.Record.Waiting is { } waiting && waiting.Indexes.Contains(member.Index)
+                ? context.Desired.Ran(waiting)
+                : context.Accepted.Spec
         );
     }
 
@@ -86,72 +89,90 @@ internal static class VersionChangeRules
     /// Judged again before every restart: a member that was half way when git changed its mind may have come back with what nobody
     /// reckoned with any more.
     /// </summary>
-    public static Blocked? VersionOutOfReach(EtcdPlanningContext s) =>
-        s.Voters.Any(s.IsOutdated) && VersionRefusal(s, s.Accepted.Spec.Version) is { } refusal ? new(refusal) : null;
+    public static Blocked? VersionOutOfReach(EtcdPlanningContext context) =>
+        context.Voters.Any(context.IsOutdated) && VersionRefusal(context, context.Accepted.Spec.Version) is { } refusal
+            ? new(refusal)
+            : null;
 
     /// <summary>All members answer, so waiting would not help: one runs what is no release.</summary>
-    public static Blocked? VersionUnsaid(EtcdPlanningContext s) =>
-        WithoutVersion(s) is not { Length: > 0 } silent
-            ? null
-            : new(
-                EtcdBlockers.VersionUnsaid,
-                $"spec.version {s.Accepted.Spec.Version} -> {s.Desired.Spec.Version} is checked against what every member runs, and "
-                    + $"{s.NamesOf(silent)} does not say a release of etcd",
-                "Have those members run a release of etcd, or put spec.version back"
-            );
+    public static Blocked? VersionUnsaid(EtcdPlanningContext context)
+    {
+        if (WithoutVersion(context) is not { Length: > 0 } silent)
+        {
+            return null;
+        }
 
-    private static MemberLive[] WithoutVersion(EtcdPlanningContext s) =>
-        s.Accepted.Spec.Version == s.Desired.Spec.Version ? [] : [.. Listed(s).Where(m => VersionOfData(s, m) is null)];
+        return new(
+            EtcdBlockers.VersionUnsaid,
+            $"spec.version {context.Accepted.Spec.Version} -> {context.Desired.Spec.Version} is checked against what every member runs, "
+                + $"and {context.NamesOf(silent)} does not say a release of etcd",
+            "Have those members run a release of etcd, or put spec.version back"
+        );
+    }
+
+    private static MemberLive[] WithoutVersion(EtcdPlanningContext context) =>
+        context.Accepted.Spec.Version == context.Desired.Spec.Version
+            ? []
+            : [.. Listed(context).Where(m => VersionOfData(context, m) is null)];
 
     /// <summary>The voters; where the list cannot be read, every member that has objects.</summary>
-    public static ImmutableArray<MemberLive> Listed(EtcdPlanningContext s) => s.Live.Membership is null ? s.Live.Members : s.Voters;
+    public static ImmutableArray<MemberLive> Listed(EtcdPlanningContext context) =>
+        context.Live.Membership is null ? context.Live.Members : context.Voters;
 
-    public static Blocker? VersionRefusal(EtcdPlanningContext s, EtcdVersion desired) =>
-        Versions(s) is { Length: > 0 } known ? EtcdVersionRules.Check(known, desired) ?? DowngradeRules.NoWay(s, known, desired) : null;
+    public static Blocker? VersionRefusal(EtcdPlanningContext context, EtcdVersion desired) =>
+        Versions(context) is { Length: > 0 } known
+            ? EtcdVersionRules.Check(known, desired) ?? DowngradeRules.NoWay(context, known, desired)
+            : null;
 
     /// <summary>What the members run, as far as it is known; before the first of a new life has started, what its data is of.</summary>
-    public static EtcdVersion[] Versions(EtcdPlanningContext s) =>
-        s.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } from }
+    public static EtcdVersion[] Versions(EtcdPlanningContext context) =>
+        context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } from }
             ?
             [
-                .. (s.Record.Earlier?.Files ?? [])
-                    .Append(s.Record.Snapshot)
+                .. (context.Record.Earlier?.Files ?? [])
+                    .Append(context.Record.Snapshot)
                     .OfType<KeptSnapshot>()
                     .Where(kept => from.Store is not null ? kept.Object == from.File : from.Claim is null && kept.File == from.File)
                     .Select(kept => kept.Of),
             ]
-            : [.. Listed(s).Select(m => VersionOfData(s, m)).OfType<EtcdVersion>()];
+            : [.. Listed(context).Select(m => VersionOfData(context, m)).OfType<EtcdVersion>()];
 
     /// <summary>
     /// What the member runs; for one that we have restarted and that has not come back, what it ran before. Where the data of another is of
     /// a newer minor it has been back: until then the cluster's version does not rise.
     /// </summary>
-    public static EtcdVersion? VersionOfData(EtcdPlanningContext s, MemberLive member) =>
-        MemberHealth.VersionOf(member)
-        ?? (
-            s.Intent is EtcdIntent.Update { Index: var index, From: { } from } && index == member.Index
-                ? s.Live.Members.Any(m => MemberHealth.Status(m)?.StorageVersion?.IsOfNewerMinorThan(from) == true)
-                    ? s.Accepted.Spec.Version
-                    : from
-                : null
-        );
+    public static EtcdVersion? VersionOfData(EtcdPlanningContext context, MemberLive member)
+    {
+        if (MemberHealth.VersionOf(member) is { } running)
+        {
+            return running;
+        }
+
+        if (context.Intent is not EtcdIntent.Update { Index: var index, From: { } from } || index != member.Index)
+        {
+            return null;
+        }
+
+        var hasBeenBack = context.Live.Members.Any(m => MemberHealth.Status(m)?.StorageVersion?.IsOfNewerMinorThan(from) == true);
+        return hasBeenBack ? context.Accepted.Spec.Version : from;
+    }
 
     /// <summary>What the member ran last, by its own word or by the image that it is made from; null where neither says.</summary>
-    public static EtcdVersion? LastVersionOf(EtcdPlanningContext s, MemberLive member) =>
+    public static EtcdVersion? LastVersionOf(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.VersionOf(member)
-        ?? (member.StatefulSet?.Image is { } image ? EtcdImage.VersionOf(image) ?? VersionByDocument(s, member, image) : null);
+        ?? (member.StatefulSet?.Image is { } image ? EtcdImage.VersionOf(image) ?? VersionByDocument(context, member, image) : null);
 
     /// <summary>Returns the version that a document gives for an image whose tag names none. Null if no known document has it.</summary>
-    private static EtcdVersion? VersionByDocument(EtcdPlanningContext s, MemberLive member, string image)
+    private static EtcdVersion? VersionByDocument(EtcdPlanningContext context, MemberLive member, string image)
     {
-        var accepted = s.Accepted.Spec;
-        if (s.Record.Waiting is not { } waiting)
+        var accepted = context.Accepted.Spec;
+        if (context.Record.Waiting is not { } waiting)
         {
             return accepted.Image == image ? accepted.Version : null;
         }
 
         // A tag may have been given to another version since, so the document that the member runs comes first.
-        var ran = s.Desired.Ran(waiting);
+        var ran = context.Desired.Ran(waiting);
         EtcdSpec[] documents = waiting.Indexes.Contains(member.Index) ? [ran, accepted] : [accepted, ran];
         return documents.FirstOrDefault(document => document.Image == image)?.Version;
     }

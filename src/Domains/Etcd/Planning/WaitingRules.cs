@@ -7,9 +7,9 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class WaitingRules
 {
     /// <summary>Returns the record with those that wait once it is written.</summary>
-    public static EtcdRecord Note(EtcdPlanningContext s, EtcdRecord next)
+    public static EtcdRecord Note(EtcdPlanningContext context, EtcdRecord next)
     {
-        if (s.Live.Record is not { Accepted: { } before } record || next is not { ClusterId: not null, Accepted: { } accepted })
+        if (context.Live.Record is not { Accepted: { } before } record || next is not { ClusterId: not null, Accepted: { } accepted })
         {
             return next with { Waiting = null };
         }
@@ -19,39 +19,39 @@ internal static class WaitingRules
             return next;
         }
 
-        var desired = s.Desired.Under(accepted, s.Live);
-        int[] indexes = [.. s.Live.Members.Where(member => IsBehind(s, member, desired)).Select(member => member.Index)];
+        var desired = context.Desired.Under(accepted, context.Live);
+        int[] indexes = [.. context.Live.Members.Where(member => IsBehind(context, member, desired)).Select(member => member.Index)];
         if (indexes.Length == 0)
         {
             return next with { Waiting = null };
         }
 
         // One that ran a document in between may go back by one: all members have run the one before.
-        var run = indexes.Any(index => RunsFormer(s, index)) ? record.Waiting!.Run : before;
+        var run = indexes.Any(index => RunsFormer(context, index)) ? record.Waiting!.Run : before;
         var waiting = new WaitingMembers(run, indexes);
         return waiting == record.Waiting ? next : next with { Waiting = waiting };
     }
 
-    private static bool IsBehind(EtcdPlanningContext s, MemberLive member, EtcdDesired desired)
+    private static bool IsBehind(EtcdPlanningContext context, MemberLive member, EtcdDesired desired)
     {
         if (member.StatefulSet is { Terminating: false })
         {
-            return OutdatedMember.Is(desired, member, s.Hashes);
+            return OutdatedMember.Is(desired, member, context.Hashes);
         }
 
         // Asleep, or deleted by hand: what it ran is known from the record alone.
-        var runs = RunsFormer(s, member.Index) ? s.Desired.Under(s.Record.Waiting!.Run, s.Live) : s.Accepted;
-        return s.Hashes.Desired(runs, member.Index) != s.Hashes.Desired(desired, member.Index);
+        var runs = RunsFormer(context, member.Index) ? context.Desired.Under(context.Record.Waiting!.Run, context.Live) : context.Accepted;
+        return context.Hashes.Desired(runs, member.Index) != context.Hashes.Desired(desired, member.Index);
     }
 
-    private static bool RunsFormer(EtcdPlanningContext s, int index) =>
-        s.Record.Waiting is { } waiting
+    private static bool RunsFormer(EtcdPlanningContext context, int index) =>
+        context.Record.Waiting is { } waiting
         && waiting.Indexes.Contains(index)
-        && s.Member(index) switch
+        && context.Member(index) switch
         {
-            { StatefulSet.Terminating: false } member => s.IsOutdated(member),
+            { StatefulSet.Terminating: false } member => context.IsOutdated(member),
             // Its turn came before its StatefulSet was deleted, and the pod says what it got.
-            { Pod.DesiredHash: { } made } => made != s.Hashes.Desired(s.Accepted, index),
+            { Pod.DesiredHash: { } made } => made != context.Hashes.Desired(context.Accepted, index),
             _ => true,
         };
 }

@@ -317,7 +317,8 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
     /// <summary>What git has said since what is in force was accepted.</summary>
     private static IEnumerable<DriftFact> DesiredChanges(EtcdDesired desired, AcceptedSpec accepted)
     {
-        var (was, spec) = (accepted.Spec, desired.Spec);
+        var was = accepted.Spec;
+        var spec = desired.Spec;
         return
         [
             .. DesiredChange("spec.size", $"{was.Size}", $"{spec.Size}"),
@@ -326,22 +327,18 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
             .. DesiredChange("spec.storage", Storage(was.Storage), Storage(spec.Storage)),
         ];
 
-        IEnumerable<DriftFact> DesiredChange(string path, string old, string @new) =>
-            old == @new
-                ? []
-                :
-                [
-                    new(
-                        $"EtcdCluster/{desired.Cluster.Name}",
-                        path,
-                        DriftClass.Intent,
-                        @new,
-                        old,
-                        null,
-                        false,
-                        "carried out as the plan says"
-                    ),
-                ];
+        IEnumerable<DriftFact> DesiredChange(string path, string old, string @new)
+        {
+            if (old == @new)
+            {
+                return [];
+            }
+
+            return
+            [
+                new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, @new, old, null, false, "carried out as the plan says"),
+            ];
+        }
     }
 
     private static string Storage(EtcdStorage storage) =>

@@ -25,13 +25,20 @@ public static partial class EtcdRendering
         return Boot(desired, index, "existing", string.Join(',', initialCluster), incarnation);
 
         // A member that has not started yet has no name in etcd's list; ours are told by their peer URLs.
-        string NameOf(MemberEntry member) =>
-            member.Started ? member.Name
-            : names.IndexOfPeerUrl(member.PeerUrl) is { } known ? names.Member(known)
-            : throw new InvalidOperationException(
-                $"{desired.Cluster}: etcd lists {member.PeerUrl}, which has never started and is no member of ours, so no initial "
-                    + "cluster can name it"
-            );
+        string NameOf(MemberEntry member)
+        {
+            if (member.Started)
+            {
+                return member.Name;
+            }
+
+            return names.IndexOfPeerUrl(member.PeerUrl) is { } known
+                ? names.Member(known)
+                : throw new InvalidOperationException(
+                    $"{desired.Cluster}: etcd lists {member.PeerUrl}, which has never started and is no member of ours, so no initial "
+                        + "cluster can name it"
+                );
+        }
     }
 
     /// <summary>

@@ -118,7 +118,8 @@ public static partial class EtcdRendering
     /// </summary>
     private static string[] Arguments(EtcdDesired desired, EtcdNames names, int index)
     {
-        var (spec, transport) = (desired.Spec, desired.Transport);
+        var spec = desired.Spec;
+        var transport = desired.Transport;
         return
         [
             $"--name={names.Member(index)}",

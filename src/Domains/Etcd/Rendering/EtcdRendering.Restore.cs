@@ -46,11 +46,9 @@ public static partial class EtcdRendering
         var opened = own is not null && desired.Spec.Tls is not { Clients: TlsMode.Required };
         var isThere = store is null && from.Etcd is null;
         var path = $"{SnapshotsMount}/{(isThere ? from.File : "fetched.db")}";
-        var (image, tool, snapshots) = (
-            desired.Spec.Image,
-            SnapshotTool(desired, desired.Spec.Image, desired.Spec.Version),
-            ReadOnlySnapshots()
-        );
+        var image = desired.Spec.Image;
+        var tool = SnapshotTool(desired, desired.Spec.Image, desired.Spec.Version);
+        var snapshots = ReadOnlySnapshots();
         var pod = ToolPod(
             desired,
             names.RestorePod,

@@ -13,42 +13,51 @@ internal static class EtcdConditions
 {
     private const string Hibernating = "Hibernating";
 
-    public static ImmutableArray<Condition> Create(EtcdPlanningContext situation, ClusterPhase phase, Decision<EtcdStep> decision) =>
+    public static ImmutableArray<Condition> Create(EtcdPlanningContext context, ClusterPhase phase, Decision<EtcdStep> decision) =>
         [
-            Ready(situation),
+            Ready(context),
             new(
                 "Progressing",
                 phase == ClusterPhase.Progressing,
                 phase.ToString(),
                 phase == ClusterPhase.Progressing ? "A step is being taken or waited for" : "Nothing is being changed"
             ),
-            Degraded(situation),
-            Refusal(situation, decision) is { } refused
+            Degraded(context),
+            Refusal(context, decision) is { } refused
                 ? new("Accepted", false, refused.Rule, refused.Reason)
                 : new("Accepted", true, "Accepted", "No rule is against what git says"),
-            .. Protection(situation.Live),
-            .. Snapshot(situation.Live),
-            .. Backup(situation),
-            .. Overlap(situation),
-            .. Import(situation),
-            .. Retained(situation.Live),
-            .. Former(situation.Live),
-            .. Deletion(situation),
+            .. Protection(context.Live),
+            .. Snapshot(context.Live),
+            .. Backup(context),
+            .. Overlap(context),
+            .. Import(context),
+            .. Retained(context.Live),
+            .. Former(context.Live),
+            .. Deletion(context),
         ];
 
     /// <summary>Why the newest document is not taken, also where something else is said first.</summary>
-    private static Blocker? Refusal(EtcdPlanningContext situation, Decision<EtcdStep> decision) =>
-        decision is Decision<EtcdStep>.Refused refused ? refused.By
-        : situation.Live.Record is { ClusterId: not null, Accepted: { } accepted }
-        && situation.Desired.IsFromGit
-        && accepted != situation.Desired.Source
-            ? VersionChangeRules.ChangeRefused(situation)?.By
-        : null;
+    private static Blocker? Refusal(EtcdPlanningContext context, Decision<EtcdStep> decision)
+    {
+        if (decision is Decision<EtcdStep>.Refused refused)
+        {
+            return refused.By;
+        }
+
+        return
+            context.Live.Record is { ClusterId: not null, Accepted: { } accepted }
+            && context.Desired.IsFromGit
+            && accepted != context.Desired.Source
+            ? VersionChangeRules.ChangeRefused(context)?.By
+            : null;
+    }
 
     /// <summary>Whether clients can write.</summary>
-    private static Condition Ready(EtcdPlanningContext situation)
+    private static Condition Ready(EtcdPlanningContext context)
     {
-        var (live, voters, healthy) = (situation.Live, situation.VoterCount, situation.HealthyCount);
+        var live = context.Live;
+        var voters = context.VoterCount;
+        var healthy = context.HealthyCount;
         var closed = live.Members.Select(member => member.Endpoint).OfType<EndpointLive.Closed>().ToArray();
         var (status, reason, message) = live switch
         {
@@ -66,7 +75,7 @@ internal static class EtcdConditions
                 "The members that answer can reach no majority"
             ),
             { Membership: null } => ((bool?)null, "MembersSilent", "No member answers this operator"),
-            _ when live.Alarms.FirstOrDefault() is { } alarm => (false, Reason(alarm), $"etcd takes no writes: {Names(situation)}"),
+            _ when live.Alarms.FirstOrDefault() is { } alarm => (false, Reason(alarm), $"etcd takes no writes: {Names(context)}"),
             _ => (
                 voters > 0 && healthy >= Quorum.Majority(voters),
                 voters > 0 && healthy >= Quorum.Majority(voters) ? "Quorum" : "NoQuorum",
@@ -77,16 +86,18 @@ internal static class EtcdConditions
     }
 
     /// <summary>Whether something is broken, be it that clients notice or not.</summary>
-    private static Condition Degraded(EtcdPlanningContext situation)
+    private static Condition Degraded(EtcdPlanningContext context)
     {
-        var (live, voters, healthy) = (situation.Live, situation.VoterCount, situation.HealthyCount);
+        var live = context.Live;
+        var voters = context.VoterCount;
+        var healthy = context.HealthyCount;
         var tolerates = Math.Max(0, Quorum.Tolerates(voters, healthy));
         var (status, reason, message) = live switch
         {
             { Record: null or { ClusterId: null } } => (false, "NotFounded", "No member has started yet"),
             { Record.Hibernates: true } => (false, Hibernating, "The members are stopped, as git says"),
             { Membership: null } => ((bool?)null, "MembershipUnknown", "The member list cannot be read"),
-            _ when live.Alarms.FirstOrDefault() is { } alarm => (true, Reason(alarm), Names(situation)),
+            _ when live.Alarms.FirstOrDefault() is { } alarm => (true, Reason(alarm), Names(context)),
             _ when healthy < voters => (
                 true,
                 "VotersUnhealthy",
@@ -99,15 +110,15 @@ internal static class EtcdConditions
             ),
 
             // While a new one is elected they disagree for a moment; where they keep to it, some follow another history.
-            _ when situation is { Live.Settled: true, Leader: null, ForeignLeader: null } && situation.Statuses.Skip(1).Any() => (
+            _ when context is { Live.Settled: true, Leader: null, ForeignLeader: null } && context.Statuses.Skip(1).Any() => (
                 true,
                 "LeaderUnclear",
                 "The members that answer do not agree on a leader"
             ),
-            _ when live.Settled && situation.Voters.Where(MemberHealth.IsUnready).ToArray() is { Length: > 0 } unready => (
+            _ when live.Settled && context.Voters.Where(MemberHealth.IsUnready).ToArray() is { Length: > 0 } unready => (
                 true,
                 "PodsNotReady",
-                $"{situation.NamesOf(unready)} answer, and Kubernetes finds their pods not ready, so that it sends no clients there"
+                $"{context.NamesOf(unready)} answer, and Kubernetes finds their pods not ready, so that it sends no clients there"
             ),
             _ => (false, "AllHealthy", $"{healthy} of {voters} voters are healthy; {tolerates} may fail"),
         };
@@ -116,48 +127,57 @@ internal static class EtcdConditions
 
     private static string Reason(MemberAlarm alarm) => alarm.Name == MemberAlarm.NoSpace ? "NoSpace" : "Corrupt";
 
-    private static string Names(EtcdPlanningContext situation) =>
-        string.Join(
-            ", ",
-            situation.Live.Alarms.Select(alarm =>
-                $"alarm {alarm.Name} of "
-                + (
-                    situation.Live.Members.FirstOrDefault(member => member.Entry?.Id == alarm.MemberId) is { } member
-                        ? situation.Name(member.Index)
-                    : alarm == MemberAlarm.CorruptSomewhere ? "a member that etcd does not name"
-                    : "a member that has left"
-                )
-            )
-        );
+    private static string Names(EtcdPlanningContext context) =>
+        string.Join(", ", context.Live.Alarms.Select(alarm => $"alarm {alarm.Name} of {NameOfAlarmed(context, alarm)}"));
+
+    private static string NameOfAlarmed(EtcdPlanningContext context, MemberAlarm alarm)
+    {
+        if (context.Live.Members.FirstOrDefault(member => member.Entry?.Id == alarm.MemberId) is { } member)
+        {
+            return context.Name(member.Index);
+        }
+
+        return alarm == MemberAlarm.CorruptSomewhere ? "a member that etcd does not name" : "a member that has left";
+    }
 
     /// <summary>Said only where something is amiss: a node that is drained may take more voters than a quorum can spare.</summary>
-    private static ImmutableArray<Condition> Protection(EtcdLive live) =>
-        live.ServesDisruptionBudgets
-            ? []
-            :
-            [
-                new(
-                    "Protected",
-                    false,
-                    "NoDisruptionBudgets",
-                    "This API server has no PodDisruptionBudgets of policy/v1 (Kubernetes 1.21): drain one node at a time"
-                ),
-            ];
+    private static ImmutableArray<Condition> Protection(EtcdLive live)
+    {
+        if (live.ServesDisruptionBudgets)
+        {
+            return [];
+        }
 
-    private static ImmutableArray<Condition> Snapshot(EtcdLive live) =>
-        live.Record is not { Snapshot: { } kept }
-            ? []
-            :
-            [
-                new(
-                    "SnapshotKept",
-                    true,
-                    "Verified",
-                    $"{Described(kept)} is on claim {new EtcdNames(live.Cluster).SnapshotClaim}"
-                        + (live.Record.Earlier is { } earlier ? $", after {string.Join(", ", earlier.Files.Select(Described))}" : "")
-                        + (kept.Served is { } served ? $". {Said(served)}" : "")
-                ),
-            ];
+        return
+        [
+            new(
+                "Protected",
+                false,
+                "NoDisruptionBudgets",
+                "This API server has no PodDisruptionBudgets of policy/v1 (Kubernetes 1.21): drain one node at a time"
+            ),
+        ];
+    }
+
+    private static ImmutableArray<Condition> Snapshot(EtcdLive live)
+    {
+        if (live.Record is not { Snapshot: { } kept })
+        {
+            return [];
+        }
+
+        return
+        [
+            new(
+                "SnapshotKept",
+                true,
+                "Verified",
+                $"{Described(kept)} is on claim {new EtcdNames(live.Cluster).SnapshotClaim}"
+                    + (live.Record.Earlier is { } earlier ? $", after {string.Join(", ", earlier.Files.Select(Described))}" : "")
+                    + (kept.Served is { } served ? $". {Said(served)}" : "")
+            ),
+        ];
+    }
 
     private static string Said(ServedSnapshot served) =>
         string.Create(
@@ -186,11 +206,11 @@ internal static class EtcdConditions
         return $"{kept.File} of etcd {kept.Of}{(details.Length > 0 ? $" ({string.Join(", ", details)})" : "")}";
     }
 
-    private static ImmutableArray<Condition> Backup(EtcdPlanningContext situation)
+    private static ImmutableArray<Condition> Backup(EtcdPlanningContext context)
     {
         if (
-            situation.Live.Record is not { Scheduled: var last, Incarnation: var incarnation }
-            || situation.Accepted.Spec.Backup is not { } backup
+            context.Live.Record is not { Scheduled: var last, Incarnation: var incarnation }
+            || context.Accepted.Spec.Backup is not { } backup
         )
         {
             return [];
@@ -207,7 +227,7 @@ internal static class EtcdConditions
                     "BackedUp",
                     false,
                     "Failed",
-                    $"{kept}. That of {SuccessionRules.Shown(last.Tried)} failed: {fault}{KeptSnapshots.AnotherClaim(situation)}"
+                    $"{kept}. That of {SuccessionRules.Shown(last.Tried)} failed: {fault}{KeptSnapshots.AnotherClaim(context)}"
                 ),
                 _ => new(
                     "BackedUp",
@@ -219,89 +239,102 @@ internal static class EtcdConditions
         ];
     }
 
-    private static ImmutableArray<Condition> Overlap(EtcdPlanningContext situation) =>
-        situation.Accepted.Transport.Trust is null || situation.Live.Certificates is not { Authority.OverlapEnds: { } end }
-            ? []
-            :
-            [
-                new(
-                    "FormerAuthorityTrusted",
-                    true,
-                    "Overlap",
-                    $"Certificates of the authority before are accepted until {SuccessionRules.Shown(end)}; then each member is restarted "
-                        + "once more, without it. spec.tls.overlap: 0s ends it now"
-                ),
-            ];
-
-    private static ImmutableArray<Condition> Import(EtcdPlanningContext situation)
+    private static ImmutableArray<Condition> Overlap(EtcdPlanningContext context)
     {
-        if (situation.Live.Record is not { Import: { } import })
+        if (context.Accepted.Transport.Trust is null || context.Live.Certificates is not { Authority.OverlapEnds: { } end })
         {
             return [];
         }
 
-        var (joined, size, from) = (situation.Voters.Length, situation.Size, import.From.Endpoint);
-        var others = string.Join(", ", import.Members.Select(member => member.Name));
         return
         [
-            ImportRules.IsUndone(situation)
-                ? new(
-                    "TakenOver",
-                    false,
-                    "GivingBack",
-                    $"{joined} members have still to leave the etcd at {from}, which goes on with {others}"
-                )
-            : joined < size
-                ? new("TakenOver", false, "Joining", $"{joined} of {size} members have joined the etcd at {from}; then {others} leave")
-            : new("TakenOver", false, "Leaving", $"All members have joined the etcd at {from}; still to leave: {others}"),
+            new(
+                "FormerAuthorityTrusted",
+                true,
+                "Overlap",
+                $"Certificates of the authority before are accepted until {SuccessionRules.Shown(end)}; then each member is restarted "
+                    + "once more, without it. spec.tls.overlap: 0s ends it now"
+            ),
         ];
     }
 
-    private static ImmutableArray<Condition> Retained(EtcdLive live) =>
-        live.RetainedVolumes.IsEmpty
-            ? []
-            :
-            [
-                new(
-                    "VolumesRetained",
-                    true,
-                    "Replacing",
-                    $"{string.Join(", ", live.RetainedVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))} of members "
-                        + "that were replaced: they are deleted once as many members vote as are desired, and all are healthy"
-                ),
-            ];
-
-    private static ImmutableArray<Condition> Former(EtcdLive live) =>
-        live.FormerVolumes.IsEmpty
-            ? []
-            :
-            [
-                new(
-                    "FormerVolumesKept",
-                    true,
-                    "Restored",
-                    $"{string.Join(", ", live.FormerVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))} hold what "
-                        + "the cluster had stored before a snapshot took its place. Nothing uses them: delete them when nobody needs them"
-                ),
-            ];
-
-    /// <summary>What a tombstone has deleted, for as long as it stands in git.</summary>
-    private static ImmutableArray<Condition> Deletion(EtcdPlanningContext situation)
+    private static ImmutableArray<Condition> Import(EtcdPlanningContext context)
     {
-        if (situation.Live.Record is not { Deleted: { } deleted })
+        if (context.Live.Record is not { Import: { } import })
         {
             return [];
         }
 
-        var kept = situation
-            .Live.Members.Where(member => member.Claim is not null && !deleted.Volumes.Contains(situation.Names.Claim(member.Index)))
-            .Select(member => situation.Names.Claim(member.Index))
+        var joined = context.Voters.Length;
+        var size = context.Size;
+        var from = import.From.Endpoint;
+        var others = string.Join(", ", import.Members.Select(member => member.Name));
+        if (ImportRules.IsUndone(context))
+        {
+            var message = $"{joined} members have still to leave the etcd at {from}, which goes on with {others}";
+            return [new("TakenOver", false, "GivingBack", message)];
+        }
+
+        return joined < size
+            ? [new("TakenOver", false, "Joining", $"{joined} of {size} members have joined the etcd at {from}; then {others} leave")]
+            : [new("TakenOver", false, "Leaving", $"All members have joined the etcd at {from}; still to leave: {others}")];
+    }
+
+    private static ImmutableArray<Condition> Retained(EtcdLive live)
+    {
+        if (live.RetainedVolumes.IsEmpty)
+        {
+            return [];
+        }
+
+        return
+        [
+            new(
+                "VolumesRetained",
+                true,
+                "Replacing",
+                $"{string.Join(", ", live.RetainedVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))} of members "
+                    + "that were replaced: they are deleted once as many members vote as are desired, and all are healthy"
+            ),
+        ];
+    }
+
+    private static ImmutableArray<Condition> Former(EtcdLive live)
+    {
+        if (live.FormerVolumes.IsEmpty)
+        {
+            return [];
+        }
+
+        return
+        [
+            new(
+                "FormerVolumesKept",
+                true,
+                "Restored",
+                $"{string.Join(", ", live.FormerVolumes.Select(kept => new EtcdNames(live.Cluster).Claim(kept.Index)))} hold what "
+                    + "the cluster had stored before a snapshot took its place. Nothing uses them: delete them when nobody needs them"
+            ),
+        ];
+    }
+
+    /// <summary>What a tombstone has deleted, for as long as it stands in git.</summary>
+    private static ImmutableArray<Condition> Deletion(EtcdPlanningContext context)
+    {
+        if (context.Live.Record is not { Deleted: { } deleted })
+        {
+            return [];
+        }
+
+        var kept = context
+            .Live.Members.Where(member => member.Claim is not null && !deleted.Volumes.Contains(context.Names.Claim(member.Index)))
+            .Select(member => context.Names.Claim(member.Index))
             .ToArray();
         return
         [
             new(
                 "Deleted",
-                !situation.Live.Members.Any(EtcdReport.Runs),
+                !context.Live.Members.Any(EtcdReport.Runs),
                 deleted.BeginsAnew ? "DataLost" : "Tombstone",
                 $"members {string.Join(", ", deleted.Members)}"
                     + (deleted.Volumes.Count > 0 ? $"; volumes {string.Join(", ", deleted.Volumes)}" : "")

@@ -56,38 +56,47 @@ public static class EtcdReport
     public static ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "nothing while spec.suspend is true" : null);
 
-    private static string Summary(EtcdPlanningContext situation, ClusterPhase phase)
+    private static string Health(EtcdPlanningContext context)
     {
-        var voters = situation.VoterCount;
-        var isFounded = situation.Live.Record is { ClusterId: not null } || situation.Live.Membership is not null;
-        var health =
-            !isFounded ? "no member yet"
-            : situation.Live.Membership is null
-                ? situation.Live.Members.Any(MemberHealth.IsUp) ? "no quorum"
-                    : "no member answers"
-            : $"{situation.HealthyCount}/{voters} healthy{(situation.Live.Alarms.Any() ? ", takes no writes" : "")}";
-        var size = situation.Desired.Spec.Size;
+        if (context.Live.Membership is not null)
+        {
+            return $"{context.HealthyCount}/{context.VoterCount} healthy{(context.Live.Alarms.Any() ? ", takes no writes" : "")}";
+        }
+
+        if (context.Live.Record is not { ClusterId: not null })
+        {
+            return "no member yet";
+        }
+
+        return context.Live.Members.Any(MemberHealth.IsUp) ? "no quorum" : "no member answers";
+    }
+
+    private static string Summary(EtcdPlanningContext context, ClusterPhase phase)
+    {
+        var voters = context.VoterCount;
+        var health = Health(context);
+        var size = context.Desired.Spec.Size;
         return phase switch
         {
-            ClusterPhase.Converged when situation.Desired.Tombstone is not null => situation.Live.Members.Any(m => m.Claim is not null)
+            ClusterPhase.Converged when context.Desired.Tombstone is not null => context.Live.Members.Any(m => m.Claim is not null)
                 ? "deleted, its volumes are kept"
                 : "deleted",
-            ClusterPhase.Converged when situation.Live.Record is { Hibernates: true } => "hibernates, its volumes are kept",
-            ClusterPhase.Progressing when situation.Live.Record is { Hibernates: true } => "its members are being stopped",
-            ClusterPhase.Progressing when situation.Live.Record is { Deleted: not null } =>
-                $"being deleted, {situation.Live.Members.Count(Runs)} of its members left",
-            ClusterPhase.Progressing when !isFounded => "its first member starts",
-            ClusterPhase.Progressing when situation.Live.Membership is null => $"{health}, waiting",
-            ClusterPhase.Progressing when ImportRules.Progress(situation) is { } import => $"{health}, {import}",
-            ClusterPhase.Progressing when situation.Live.Record is { Voters: var had } && had == size && voters < had =>
+            ClusterPhase.Converged when context.Live.Record is { Hibernates: true } => "hibernates, its volumes are kept",
+            ClusterPhase.Progressing when context.Live.Record is { Hibernates: true } => "its members are being stopped",
+            ClusterPhase.Progressing when context.Live.Record is { Deleted: not null } =>
+                $"being deleted, {context.Live.Members.Count(Runs)} of its members left",
+            ClusterPhase.Progressing when context.Live is { Membership: null, Record: not { ClusterId: not null } } =>
+                "its first member starts",
+            ClusterPhase.Progressing when context.Live.Membership is null => $"{health}, waiting",
+            ClusterPhase.Progressing when ImportRules.Progress(context) is { } import => $"{health}, {import}",
+            ClusterPhase.Progressing when context.Live.Record is { Voters: var had } && had == size && voters < had =>
                 $"{health}, replacing {(had - voters == 1 ? "a lost member" : $"{had - voters} lost members")}",
             ClusterPhase.Progressing when voters != size => $"{health}, scaling {voters}→{size}",
-            ClusterPhase.Progressing
-                when situation.Live.Record is not null && situation.Voters.Count(situation.IsOutdated) is > 0 and var left =>
+            ClusterPhase.Progressing when context.Live.Record is not null && context.Voters.Count(context.IsOutdated) is > 0 and var left =>
                 $"{health}, restarting, {left} of {voters} left",
             ClusterPhase.Progressing
-                when situation.Voters.Where(member => !MemberHealth.IsHealthyVoter(member)).ToArray() is { Length: > 0 } others =>
-                $"{health}, {situation.NamesOf(others)} {(others.Length == 1 ? "is" : "are")} not",
+                when context.Voters.Where(member => !MemberHealth.IsHealthyVoter(member)).ToArray() is { Length: > 0 } others =>
+                $"{health}, {context.NamesOf(others)} {(others.Length == 1 ? "is" : "are")} not",
             ClusterPhase.Progressing => $"{health}, settling",
             ClusterPhase.Blocked => $"{health}, blocked",
             ClusterPhase.Refused => $"{health}, refused",
@@ -97,11 +106,11 @@ public static class EtcdReport
     }
 
     /// <summary>Whether nobody misses a backup or a certificate, since the cluster sleeps or is deleted.</summary>
-    private static bool IsStopped(EtcdPlanningContext situation) => situation.Live.Record is { Hibernates: true } or { Deleted: not null };
+    private static bool IsStopped(EtcdPlanningContext context) => context.Live.Record is { Hibernates: true } or { Deleted: not null };
 
-    private static BackupReport? Backup(EtcdPlanningContext situation)
+    private static BackupReport? Backup(EtcdPlanningContext context)
     {
-        if (situation.Live.Record is not { } record || situation.Accepted.Spec.Backup is not { } backup || IsStopped(situation))
+        if (context.Live.Record is not { } record || context.Accepted.Spec.Backup is not { } backup || IsStopped(context))
         {
             return null;
         }
@@ -110,70 +119,77 @@ public static class EtcdReport
         return new(kept, kept is { } last ? backup.Next(last, record.Incarnation) : null);
     }
 
-    private static ImmutableArray<CertificateReport> Certificates(EtcdPlanningContext situation) =>
-        situation.Accepted.Transport.Trust is null
-        || IsStopped(situation)
-        || situation.Live.Certificates is not { Authority: { } authority } certificates
-            ? []
-            :
-            [
-                .. authority.Expires == default
-                    ? ImmutableArray<CertificateReport>.Empty
-                    : [new(situation.Accepted.Spec.Tls?.Outside ?? situation.Names.Authority, authority.Expires, authority.Renews)],
-                .. certificates.Clients is { } clients
-                    ? [new(situation.Names.ClientCertificate, clients.Expires, clients.Renews)]
-                    : ImmutableArray<CertificateReport>.Empty,
-                .. certificates.Users.Select(user => new CertificateReport(
-                    situation.Names.UserCertificate(user.Key),
-                    user.Value.Expires,
-                    user.Value.Renews
-                )),
-                .. certificates.Members.Select(member => new CertificateReport(
-                    situation.Names.MemberCertificate(member.Key),
-                    member.Value.Expires,
-                    member.Value.Renews
-                )),
-            ];
+    private static ImmutableArray<CertificateReport> Certificates(EtcdPlanningContext context)
+    {
+        if (
+            context.Accepted.Transport.Trust is null
+            || IsStopped(context)
+            || context.Live.Certificates is not { Authority: { } authority } certificates
+        )
+        {
+            return [];
+        }
+
+        return
+        [
+            .. authority.Expires == default
+                ? ImmutableArray<CertificateReport>.Empty
+                : [new(context.Accepted.Spec.Tls?.Outside ?? context.Names.Authority, authority.Expires, authority.Renews)],
+            .. certificates.Clients is { } clients
+                ? [new(context.Names.ClientCertificate, clients.Expires, clients.Renews)]
+                : ImmutableArray<CertificateReport>.Empty,
+            .. certificates.Users.Select(user => new CertificateReport(
+                context.Names.UserCertificate(user.Key),
+                user.Value.Expires,
+                user.Value.Renews
+            )),
+            .. certificates.Members.Select(member => new CertificateReport(
+                context.Names.MemberCertificate(member.Key),
+                member.Value.Expires,
+                member.Value.Renews
+            )),
+        ];
+    }
 
     internal static bool Runs(MemberLive member) => member.StatefulSet is not null || member.Pod is not null;
 
     private static bool IsThere(MemberLive member) => member.Entry is not null || member.StatefulSet is not null || member.Pod is not null;
 
-    private static MemberReport Member(EtcdPlanningContext situation, MemberLive member)
+    private static MemberReport Member(EtcdPlanningContext context, MemberLive member)
     {
         var status = MemberHealth.Status(member);
         var role = member.Entry switch
         {
-            null => situation.Live.Membership is null ? "unknown" : "none",
+            null => context.Live.Membership is null ? "unknown" : "none",
             { IsLearner: true } => "learner",
-            { } entry when situation.Leader?.Entry?.Id == entry.Id => "leader",
+            { } entry when context.Leader?.Entry?.Id == entry.Id => "leader",
             _ => "voter",
         };
         var healthy = MemberHealth.IsHealthyVoter(member) || (member.Entry is { IsLearner: true } && status is not null);
-        return new(situation.Name(member.Index), role, status?.Version ?? "unknown", healthy, Detail(situation, member, status))
+        return new(context.Name(member.Index), role, status?.Version ?? "unknown", healthy, Detail(context, member, status))
         {
             Answers = status is not null,
             Figures = status is null
                 ? []
-                : EtcdFigures.FromStatus(status, situation.Leader is { } leader ? MemberHealth.Status(leader) : null, situation.Accepted.Spec),
+                : EtcdFigures.FromStatus(status, context.Leader is { } leader ? MemberHealth.Status(leader) : null, context.Accepted.Spec),
         };
     }
 
-    private static MemberReport Member(EtcdPlanningContext situation, ForeignMemberLive member) =>
+    private static MemberReport Member(EtcdPlanningContext context, ForeignMemberLive member) =>
         new(
             member.Member.Name,
-            situation.ForeignLeader?.Id == member.Id ? "leader" : "voter",
+            context.ForeignLeader?.Id == member.Id ? "leader" : "voter",
             member.Status?.Version ?? "unknown",
             member.IsHealthy,
             member.IsHealthy ? "of the cluster that is taken over" : "of the cluster that is taken over, and does not answer"
         );
 
-    private static string Detail(EtcdPlanningContext situation, MemberLive member, EndpointStatus? status) =>
+    private static string Detail(EtcdPlanningContext context, MemberLive member, EndpointStatus? status) =>
         member switch
         {
             { Pod.DataLost: true } => "its data is gone",
             { Entry: null, StatefulSet.Terminating: true } => "has left, its pod is ending",
-            { Entry: null } when situation.Live.Membership is not null => "is not in etcd's member list",
+            { Entry: null } when context.Live.Membership is not null => "is not in etcd's member list",
             { Pod: null } => "its pod is missing",
             { Endpoint: EndpointLive.Closed } => "answers, and asks for a user of etcd",
             _ when MemberCircumstances.Trouble(member) is { Length: > 2 } trouble => trouble[2..],
@@ -184,7 +200,7 @@ public static class EtcdReport
             _ when status is null => "does not answer",
             { Entry.IsLearner: true } => "catching up",
             _ when status is { LinearizableRead: false } => "answers, but serves no linearizable read",
-            _ when situation.Live.Settled && MemberHealth.IsUnready(member) => "answers, and Kubernetes finds its pod not ready",
+            _ when context.Live.Settled && MemberHealth.IsUnready(member) => "answers, and Kubernetes finds its pod not ready",
             _ => "healthy",
         };
 }

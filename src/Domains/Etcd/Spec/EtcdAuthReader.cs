@@ -157,7 +157,9 @@ internal static partial class EtcdAuthReader
     private static EtcdPermission? ReadPermission(Fields permission)
     {
         var type = permission.Text("type", TypeAllowed);
-        var (key, end, prefix) = (ReadKey(permission, "key"), ReadKey(permission, "rangeEnd"), ReadKey(permission, "prefix"));
+        var key = ReadKey(permission, "key");
+        var end = ReadKey(permission, "rangeEnd");
+        var prefix = ReadKey(permission, "prefix");
         permission.Close(EtcdWordsOfOthers.Here);
         if (type is not null && !Enum.GetNames<PermissionType>().Contains(type))
         {

@@ -81,7 +81,9 @@ internal static partial class EtcdFlags
     private static string Hint(string name, EtcdVersion version)
     {
         string[] free = [.. Known.Values.Where(flag => flag.IsIn(version)).Select(flag => flag.Name).Where(IsFree)];
-        return Specs.Reading.NearestName.Find(name, free) is { } nearest ? $"did you mean {nearest}?" : "etcd --help lists those that it has";
+        return Specs.Reading.NearestName.Find(name, free) is { } nearest
+            ? $"did you mean {nearest}?"
+            : "etcd --help lists those that it has";
 
         static bool IsFree(string flag) => EtcdOwnedFlags.Instead(flag) is null;
     }

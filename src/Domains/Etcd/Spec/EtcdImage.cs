@@ -47,7 +47,8 @@ public sealed partial record EtcdImage(string? Tag, string? Digest, string? Path
     public static (string Repository, string? Tag, string? Digest) Parse(string image)
     {
         var parts = image.Split('@', 2);
-        var (tagged, digest) = (parts[0], parts.Length > 1 ? parts[1] : null);
+        var tagged = parts[0];
+        var digest = parts.Length > 1 ? parts[1] : null;
         var colon = tagged.LastIndexOf(':');
 
         // A colon before the last slash is a registry's port.

@@ -43,16 +43,19 @@ internal static partial class EtcdObjectStoreReader
         }
 
         store.Close(EtcdWordsOfOthers.Here);
-        return bucket is null
-            ? null
-            : new(bucket)
-            {
-                Prefix = prefix is null or "" || prefix.EndsWith('/') ? prefix ?? "" : prefix + "/",
-                Region = region,
-                Endpoint = endpoint,
-                Secret = secret,
-                Authorities = authorities,
-            };
+        if (bucket is null)
+        {
+            return null;
+        }
+
+        return new(bucket)
+        {
+            Prefix = prefix is null or "" || prefix.EndsWith('/') ? prefix ?? "" : prefix + "/",
+            Region = region,
+            Endpoint = endpoint,
+            Secret = secret,
+            Authorities = authorities,
+        };
 
         void Check(string name, string? text, Predicate<string> isRight, string allowed)
         {

@@ -34,7 +34,8 @@ internal static partial class EtcdOptionsReader
         };
         read = EtcdOptions.Numbers.Aggregate(read, (all, option) => option.With(all, ReadNumber(options, option)));
         read = read with { ExtraFlags = ReadFlags(options, version) };
-        var (heartbeat, election) = (read.HeartbeatInterval ?? DefaultHeartbeat, read.ElectionTimeout ?? DefaultElection);
+        var heartbeat = read.HeartbeatInterval ?? DefaultHeartbeat;
+        var election = read.ElectionTimeout ?? DefaultElection;
         if (election < EtcdOptions.HeartbeatsPerElection * heartbeat)
         {
             options.Error(
@@ -158,11 +159,15 @@ internal static partial class EtcdOptionsReader
     }
 
     /// <summary>Other operators take etcd's flags themselves as fields.</summary>
-    private static string? FlagHere(string field) =>
-        FlagOf(field) is var flag && (!FlagName().IsMatch(flag) || !flag.Contains('-', StringComparison.Ordinal))
-            ? EtcdWordsOfOthers.Here(field)
-        : EtcdOwnedFlags.Instead(flag) is { } instead ? instead
-        : $"a flag of etcd is extraFlags: {{{flag}: …}}";
+    private static string? FlagHere(string field)
+    {
+        if (FlagOf(field) is var flag && (!FlagName().IsMatch(flag) || !flag.Contains('-', StringComparison.Ordinal)))
+        {
+            return EtcdWordsOfOthers.Here(field);
+        }
+
+        return EtcdOwnedFlags.Instead(flag) is { } instead ? instead : $"a flag of etcd is extraFlags: {{{flag}: …}}";
+    }
 
     /// <summary>
     /// Returns the flag that a field names in the form of a command line (<c>--snapshot-count</c>) or a variable

@@ -27,10 +27,15 @@ public sealed record EtcdRestore(string? Claim, string File)
 
     /// <summary>What it is and where, in words.</summary>
     /// <param name="own">The cluster's own claim of snapshots.</param>
-    public string Describe(string own) =>
-        Etcd is { } other ? $"a copy of {other.Endpoint}"
-        : Store is { } store ? $"{File} of bucket {store.Bucket}"
-        : $"{File} of claim {Claim ?? own}";
+    public string Describe(string own)
+    {
+        if (Etcd is { } other)
+        {
+            return $"a copy of {other.Endpoint}";
+        }
+
+        return Store is { } store ? $"{File} of bucket {store.Bucket}" : $"{File} of claim {Claim ?? own}";
+    }
 }
 
 /// <summary>An etcd of anybody's.</summary>

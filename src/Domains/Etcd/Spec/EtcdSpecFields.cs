@@ -256,7 +256,8 @@ public static class EtcdSpecFields
 
     private static JsonObject Permission(EtcdPermission permission)
     {
-        var (keys, node) = (permission.Keys, new JsonObject { ["type"] = permission.Type.ToString() });
+        var keys = permission.Keys;
+        var node = new JsonObject { ["type"] = permission.Type.ToString() };
         if (keys.Prefix is { } prefix)
         {
             node["prefix"] = prefix;

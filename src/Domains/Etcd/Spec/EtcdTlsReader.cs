@@ -120,7 +120,8 @@ internal static class EtcdTlsReader
             return null;
         }
 
-        var (member, client) = (ReadGiven(certificates, "memberSecret", metadata), ReadGiven(certificates, "clientSecret", metadata));
+        var member = ReadGiven(certificates, "memberSecret", metadata);
+        var client = ReadGiven(certificates, "clientSecret", metadata);
         certificates.Close(EtcdWordsOfOthers.Here);
         return member is null || client is null ? null : new(member, client);
     }

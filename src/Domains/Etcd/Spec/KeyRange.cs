@@ -20,17 +20,33 @@ public readonly partial record struct KeyRange(string Key, string End)
 
     /// <summary>What all its keys begin with; null where that is not what it is. Empty for all keys.</summary>
     [JsonIgnore]
-    public string? Prefix =>
-        this == All ? ""
-        : Key.Length > 0 && End == Written(AfterPrefix(Bytes(Key))) ? Text(Key)
-        : null;
+    public string? Prefix
+    {
+        get
+        {
+            if (this == All)
+            {
+                return "";
+            }
+
+            return Key.Length > 0 && End == Written(AfterPrefix(Bytes(Key))) ? Text(Key) : null;
+        }
+    }
 
     /// <summary>For people: <c>/orders/*</c>, <c>/a</c> or <c>/a to /b</c>.</summary>
     [JsonIgnore]
-    public string Display =>
-        Prefix is { } prefix ? $"{prefix}*"
-        : End.Length == 0 ? Key
-        : $"{Key} to {End}";
+    public string Display
+    {
+        get
+        {
+            if (Prefix is { } prefix)
+            {
+                return $"{prefix}*";
+            }
+
+            return End.Length == 0 ? Key : $"{Key} to {End}";
+        }
+    }
 
     public static KeyRange FromKey(string key) => new(Written(Encoding.UTF8.GetBytes(key)), "");
 

@@ -106,13 +106,18 @@ internal static class PodTemplateReader
             .Where(container => container.Image is not null)
             .Select(container => (container.Field, container.Image!));
 
-    private static IEnumerable<(YamlMapping Item, string Path)> Items(Fields fields, string name) =>
-        fields.Mapping[name] is not YamlSequence list
-            ? []
-            : list
-                .Items.Index()
-                .Where(item => item.Item is YamlMapping)
-                .Select(item => ((YamlMapping)item.Item, $"{fields.PathOf(name)}[{item.Index}]"));
+    private static IEnumerable<(YamlMapping Item, string Path)> Items(Fields fields, string name)
+    {
+        if (fields.Mapping[name] is not YamlSequence list)
+        {
+            return [];
+        }
+
+        return list
+            .Items.Index()
+            .Where(item => item.Item is YamlMapping)
+            .Select(item => ((YamlMapping)item.Item, $"{fields.PathOf(name)}[{item.Index}]"));
+    }
 
     private static string? NameOf(YamlMapping mapping) => TextOf(mapping, "name");
 

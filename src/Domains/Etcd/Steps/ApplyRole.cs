@@ -30,7 +30,10 @@ public abstract partial record EtcdStep
             AskVoterAsync(execution, voter => voter.Users.ApplyAsync(Role, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Grant(live, granted => EtcdAuth.Create(granted.Users, granted.Roles.Where(role => role.Name != Role.Name).Append(Role)));
+            EtcdModel.Grant(
+                live,
+                granted => EtcdAuth.Create(granted.Users, granted.Roles.Where(role => role.Name != Role.Name).Append(Role))
+            );
 
         private string Allowed => Role.Permissions.IsEmpty ? "do nothing" : Describe(Role.Permissions);
 

@@ -32,6 +32,9 @@ public abstract partial record EtcdStep
             AskVoterAsync(execution, voter => voter.Users.ApplyAsync(User, cancellationToken));
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.Grant(live, granted => EtcdAuth.Create(granted.Users.Where(user => user.Name != User.Name).Append(User), granted.Roles));
+            EtcdModel.Grant(
+                live,
+                granted => EtcdAuth.Create(granted.Users.Where(user => user.Name != User.Name).Append(User), granted.Roles)
+            );
     }
 }

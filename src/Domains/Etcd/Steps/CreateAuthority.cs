@@ -33,7 +33,9 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var (objects, name, desired) = (execution.Objects, execution.Names.Authority, execution.Desired);
+            var objects = execution.Objects;
+            var name = execution.Names.Authority;
+            var desired = execution.Desired;
             if (!Anew && await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.Key(name), cancellationToken) is not null)
             {
                 return new StepOutcome.NotYet($"Secret {name} is there by now");

@@ -26,7 +26,8 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var (objects, names) = (execution.Objects, execution.Names);
+            var objects = execution.Objects;
+            var names = execution.Names;
             if (StatefulSetUid is { } uid)
             {
                 await objects.DeleteAsync(

@@ -27,7 +27,8 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var (objects, names) = (execution.Objects, execution.Names);
+            var objects = execution.Objects;
+            var names = execution.Names;
             if (Peers)
             {
                 if (execution.Live.NetworkPolicy is not null)
@@ -77,7 +78,8 @@ public abstract partial record EtcdStep
                 return;
             }
 
-            var (objects, names) = (execution.Objects, execution.Names);
+            var objects = execution.Objects;
+            var names = execution.Names;
             string[] secrets =
             [
                 .. certificates.Members.Keys.Select(names.MemberCertificate),

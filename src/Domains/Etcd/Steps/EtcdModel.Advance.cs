@@ -44,14 +44,25 @@ public sealed partial record EtcdModel
             || !after.ForeignVoters.SequenceEqual(live.ForeignVoters)
             || !ReferenceEquals(after.Certificates, live.Certificates);
         after = AdvanceSnapshot(after);
-        return moved ? after with { Settled = false }
-            : after.Settled
-                ? ReferenceEquals(after.Snapshot, live.Snapshot)
-                    && ReferenceEquals(after.SnapshotClaim, live.SnapshotClaim)
-                    && ReferenceEquals(after.Restore, live.Restore)
-                        ? live
-                    : after
-            : after with { Settled = true };
+        if (moved)
+        {
+            return after with { Settled = false };
+        }
+
+        if (after.Settled)
+        {
+            return
+                ReferenceEquals(after.Snapshot, live.Snapshot)
+                && ReferenceEquals(after.SnapshotClaim, live.SnapshotClaim)
+                && ReferenceEquals(after.Restore, live.Restore)
+                ? live
+                : after;
+        }
+
+        return after with
+        {
+            Settled = true,
+        };
     }
 
     private static bool SaysWhoIsKnown(MemberLive member) =>

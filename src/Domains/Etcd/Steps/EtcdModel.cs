@@ -84,7 +84,8 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
     /// <summary>Whoever takes the lead has all of the log by then, though it was behind by what went by between two looks.</summary>
     internal static EtcdLive HandOver(EtcdLive live, ulong to)
     {
-        var (log, led) = (LongestLog(live), Lead(live, to));
+        var log = LongestLog(live);
+        var led = Lead(live, to);
         return led with
         {
             Import = led.Import is { } import

@@ -44,7 +44,9 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var (objects, names, desired) = (execution.Objects, execution.Names, execution.Desired);
+            var objects = execution.Objects;
+            var names = execution.Names;
+            var desired = execution.Desired;
             var source =
                 TrustAlone ? Holder.Secret(names)
                 : ByFormer ? names.Authority
@@ -107,9 +109,12 @@ public abstract partial record EtcdStep
                 return null;
             }
 
-            return names.IndexOfCertificate(From) is { } member ? certificates.Members.GetValueOrDefault(member)
-                : Holder is CertificateHolder.Member ? certificates.GivenToMembers
-                : certificates.GivenToOperator;
+            if (names.IndexOfCertificate(From) is { } member)
+            {
+                return certificates.Members.GetValueOrDefault(member);
+            }
+
+            return Holder is CertificateHolder.Member ? certificates.GivenToMembers : certificates.GivenToOperator;
         }
 
         private CertificateLive Signed(CertificatesLive certificates, AuthorityLive authority, EtcdDesired accepted) =>

@@ -31,8 +31,11 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var (objects, names, desired) = (execution.Objects, execution.Names, execution.Desired);
-            var (gone, secrets) = (Keys.Split(','), objects.Kinds.Secrets);
+            var objects = execution.Objects;
+            var names = execution.Names;
+            var desired = execution.Desired;
+            var gone = Keys.Split(',');
+            var secrets = objects.Kinds.Secrets;
             var authority = execution.Live.Certificates!.Authority!;
             var left = authority.Without(gone);
             if (
@@ -58,7 +61,10 @@ public abstract partial record EtcdStep
                 );
             }
 
-            var retired = TrustHistory.FromAuthority(left, execution.Now) with { Retired = [.. authority.Retired?.Split(',') ?? [], .. gone] };
+            var retired = TrustHistory.FromAuthority(left, execution.Now) with
+            {
+                Retired = [.. authority.Retired?.Split(',') ?? [], .. gone],
+            };
             await objects.ApplyAsync(
                 secrets,
                 EtcdRendering.CertificateSecretOf(desired, names.OperatorCertificate, member: null, pair, left.Bundle, retired),
@@ -69,7 +75,8 @@ public abstract partial record EtcdStep
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
-            var (certificates, gone) = (live.Certificates!, Keys.Split(','));
+            var certificates = live.Certificates!;
+            var gone = Keys.Split(',');
             var authority = certificates.Authority!.Without(gone);
             return live with
             {

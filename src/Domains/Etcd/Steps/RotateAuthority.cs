@@ -30,7 +30,9 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var (objects, names, desired) = (execution.Objects, execution.Names, execution.Desired);
+            var objects = execution.Objects;
+            var names = execution.Names;
+            var desired = execution.Desired;
             if (
                 await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.Key(names.Authority), cancellationToken) is not { } stored
                 || OpenedAuthority.Open(stored, execution.Now).KeyId != KeyId

@@ -37,7 +37,8 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var (objects, desired) = (execution.Objects, execution.Desired);
+            var objects = execution.Objects;
+            var desired = execution.Desired;
 
             if (EtcdRendering.SnapshotClaim(desired) is { } claim)
             {

@@ -53,7 +53,8 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var (objects, names) = (execution.Objects, execution.Names);
+            var objects = execution.Objects;
+            var names = execution.Names;
             if (execution.Member(Index) is not { StatefulSet: { } set } member)
             {
                 return new StepOutcome.NotYet($"{names.Member(Index)} has no StatefulSet");
@@ -185,12 +186,17 @@ public abstract partial record EtcdStep
             };
 
         /// <summary>What is different once it runs, as the end of a sentence.</summary>
-        private string Turn(EtcdLive before) =>
-            EndsDowngrade(before)
-                ? $": until here the downgrade can be cancelled, and from here on the way to {From?.MinorRelease} is an upgrade"
-            : !NoReturn && From is { } from && To.IsOfNewerMinorThan(from) && IsLastOfItsMinor(before)
+        private string Turn(EtcdLive before)
+        {
+            if (EndsDowngrade(before))
+            {
+                return $": until here the downgrade can be cancelled, and from here on the way to {From?.MinorRelease} is an upgrade";
+            }
+
+            return !NoReturn && From is { } from && To.IsOfNewerMinorThan(from) && IsLastOfItsMinor(before)
                 ? $": the cluster's version rises to {To.MinorRelease} with it, and the way back is a downgrade"
-            : "";
+                : "";
+        }
 
         private bool EndsDowngrade(EtcdLive before) =>
             From?.IsOfNewerMinorThan(To) == true

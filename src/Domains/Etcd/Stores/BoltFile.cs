@@ -52,10 +52,8 @@ internal sealed class BoltFile(Stream file)
         for (var level = 0; level < MostLevels; level++)
         {
             var header = Part(page, 0, HeaderSize);
-            var (flags, count) = (
-                BinaryPrimitives.ReadUInt16LittleEndian(header[FlagsAt..]),
-                BinaryPrimitives.ReadUInt16LittleEndian(header[CountAt..])
-            );
+            var flags = BinaryPrimitives.ReadUInt16LittleEndian(header[FlagsAt..]);
+            var count = BinaryPrimitives.ReadUInt16LittleEndian(header[CountAt..]);
             if ((flags & Leaf) != 0)
             {
                 return FindInLeaf(page, count, key);
@@ -78,7 +76,9 @@ internal sealed class BoltFile(Stream file)
         {
             var at = HeaderSize + (i * ElementSize);
             var element = Part(page, at, ElementSize);
-            var (position, keySize, valueSize) = (Number(element[4..]), Number(element[8..]), Number(element[12..]));
+            var position = Number(element[4..]);
+            var keySize = Number(element[8..]);
+            var valueSize = Number(element[12..]);
             if (Part(page, at + position, keySize).SequenceEqual(key))
             {
                 return Part(page, at + position + keySize, valueSize).ToArray();

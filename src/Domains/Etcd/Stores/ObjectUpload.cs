@@ -40,7 +40,8 @@ internal static class ObjectUpload
         var upload = (await client.InitiateMultipartUploadAsync(begin, cancellationToken)).UploadId;
         try
         {
-            var (size, parts) = (Math.Max(SmallestPart, (length / MostParts) + 1), new List<PartETag>());
+            var size = Math.Max(SmallestPart, (length / MostParts) + 1);
+            var parts = new List<PartETag>();
             for (long position = 0; position < length; position += size)
             {
                 var left = Math.Min(size, length - position);

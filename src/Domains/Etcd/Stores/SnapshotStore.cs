@@ -41,7 +41,9 @@ internal sealed partial class SnapshotStore : IDisposable
         };
         if (store.Endpoint is { } endpoint)
         {
-            (config.ServiceURL, config.ForcePathStyle, config.AuthenticationRegion) = (endpoint, true, store.Region ?? "us-east-1");
+            config.ServiceURL = endpoint;
+            config.ForcePathStyle = true;
+            config.AuthenticationRegion = store.Region ?? "us-east-1";
         }
         else if (store.Region is { } region)
         {
@@ -53,7 +55,8 @@ internal sealed partial class SnapshotStore : IDisposable
             config.HttpClientFactory = new TrustingClients(authorities);
         }
 
-        (_store, _time) = (store, time);
+        _store = store;
+        _time = time;
         _client = credentials is null ? new(config) : new(credentials, config);
     }
 

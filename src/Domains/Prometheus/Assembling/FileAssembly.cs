@@ -100,7 +100,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             return Refuse(missing);
         }
 
-        var (rendered, assets) = (rendering.Result, rendering.Assets);
+        var rendered = rendering.Result;
+        var assets = rendering.Assets;
         notes = notes.AddRange(rendered.Notes.Where(note => !note.Refuses).Select(note => $"{note.Job}: {note.Message}"));
         if (rendered.Configuration is not { } configuration)
         {
@@ -109,7 +110,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
         var assetBytes = assets.Sum(asset => (long)Encoding.UTF8.GetByteCount(asset.Value));
         var canDivide = !input.OnEachNode && VersionGates.ScrapeConfigFiles.Admits(input.Version);
-        var (rest, all) = (configuration.Without("scrape_configs"), (ConfigSequence)configuration["scrape_configs"]!);
+        var rest = configuration.Without("scrape_configs");
+        var all = (ConfigSequence)configuration["scrape_configs"]!;
         var bytes = Encoding.UTF8.GetByteCount(ConfigWriter.Write(rest)) + all.Sum(job => (long)JobText.Render(job).Bytes) + assetBytes;
         ImmutableArray<MarkedJobs> jobs =
             canDivide && (bytes > PrometheusLimits.ConfigurationBytes || live?.Confirmed?.Jobs.IsEmpty == false)
@@ -199,7 +201,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
         var former = MonitorsAtWork.FromFiles(live.Confirmed);
         return from monitor in MonitorsAtWork.FromFiles(files).Keys
-            let why = live.GetPostponementReason(monitor, FileParts.Digests(files)[monitor])
+            let why = live.GetPostponementReason(monitor, FileParts.GetDigests(files)[monitor])
             where why is not null
             select KeyValuePair.Create(monitor, new Replacement(former.GetValueOrDefault(monitor), why));
     }

@@ -112,9 +112,13 @@ internal static class MonitorRules
             null or "OAuth" => ["tenantID", "clientID", "clientSecret"],
             _ => [],
         };
-        return needed.FirstOrDefault(field => azure[field].IsBlank) is { } missing ? $"{missing}: is missing, which OAuth needs"
-            : azure["authenticationMethod"].Text == "WorkloadIdentity" && version < WorkloadIdentitySince
-                ? $"authenticationMethod: WorkloadIdentity needs Prometheus {WorkloadIdentitySince}, and this is {version}"
+        if (needed.FirstOrDefault(field => azure[field].IsBlank) is { } missing)
+        {
+            return $"{missing}: is missing, which OAuth needs";
+        }
+
+        return azure["authenticationMethod"].Text == "WorkloadIdentity" && version < WorkloadIdentitySince
+            ? $"authenticationMethod: WorkloadIdentity needs Prometheus {WorkloadIdentitySince}, and this is {version}"
             : null;
     }
 }

@@ -41,7 +41,8 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
     /// <param name="rules">What is wrong with rules.</param>
     public void Judge(MonitoringDocument item, SelectionResult verdict, SoundRules rules)
     {
-        var (name, place) = ($"{item.Kind} {item.Key.Namespace}/{item.Key.Name}", candidates.PlaceOf(item));
+        var name = $"{item.Kind} {item.Key.Namespace}/{item.Key.Name}";
+        var place = candidates.PlaceOf(item);
         _objects.Add(
             !verdict.IsSelected ? new(name, place, false, verdict.Reason)
             : rules.Faults.TryGetValue(item, out var found)

@@ -45,7 +45,8 @@ internal sealed record SoundRules(
             .SelectMany(map => map.Files)
             .Where(file => file.Key != RuleFile.MarkerFile)
             .ToDictionary(StringComparer.Ordinal);
-        var (texts, features) = (rules.Select(rule => RuleFile.TextOf(rule, input)).ToArray(), input.Spec["enableFeatures"].Texts);
+        var texts = rules.Select(rule => RuleFile.TextOf(rule, input)).ToArray();
+        var features = input.Spec["enableFeatures"].Texts;
         await promtool.ReadAheadAsync(input.Version, texts.Where(text => !IsTooLarge(text)), features, cancellationToken);
         var judged = await Task.WhenAll(rules.Zip(texts, JudgeAsync));
 

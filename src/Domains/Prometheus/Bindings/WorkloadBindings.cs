@@ -76,7 +76,8 @@ public static class WorkloadBindings
         && Text(binding, "name") == prometheus.Name
         && Text(binding, "namespace") == prometheus.Namespace;
 
-    private static string ResourceOf(ClusterKey prometheus) => PrometheusMode.FromKey(prometheus).IsAgent ? "prometheusagents" : "prometheuses";
+    private static string ResourceOf(ClusterKey prometheus) =>
+        PrometheusMode.FromKey(prometheus).IsAgent ? "prometheusagents" : "prometheuses";
 
     private static string? Text(JsonNode? node, string field) => (node as JsonObject)?[field]?.ToString();
 }

@@ -39,7 +39,8 @@ internal sealed class ExpressionCheck : IDocumentCheck
             await promtool.ReadAheadAsync(version, same.Select(one => RuleFile.TextOf(one.Rule, version)), features, cancellationToken);
         }
 
-        var (findings, unread) = (ImmutableArray.CreateBuilder<Finding>(), 0);
+        var findings = ImmutableArray.CreateBuilder<Finding>();
+        var unread = 0;
         foreach (var rule in rules)
         {
             var faults = new HashSet<string>(StringComparer.Ordinal);

@@ -14,7 +14,7 @@ internal static class FileParts
     /// <summary>Files are taken apart once.</summary>
     private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableSortedDictionary<string, string>> Known = [];
 
-    public static ImmutableSortedDictionary<string, string> Digests(PrometheusFiles files) => Known.GetValue(files, Read);
+    public static ImmutableSortedDictionary<string, string> GetDigests(PrometheusFiles files) => Known.GetValue(files, Read);
 
     public static string DigestOfRule(string text) => Digests.Combine([text]);
 

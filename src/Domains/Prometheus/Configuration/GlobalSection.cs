@@ -60,7 +60,8 @@ internal static partial class GlobalSection
     private static ConfigMapping ExternalLabels(RenderingContext context)
     {
         var labels = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        var (input, spec) = (context.Input, context.Spec);
+        var input = context.Input;
+        var spec = context.Spec;
         if ((spec["prometheusExternalLabelName"].Text ?? "prometheus") is { Length: > 0 } ofPrometheus)
         {
             labels[ofPrometheus] = $"{input.Namespace}/{input.Name}";

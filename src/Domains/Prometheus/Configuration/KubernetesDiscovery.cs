@@ -95,9 +95,12 @@ internal static class KubernetesDiscovery
         }
 
         var named = selector["matchNames"].Texts.ToArray();
-        return selector["any"].Boolean == true ? []
-            : named.Length == 0 ? [owner]
-            : named;
+        if (selector["any"].Boolean == true)
+        {
+            return [];
+        }
+
+        return named.Length == 0 ? [owner] : named;
     }
 
     private static void AddApiServer(ConfigMapping discovery, RenderingContext context, string space)

@@ -34,7 +34,8 @@ internal static class MonitorsAtWork
     private static KeptMonitor MonitorOf(string name, ImmutableArray<ConfigMapping> jobs, ImmutableSortedDictionary<string, string> assets)
     {
         var text = string.Concat(jobs.Select(ConfigWriter.Write));
-        var (kind, rest) = (name[..name.IndexOf(' ')], name[(name.IndexOf(' ') + 1)..]);
+        var kind = name[..name.IndexOf(' ')];
+        var rest = name[(name.IndexOf(' ') + 1)..];
         var named = assets.Where(asset => text.Contains($"/{asset.Key}", StringComparison.Ordinal));
         return new(kind, rest, jobs, named.ToImmutableSortedDictionary(StringComparer.Ordinal));
     }

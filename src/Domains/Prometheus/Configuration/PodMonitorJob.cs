@@ -10,7 +10,8 @@ internal static class PodMonitorJob
 
     private static ConfigMapping RenderEndpoint(RenderingContext context, MonitorObject monitor, SpecNode endpoint, int index)
     {
-        var (spec, space) = (monitor.Spec, monitor.Namespace);
+        var spec = monitor.Spec;
+        var space = monitor.Namespace;
         var scrapeClass = ScrapeClasses.Find(context, spec);
         context.Job = $"podMonitor/{space}/{monitor.Name}/{index}";
         var job = new ConfigMapping { { "job_name", context.Job } };
@@ -74,8 +75,15 @@ internal static class PodMonitorJob
         return rules;
     }
 
-    private static IEnumerable<ConfigNode> Port(SpecNode endpoint) =>
-        endpoint["port"].NonEmptyText is not null ? EndpointSettings.TargetPort(endpoint["port"])
-        : endpoint["portNumber"].WholeNumber is not (null or 0) ? EndpointSettings.TargetPort(endpoint["portNumber"])
-        : EndpointSettings.TargetPort(endpoint["targetPort"]);
+    private static IEnumerable<ConfigNode> Port(SpecNode endpoint)
+    {
+        if (endpoint["port"].NonEmptyText is not null)
+        {
+            return EndpointSettings.TargetPort(endpoint["port"]);
+        }
+
+        return endpoint["portNumber"].WholeNumber is not (null or 0)
+            ? EndpointSettings.TargetPort(endpoint["portNumber"])
+            : EndpointSettings.TargetPort(endpoint["targetPort"]);
+    }
 }

@@ -9,8 +9,10 @@ internal static class ProbeJob
 
     public static ConfigMapping Render(RenderingContext context, MonitorObject probe)
     {
-        var (spec, space) = (probe.Spec, probe.Namespace);
-        var (prober, scrapeClass) = (spec["prober"], ScrapeClasses.Find(context, spec));
+        var spec = probe.Spec;
+        var space = probe.Namespace;
+        var prober = spec["prober"];
+        var scrapeClass = ScrapeClasses.Find(context, spec);
         context.Job = $"probe/{space}/{probe.Name}";
         var job = new ConfigMapping { { "job_name", context.Job } };
         job.AddHonorTimestamps(context, honorTimestamps: true);

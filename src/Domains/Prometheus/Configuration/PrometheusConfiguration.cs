@@ -33,7 +33,9 @@ public static class PrometheusConfiguration
 
     private static ConfigSequence Jobs(RenderingContext context)
     {
-        var (input, known, jobs) = (context.Input, RenderedJobs.Create(context.Input), new ConfigSequence());
+        var input = context.Input;
+        var known = RenderedJobs.Create(context.Input);
+        var jobs = new ConfigSequence();
         Add(MonitoringKind.ServiceMonitor, input.ServiceMonitors, ServiceMonitorJob.Render);
         Add(MonitoringKind.PodMonitor, input.PodMonitors, PodMonitorJob.Render);
         Add(MonitoringKind.Probe, input.Probes, (all, probe) => [ProbeJob.Render(all, probe)]);

@@ -47,12 +47,15 @@ public sealed class ReferencedValues
     /// <summary>Files have the names that they have with the values.</summary>
     private ReferencedValues? Original { get; init; }
 
-    private string? Mask(ValueReference reference) =>
-        _find(reference) is { Length: > 0 } value
-            ? reference.IsSecret
-                ? ConfigurationSecrets.Mark
-                : value
-            : _find(reference);
+    private string? Mask(ValueReference reference)
+    {
+        if (_find(reference) is { Length: > 0 } value)
+        {
+            return reference.IsSecret ? ConfigurationSecrets.Mark : value;
+        }
+
+        return _find(reference);
+    }
 }
 
 /// <summary>One key of a Secret or ConfigMap.</summary>

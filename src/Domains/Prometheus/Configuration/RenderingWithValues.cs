@@ -141,10 +141,15 @@ internal sealed record RenderingWithValues(
     /// Null where it can be used. Files are certificates and keys, and of one that is none Prometheus takes the whole configuration for
     /// wrong.
     /// </summary>
-    private static string? FaultOf(ValueUse use, ReferencedValues values) =>
-        values.Find(use.Reference) is not { } value ? "is missing"
-        : use.File is not null && !PemEncoding.TryFind(value, out _) ? "holds no certificate or key in PEM"
-        : null;
+    private static string? FaultOf(ValueUse use, ReferencedValues values)
+    {
+        if (values.Find(use.Reference) is not { } value)
+        {
+            return "is missing";
+        }
+
+        return use.File is not null && !PemEncoding.TryFind(value, out _) ? "holds no certificate or key in PEM" : null;
+    }
 
     private static Lack LackOf(ValueUse use, ReferencedValues values, HashSet<ValueReference> forbidden)
     {

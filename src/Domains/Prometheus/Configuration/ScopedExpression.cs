@@ -37,7 +37,8 @@ internal sealed partial class ScopedExpression
 
     private ScopedExpression(string text, string label, string value)
     {
-        (_text, _label) = (text, label);
+        _text = text;
+        _label = label;
         _matcher = $"{(Name().IsMatch(label) ? label : Quoted(label))}={Quoted(value)}";
     }
 

@@ -8,7 +8,8 @@ internal static class ScrapeConfigJob
 {
     public static ConfigMapping Render(RenderingContext context, MonitorObject scrapeConfig)
     {
-        var (spec, space) = (scrapeConfig.Spec, scrapeConfig.Namespace);
+        var spec = scrapeConfig.Spec;
+        var space = scrapeConfig.Namespace;
         var scrapeClass = ScrapeClasses.Find(context, spec);
         context.Job = $"scrapeConfig/{space}/{scrapeConfig.Name}";
         var job = new ConfigMapping { { "job_name", context.Job } };

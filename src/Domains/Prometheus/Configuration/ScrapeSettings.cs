@@ -45,7 +45,8 @@ internal static class ScrapeSettings
     {
         foreach (var (field, enforcedField, gate) in Limits)
         {
-            var (own, enforced) = (monitor[field].WholeNumber, context.Spec[enforcedField].WholeNumber ?? 0);
+            var own = monitor[field].WholeNumber;
+            var enforced = context.Spec[enforcedField].WholeNumber ?? 0;
             var limit = (own ?? 0, enforced) switch
             {
                 (_, 0) => own,
@@ -82,7 +83,8 @@ internal static class ScrapeSettings
 
     public static void AddBodySizeLimit(this ConfigMapping job, RenderingContext context, SpecNode own)
     {
-        var (limit, enforced) = (own.NonEmptyText, context.Spec["enforcedBodySizeLimit"].NonEmptyText);
+        var limit = own.NonEmptyText;
+        var enforced = context.Spec["enforcedBodySizeLimit"].NonEmptyText;
         if (enforced is not null && !IsWithin(limit, enforced))
         {
             limit = enforced;
@@ -139,7 +141,8 @@ internal static class ScrapeSettings
         global.Copy(context, VersionGates.Global.BodySizeLimit, size.Exists ? size : context.Spec["enforcedBodySizeLimit"]);
         foreach (var (field, enforcedField, gate) in Limits)
         {
-            var (own, enforced) = (context.Spec[field].WholeNumber ?? 0, context.Spec[enforcedField].WholeNumber ?? 0);
+            var own = context.Spec[field].WholeNumber ?? 0;
+            var enforced = context.Spec[enforcedField].WholeNumber ?? 0;
             var limit = (own > 0, enforced > 0) switch
             {
                 (true, true) => Math.Min(own, enforced),

@@ -51,10 +51,15 @@ internal sealed class SelectionCandidates
     /// <summary>
     /// Those of the API server where they are known, else those that every namespace has; null where more may be there that is not known.
     /// </summary>
-    public IReadOnlyDictionary<string, string>? LabelsOf(string @namespace) =>
-        !_knowsNamespaces ? null
-        : _live.NamespaceLabels.GetValueOrDefault(@namespace) is { Count: > 0 } labels ? labels
-        : NamespaceLabels.Known(@namespace);
+    public IReadOnlyDictionary<string, string>? LabelsOf(string @namespace)
+    {
+        if (!_knowsNamespaces)
+        {
+            return null;
+        }
+
+        return _live.NamespaceLabels.GetValueOrDefault(@namespace) is { Count: > 0 } labels ? labels : NamespaceLabels.Known(@namespace);
+    }
 
     public bool IsOfCluster(MonitoringDocument item) => _ofCluster.Contains(item.Key);
 

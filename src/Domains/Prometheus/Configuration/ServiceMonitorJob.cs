@@ -10,7 +10,8 @@ internal static class ServiceMonitorJob
 
     private static ConfigMapping RenderEndpoint(RenderingContext context, MonitorObject monitor, SpecNode endpoint, int index)
     {
-        var (spec, space) = (monitor.Spec, monitor.Namespace);
+        var spec = monitor.Spec;
+        var space = monitor.Namespace;
         var scrapeClass = ScrapeClasses.Find(context, spec);
         var role = KubernetesDiscovery.EndpointRole(context, spec["serviceDiscoveryRole"]);
         context.Job = $"serviceMonitor/{space}/{monitor.Name}/{index}";

@@ -61,12 +61,20 @@ internal static class Sharding
 
         return job.With("relabel_configs", renewed);
 
-        ConfigMapping Renewed(ConfigMapping rule) =>
-            rule["action"] is ConfigScalar { Text: "hashmod" } && rule["target_label"] is ConfigScalar { Text: Hash }
-                ? rule.With("modulus", count)
-            : SourcesOf(rule).SequenceEqual([Hash, EveryShard]) ? KeepOwn(Hash, own)
-            : SourcesOf(rule).SequenceEqual([Zone, EveryShard]) ? KeepOwn(Zone, ZonePlaceholder)
-            : rule;
+        ConfigMapping Renewed(ConfigMapping rule)
+        {
+            if (rule["action"] is ConfigScalar { Text: "hashmod" } && rule["target_label"] is ConfigScalar { Text: Hash })
+            {
+                return rule.With("modulus", count);
+            }
+
+            if (SourcesOf(rule).SequenceEqual([Hash, EveryShard]))
+            {
+                return KeepOwn(Hash, own);
+            }
+
+            return SourcesOf(rule).SequenceEqual([Zone, EveryShard]) ? KeepOwn(Zone, ZonePlaceholder) : rule;
+        }
     }
 
     private static IEnumerable<string> SourcesOf(ConfigMapping rule) =>

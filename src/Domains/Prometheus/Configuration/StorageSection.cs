@@ -70,7 +70,8 @@ internal static class StorageSection
 
     private static ConfigMapping Retention(SpecNode spec)
     {
-        var (time, size) = (spec["retention"].NonEmptyText, spec["retentionSize"].NonEmptyText);
+        var time = spec["retention"].NonEmptyText;
+        var size = spec["retentionSize"].NonEmptyText;
         var retention = new ConfigMapping();
         if ((time ?? (size is null ? DefaultRetention : null)) is { } duration)
         {

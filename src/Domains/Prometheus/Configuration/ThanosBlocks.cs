@@ -38,10 +38,18 @@ internal static class ThanosBlocks
     {
         var prometheus = PrometheusVersion.TryParse(spec["version"].Text, out var version) ? version : SelectedObjects.DefaultVersion;
         var thanos = VersionOf(spec);
-        return spec["disableCompaction"].Boolean == true ? Compaction.Never
-            : !AreUploaded(spec) ? Compaction.Always
-            : (prometheus.Major, prometheus.Minor).CompareTo((3, 9)) >= 0 && (thanos.Major, thanos.Minor).CompareTo((0, 41)) >= 0
-                ? Compaction.AfterUpload
+        if (spec["disableCompaction"].Boolean == true)
+        {
+            return Compaction.Never;
+        }
+
+        if (!AreUploaded(spec))
+        {
+            return Compaction.Always;
+        }
+
+        return (prometheus.Major, prometheus.Minor).CompareTo((3, 9)) >= 0 && (thanos.Major, thanos.Minor).CompareTo((0, 41)) >= 0
+            ? Compaction.AfterUpload
             : Compaction.Never;
     }
 

@@ -245,7 +245,8 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
             return [];
         }
 
-        var (was, now) = (Digest(content(written)), Digest(content(live)));
+        var was = Digest(content(written));
+        var now = Digest(content(live));
         ImmutableArray<DriftFact> facts =
         [
             .. ObjectDrift.Compare(bare(written), bare(live)),

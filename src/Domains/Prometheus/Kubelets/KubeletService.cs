@@ -87,7 +87,9 @@ public sealed partial class KubeletService(
         // Labels that were ours and are not any more: the other operator writes them each time that it looks.
         if (!_written.IsEmpty && !_yielded && await ManagerAsync(cancellationToken) is { } other && other != ObjectLabels.FieldManager)
         {
-            (_written, _writtenAt, _yielded) = (addresses, time.GetTimestamp(), true);
+            _written = addresses;
+            _writtenAt = time.GetTimestamp();
+            _yielded = true;
             return $"{other} keeps it, too; start that one without --kubelet-service";
         }
 
@@ -109,7 +111,9 @@ public sealed partial class KubeletService(
             cancellationToken: cancellationToken
         );
         await WriteSlicesAsync(written, addresses, cancellationToken);
-        (_written, _writtenAt, _yielded) = (addresses, time.GetTimestamp(), false);
+        _written = addresses;
+        _writtenAt = time.GetTimestamp();
+        _yielded = false;
         return note;
     }
 

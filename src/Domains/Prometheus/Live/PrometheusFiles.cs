@@ -82,7 +82,8 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     /// <summary>The digest of all files together.</summary>
     public override string Digest => Combine(Shards.Select(shard => shard.Digest), Rules.Select(rules => rules.Digest));
 
-    public static string Combine(IEnumerable<string> shards, IEnumerable<string> rules) => Digests.Combine(shards.Append("rules").Concat(rules));
+    public static string Combine(IEnumerable<string> shards, IEnumerable<string> rules) =>
+        Digests.Combine(shards.Append("rules").Concat(rules));
 
     public bool Equals(PrometheusFiles? other) => other is not null && Digest == other.Digest;
 

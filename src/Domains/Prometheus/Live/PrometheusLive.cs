@@ -24,7 +24,9 @@ public sealed record PrometheusLive : ServersLive
 
     /// <summary>What a process bears that has read the rule ConfigMaps as they were written.</summary>
     public IEnumerable<string> RuleMarks =>
-        RuleDigests.Select((digest, index) => PrometheusMarkers.Combine(digest, RuleGenerations.ElementAtOrDefault(index))).OfType<string>();
+        RuleDigests
+            .Select((digest, index) => PrometheusMarkers.Combine(digest, RuleGenerations.ElementAtOrDefault(index)))
+            .OfType<string>();
 
     /// <summary>What ran its agents in another <c>spec.mode</c>, and still exists.</summary>
     public ImmutableArray<OtherModeLive> OtherMode { get; init; } = [];

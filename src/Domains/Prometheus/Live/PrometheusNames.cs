@@ -35,10 +35,15 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     public string Configuration(int shard) => FilesApart ? $"{Shard(shard)}{ApartSuffix}" : Shard(shard);
 
     /// <summary>The shard whose configuration a Secret's name stands for; null where it is none.</summary>
-    public int? ConfigurationOf(string name) =>
-        !FilesApart ? ShardOf(name)
-        : name.EndsWith(ApartSuffix, StringComparison.Ordinal) ? ShardOf(name[..^ApartSuffix.Length])
-        : null;
+    public int? ConfigurationOf(string name)
+    {
+        if (!FilesApart)
+        {
+            return ShardOf(name);
+        }
+
+        return name.EndsWith(ApartSuffix, StringComparison.Ordinal) ? ShardOf(name[..^ApartSuffix.Length]) : null;
+    }
 
     /// <summary>Secret with some of a shard's jobs.</summary>
     public string Jobs(int shard, int index) => string.Create(CultureInfo.InvariantCulture, $"{Shard(shard)}-jobs-{index}");

@@ -34,7 +34,8 @@ public sealed class PrometheusObserver(
     public async Task<PrometheusLive> ObserveAsync(PrometheusDesired desired, CancellationToken cancellationToken)
     {
         view.EnsureFresh();
-        var (cluster, owner) = (desired.Cluster, desired.Owner);
+        var cluster = desired.Cluster;
+        var owner = desired.Owner;
         var names = new PrometheusNames(cluster);
         var statefulSets = ShardSets.ByShard(desired, view.StatefulSets.Objects.Values);
         var daemonSets = ShardSets.ByShard(desired, view.DaemonSets?.Objects.Values.Select(NodeSet.AsStatefulSet) ?? []);
@@ -211,7 +212,10 @@ public sealed class PrometheusObserver(
             FurtherFiles = jobs ?? [],
             ConfigurationGeneration = configuration?.GetAnnotation(PrometheusLimits.GenerationAnnotation),
             Claims = [.. SetReader.Claims(view, desired.Cluster.Namespace, read?.Claim, prefix)],
-            Replicas = [.. replicas.Zip(pods, (replica, entry) => replica with { Layout = PrometheusLayout.FromPod(entry.Pod.Spec, names) })],
+            Replicas =
+            [
+                .. replicas.Zip(pods, (replica, entry) => replica with { Layout = PrometheusLayout.FromPod(entry.Pod.Spec, names) }),
+            ],
         };
     }
 

@@ -26,7 +26,8 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
 
     public static Retention Desired(SpecNode spec)
     {
-        var (time, size) = (spec["retention"].NonEmptyText, spec["retentionSize"].NonEmptyText);
+        var time = spec["retention"].NonEmptyText;
+        var size = spec["retentionSize"].NonEmptyText;
         return Parse(time ?? (size is null ? DefaultTime : null), size);
     }
 
@@ -34,7 +35,8 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     public static Retention? OfArguments(IEnumerable<string> arguments)
     {
         var given = arguments.ToArray();
-        var (time, size) = (Value("time"), Value("size"));
+        var time = Value("time");
+        var size = Value("size");
         return time is null && size is null ? null : Parse(time, size);
 
         string? Value(string flag) =>
@@ -54,9 +56,12 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
             [var only] when PrometheusSize.TryParse(only, out _) => (null, only),
             _ => ((string?)null, (string?)null),
         };
-        return time is null && size is null ? null
-            : Parse(time, size) is { Time: null, Bytes: null } ? null
-            : Parse(time, size);
+        if (time is null && size is null)
+        {
+            return null;
+        }
+
+        return Parse(time, size) is { Time: null, Bytes: null } ? null : Parse(time, size);
     }
 
     /// <summary>Whether something that is kept now would be kept no longer.</summary>

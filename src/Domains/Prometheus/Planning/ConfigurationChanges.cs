@@ -11,8 +11,10 @@ public static partial class ConfigurationChanges
 {
     public static ImmutableArray<string> Between(PrometheusFiles was, PrometheusFiles desired)
     {
-        var (jobsBefore, jobsAfter) = (Jobs(was), Jobs(desired));
-        var (rulesBefore, rulesAfter) = (RuleFiles(was), RuleFiles(desired));
+        var jobsBefore = Jobs(was);
+        var jobsAfter = Jobs(desired);
+        var rulesBefore = RuleFiles(was);
+        var rulesAfter = RuleFiles(desired);
         return
         [
             .. jobsAfter.Except(jobsBefore).Order(StringComparer.Ordinal).Select(job => $"job gained: {job}"),

@@ -105,16 +105,24 @@ public static class PrometheusForecast
     private static ImmutableArray<string> Changes(PrometheusDesired desired, PrometheusLive start)
     {
         var files = start.Rendered.Files;
-        return start.OtherOperator is not null ? [$"{InWords(desired)}, taken over from prometheus-operator"]
-            : start.Confirmed is not { } confirmed ? [$"new {desired.Kind}: {InWords(desired)}"]
-            : files is null || confirmed.Digest == files.Digest ? []
-            : ConfigurationChanges.Between(confirmed, files);
+        if (start.OtherOperator is not null)
+        {
+            return [$"{InWords(desired)}, taken over from prometheus-operator"];
+        }
+
+        if (start.Confirmed is not { } confirmed)
+        {
+            return [$"new {desired.Kind}: {InWords(desired)}"];
+        }
+
+        return files is null || confirmed.Digest == files.Digest ? [] : ConfigurationChanges.Between(confirmed, files);
     }
 
     /// <summary>Replicas that come and go.</summary>
     private static PlanSummary Summary(PrometheusLive start, Forecast<PrometheusLive, ServerStep> forecast, int others)
     {
-        var (before, after) = (Replicas(start), Replicas(forecast.End));
+        var before = Replicas(start);
+        var after = Replicas(forecast.End);
         return new(
             Math.Max(0, after - before),
             Math.Max(0, before - after),

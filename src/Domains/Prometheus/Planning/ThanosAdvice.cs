@@ -13,7 +13,8 @@ internal static class ThanosAdvice
     public static IEnumerable<string> List(PrometheusDesired desired, PrometheusLive live)
     {
         var replicas = live.Shards.SelectMany(shard => shard.Replicas).ToArray();
-        var (uploads, did) = (ThanosBlocks.AreUploaded(desired.Spec), replicas.Any(replica => Uploads(replica)));
+        var uploads = ThanosBlocks.AreUploaded(desired.Spec);
+        var did = replicas.Any(replica => Uploads(replica));
         if (!uploads && did)
         {
             yield return "the sidecar that uploads history goes: what it has not uploaded yet, two to three hours at least, is in the "

@@ -101,7 +101,8 @@ internal static class PrometheusArguments
 
         if (!desired.IsAgent && (version.Major, version.Minor).CompareTo((3, 11)) < 0)
         {
-            var (time, size) = (spec["retention"].NonEmptyText, spec["retentionSize"].NonEmptyText);
+            var time = spec["retention"].NonEmptyText;
+            var size = spec["retentionSize"].NonEmptyText;
             if (time is not null || size is null)
             {
                 yield return $"--storage.tsdb.retention.time={time ?? DefaultRetention}";

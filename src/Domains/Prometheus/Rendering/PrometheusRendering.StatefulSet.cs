@@ -19,7 +19,8 @@ public static partial class PrometheusRendering
     public static V1StatefulSet StatefulSet(PrometheusDesired desired, int shard, int replicas)
     {
         var rendered = BareStatefulSet(desired, shard);
-        var (hash, template) = (HashOf(rendered), TemplateHash(rendered));
+        var hash = HashOf(rendered);
+        var template = TemplateHash(rendered);
         rendered.Spec.Replicas = replicas;
         rendered.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = hash;
         rendered.Spec.Template.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = template;

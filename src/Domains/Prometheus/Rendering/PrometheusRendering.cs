@@ -76,7 +76,10 @@ public static partial class PrometheusRendering
             Spec = new V1ServiceSpec
             {
                 ClusterIP = "None",
-                Selector = new Dictionary<string, string> { ["app.kubernetes.io/name"] = PrometheusMode.FromKey(desired.Cluster).Application },
+                Selector = new Dictionary<string, string>
+                {
+                    ["app.kubernetes.io/name"] = PrometheusMode.FromKey(desired.Cluster).Application,
+                },
                 Ports =
                 [
                     new V1ServicePort

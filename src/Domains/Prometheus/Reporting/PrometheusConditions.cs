@@ -48,7 +48,8 @@ internal static class PrometheusConditions
                     : live.Confirmed is null ? "No configuration has been seen at work yet"
                     : "What runs is what was confirmed before, or on its way to what git says"
             );
-        var (isIn, all) = (live.Rendered.Selection.Count(item => item.IsIn), live.Rendered.Selection.Length);
+        var isIn = live.Rendered.Selection.Count(item => item.IsIn);
+        var all = live.Rendered.Selection.Length;
         yield return new(
             "Selected",
             isIn > 0 && faults.Length == 0,
@@ -78,9 +79,13 @@ internal static class PrometheusConditions
                     .Select(ordinal => situation.Live.PodOf(shard, ordinal))
             )
             .ToArray();
-        return missing.Length > 0
-                ? new("Degraded", true, "ReplicasDown", $"Not serving: {string.Join(", ", missing.Take(MaxNamed))}{More(missing.Length)}")
-            : faults.Length > 0 ? new("Degraded", true, "ObjectsWithFaults", Named(faults))
+        if (missing.Length > 0)
+        {
+            return new("Degraded", true, "ReplicasDown", $"Not serving: {string.Join(", ", missing.Take(MaxNamed))}{More(missing.Length)}");
+        }
+
+        return faults.Length > 0
+            ? new("Degraded", true, "ObjectsWithFaults", Named(faults))
             : new("Degraded", false, "AllHealthy", "Every replica serves, and no monitor or rule has a fault");
     }
 

@@ -13,7 +13,8 @@ internal static partial class SelectedParts
 
     public static IEnumerable<PartReport> Report(PrometheusDesired desired, PrometheusLive live)
     {
-        var (atWork, files) = (live.Confirmed, live.Rendered.Files);
+        var atWork = live.Confirmed;
+        var files = live.Rendered.Files;
         var isAllAtWork = atWork is not null && atWork.Digest == files?.Digest;
         var isFallbackAtWork = atWork is not null && atWork.Digest == live.Rendered.Fallback?.Digest;
         var before = atWork is null || isAllAtWork ? null : TextsOf(atWork);

@@ -106,7 +106,8 @@ internal sealed class MonitorFaults(FindingList findings)
 
     private void FindCertificate(YamlMapping mapping, string path)
     {
-        var (cert, key) = (mapping["cert"], mapping["keySecret"]);
+        var cert = mapping["cert"];
+        var key = mapping["keySecret"];
         if (cert is YamlMapping { Entries.Count: > 0 } && key is null && mapping["keyFile"] is null)
         {
             Error(cert, $"{path}.cert", "a certificate needs its key; give keySecret: {name: …, key: …}");

@@ -36,8 +36,13 @@ public static class MonitorSelection
             return new(false, wrongNamespace);
         }
 
-        return new LabelSelector(byLabels).Mismatch(candidate.Labels) is { } condition ? new(false, $"{field}Selector wants {condition}")
-            : FileAccess(prometheus, candidate) is { } forbidden ? new(false, forbidden)
+        if (new LabelSelector(byLabels).Mismatch(candidate.Labels) is { } condition)
+        {
+            return new(false, $"{field}Selector wants {condition}");
+        }
+
+        return FileAccess(prometheus, candidate) is { } forbidden
+            ? new(false, forbidden)
             : new(true, byLabels.IsBlank ? $"{field}Selector is empty, which selects all" : $"{field}Selector matches its labels");
     }
 
@@ -98,9 +103,13 @@ public static class MonitorSelection
             labels = NamespaceLabels.Known(@namespace);
         }
 
-        return labels is null ? $"the labels of namespace {@namespace} are not known, which {field}NamespaceSelector asks for"
-            : new LabelSelector(byNamespace).Mismatch(labels) is { } condition
-                ? $"{field}NamespaceSelector wants {condition} of namespace {@namespace}"
+        if (labels is null)
+        {
+            return $"the labels of namespace {@namespace} are not known, which {field}NamespaceSelector asks for";
+        }
+
+        return new LabelSelector(byNamespace).Mismatch(labels) is { } condition
+            ? $"{field}NamespaceSelector wants {condition} of namespace {@namespace}"
             : null;
     }
 

@@ -30,16 +30,24 @@ public sealed record MonitoringDocument(
 
     /// <summary>All shards after the second have the same name but for the number.</summary>
     public override IEnumerable<string> SetNames =>
-        DefinesCluster ? Enumerable.Range(0, Spec["shards"].WholeNumber > 1 ? 2 : 1).Select(shard => ShardNames.StatefulSet(Key, shard)) : [];
+        DefinesCluster
+            ? Enumerable.Range(0, Spec["shards"].WholeNumber > 1 ? 2 : 1).Select(shard => ShardNames.StatefulSet(Key, shard))
+            : [];
 
     public override string ObjectName => DefinesCluster ? ShardNames.StatefulSet(Key, 0) : Key.Name;
 
     public override OwnObject? FindObject(string suffix) => DefinesCluster ? ShardNames.FindObject(suffix, Spec) : null;
 
-    public override IEnumerable<(string Field, string Image)> Images =>
-        !DefinesCluster
-            ? []
-            :
+    public override IEnumerable<(string Field, string Image)> Images
+    {
+        get
+        {
+            if (!DefinesCluster)
+            {
+                return [];
+            }
+
+            return
             [
                 ("spec.image", Spec["image"].NonEmptyText ?? PrometheusDocument.DefaultImageRepository),
                 .. Spec["thanos"].Exists
@@ -49,15 +57,25 @@ public sealed record MonitoringDocument(
                 .. ImagesOf("initContainers"),
                 .. VolumeImages.Find(Spec, "spec"),
             ];
+        }
+    }
 
-    public override IEnumerable<PodPrivilege> Privileges =>
-        !DefinesCluster
-            ? []
-            :
+    public override IEnumerable<PodPrivilege> Privileges
+    {
+        get
+        {
+            if (!DefinesCluster)
+            {
+                return [];
+            }
+
+            return
             [
                 .. PodPrivileges.Find(Spec, "spec"),
                 .. PodPrivileges.OfAnnotations(Spec["podMetadata"]["annotations"], "spec.podMetadata.annotations"),
             ];
+        }
+    }
 
     public override (string Field, string Name)? ServiceAccount =>
         !DefinesCluster

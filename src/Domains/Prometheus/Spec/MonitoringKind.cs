@@ -28,7 +28,8 @@ public sealed partial class MonitoringKind : DocumentKind
 
     private MonitoringKind(string name, string version, params IEnumerable<string> unsupported)
     {
-        (Name, Version) = (name, version);
+        Name = name;
+        Version = version;
         _unsupported = new(unsupported);
     }
 
@@ -196,12 +197,15 @@ public sealed partial class MonitoringKind : DocumentKind
             new MonitorFaults(spec.Findings).FindProber(spec.Mapping);
         }
 
-        return metadata is null
-            ? null
-            : new MonitoringDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, Name, read)
-            {
-                NamesClassAt = spec.Has("scrapeClass") ? spec.LocationOf("scrapeClass") : null,
-            };
+        if (metadata is null)
+        {
+            return null;
+        }
+
+        return new MonitoringDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, Name, read)
+        {
+            NamesClassAt = spec.Has("scrapeClass") ? spec.LocationOf("scrapeClass") : null,
+        };
     }
 
     /// <inheritdoc/>

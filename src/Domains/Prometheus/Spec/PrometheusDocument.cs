@@ -71,7 +71,11 @@ public sealed record PrometheusDocument(
 
     public override int GetHashCode() => HashCode.Combine(base.GetHashCode(), Objects.Length);
 
-    internal static PrometheusDocument Create(MonitoringDocument prometheus, IEnumerable<ClusterDocument> all, IEnumerable<ClusterKey> broken)
+    internal static PrometheusDocument Create(
+        MonitoringDocument prometheus,
+        IEnumerable<ClusterDocument> all,
+        IEnumerable<ClusterKey> broken
+    )
     {
         var objects = all.OfType<MonitoringDocument>()
             .Where(document => MonitorSelection.IsCandidate(prometheus, document))

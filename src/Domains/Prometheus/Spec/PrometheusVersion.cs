@@ -68,7 +68,8 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
             return right.Length.CompareTo(left.Length);
         }
 
-        var (lefts, rights) = (left.Split('.'), right.Split('.'));
+        var lefts = left.Split('.');
+        var rights = right.Split('.');
         for (var i = 0; i < Math.Min(lefts.Length, rights.Length); i++)
         {
             var byPart = (int.TryParse(lefts[i], out var leftNumber), int.TryParse(rights[i], out var rightNumber)) switch

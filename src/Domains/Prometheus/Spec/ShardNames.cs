@@ -38,9 +38,12 @@ internal static partial class ShardNames
         }
 
         // All but one are there only after a take-over, or with many monitors.
-        return !Secret().IsMatch(suffix) ? null
-            : suffix == "confirmed" ? new(FindingSeverity.Error)
-            : new(FindingSeverity.Warning);
+        if (!Secret().IsMatch(suffix))
+        {
+            return null;
+        }
+
+        return suffix == "confirmed" ? new(FindingSeverity.Error) : new(FindingSeverity.Warning);
     }
 
     [GeneratedRegex(@"\Ashard-(?<number>[1-9][0-9]{0,3})\z", RegexOptions.CultureInvariant)]

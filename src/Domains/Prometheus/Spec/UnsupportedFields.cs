@@ -50,19 +50,28 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
     }
 
     /// <summary>What to tell about a field that has no effect; null where it has one.</summary>
-    public FieldAdvice? Advise(string path) =>
-        !Contains(path) ? null
-        : Protecting.Contains(path)
-            ? new(
+    public FieldAdvice? Advise(string path)
+    {
+        if (!Contains(path))
+        {
+            return null;
+        }
+
+        if (Protecting.Contains(path))
+        {
+            return new(
                 PrometheusRules.UnsupportedField,
                 "has no effect, neither here nor with prometheus-operator, and the sidecar would answer everybody in plain text; give "
                     + "certFile, keyFile and caFile, of a volume that thanos.volumeMounts names",
                 FindingSeverity.Error
-            )
-        : new(
+            );
+        }
+
+        return new(
             PrometheusRules.UnsupportedField,
             ImageParts.Advise(path) ?? "prometheus-operator knows this field, but here it has no effect; remove it if you can do without"
         );
+    }
 
     [GeneratedRegex(@"\[[0-9]+\]")]
     private static partial Regex Index();

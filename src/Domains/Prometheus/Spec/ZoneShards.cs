@@ -20,7 +20,8 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone, stri
     /// <summary>Null where targets are divided by their address alone.</summary>
     public static ZoneShards? FromSpec(SpecNode spec)
     {
-        var (strategy, zones) = (spec["shardingStrategy"], ZonesOf(spec));
+        var strategy = spec["shardingStrategy"];
+        var zones = ZonesOf(spec);
         return strategy["mode"].Text == Mode && zones.Length > 0
             ? new(zones, Math.Max(1, ShardsOf(spec) / zones.Length), strategy["topology"]["externalLabelName"].Text ?? "zone")
             : null;
@@ -29,13 +30,26 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone, stri
     /// <summary>Why some targets would be scraped by no shard, or by several; null where each is by one.</summary>
     public static string? Fault(SpecNode spec)
     {
-        var (zones, shards) = (ZonesOf(spec), ShardsOf(spec));
-        return spec["shardingStrategy"]["mode"].Text != Mode ? null
-            : zones.Length == 0 ? "names no zone in topology.values, so that nothing would be scraped; name those of the nodes"
-            : zones.Distinct().Count() < zones.Length ? "names a zone twice, so that its targets would be scraped twice; name each once"
-            : shards % zones.Length != 0
-                ? $"divides {shards} shards among {zones.Length} zones, so that some targets would be scraped by none or by two; give "
-                    + $"spec.shards {zones.Length} or a multiple of it"
+        var zones = ZonesOf(spec);
+        var shards = ShardsOf(spec);
+        if (spec["shardingStrategy"]["mode"].Text != Mode)
+        {
+            return null;
+        }
+
+        if (zones.Length == 0)
+        {
+            return "names no zone in topology.values, so that nothing would be scraped; name those of the nodes";
+        }
+
+        if (zones.Distinct().Count() < zones.Length)
+        {
+            return "names a zone twice, so that its targets would be scraped twice; name each once";
+        }
+
+        return shards % zones.Length != 0
+            ? $"divides {shards} shards among {zones.Length} zones, so that some targets would be scraped by none or by two; give "
+                + $"spec.shards {zones.Length} or a multiple of it"
             : null;
     }
 

@@ -137,7 +137,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     public override int ShardsIn(ServerFiles files) => ((PrometheusFiles)files).Shards.Length;
 
     /// <inheritdoc/>
-    public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.Digests((PrometheusFiles)files);
+    public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.GetDigests((PrometheusFiles)files);
 
     /// <inheritdoc/>
     public override bool CanRead(FileLayout layout, ServerFiles files) => layout.Covers((PrometheusFiles)files);

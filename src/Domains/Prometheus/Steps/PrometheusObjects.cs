@@ -51,7 +51,8 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
 
     private async Task PublishRulesAsync(Writing writing, CancellationToken cancellationToken)
     {
-        var (objects, files) = (writing.Execution.Objects, writing.Files);
+        var objects = writing.Execution.Objects;
+        var files = writing.Files;
         for (var index = 0; index < Math.Max(files.Rules.Length, live.RuleDigests.Length); index++)
         {
             var there = live.RuleDigests.ElementAtOrDefault(index);
@@ -73,7 +74,8 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
 
     private async Task PublishConfigurationAsync(Writing writing, int shard, CancellationToken cancellationToken)
     {
-        var (objects, files) = (writing.Execution.Objects, writing.Files);
+        var objects = writing.Execution.Objects;
+        var files = writing.Files;
         var there = live.Shard(shard)?.FurtherFiles ?? [];
         var jobs = files.JobsOf(shard);
         for (var index = 0; index < jobs.Length; index++)

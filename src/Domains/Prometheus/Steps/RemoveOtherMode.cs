@@ -23,7 +23,9 @@ public static partial class PrometheusStep
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
-            var (objects, key, owner) = (execution.Objects, execution.Key(Other.Name), execution.Desired.Owner);
+            var objects = execution.Objects;
+            var key = execution.Key(Other.Name);
+            var owner = execution.Desired.Owner;
             await (
                 Other.Kind == NodeSet.Kind
                     ? objects.DeleteAsync(objects.Kinds.DaemonSets, key, owner, Other.Uid, cancellationToken)

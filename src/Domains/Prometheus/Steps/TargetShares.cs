@@ -14,7 +14,8 @@ internal static class TargetShares
     /// <summary>Whether a replica can load files without letting go of a target that nobody else has found.</summary>
     public static bool CanLoad(PrometheusComparison s, ShardLive shard, ReplicaLive replica, PrometheusFiles files)
     {
-        var (has, gets) = (Find(shard, replica), new Share(shard.Index, files.Shards[shard.Index].ScrapingShards));
+        var has = Find(shard, replica);
+        var gets = new Share(shard.Index, files.Shards[shard.Index].ScrapingShards);
         if (has == gets)
         {
             return true;
@@ -48,7 +49,8 @@ internal static class TargetShares
 
     private static long Multiple(long one, long other)
     {
-        var (a, b) = (one, other);
+        var a = one;
+        var b = other;
         while (b != 0)
         {
             (a, b) = (b, a % b);

@@ -107,14 +107,17 @@ internal static class RepositoryChecks
         var reader = new DocumentReader(configuration.KindsOf(repository), policy: configuration.PolicyOf(repository));
         var state = reader.Read(read.Files, read.Refused, read.Skipped);
         var errors = state.Findings.Where(finding => finding.Severity == FindingSeverity.Error).ToList();
-        return errors.Exists(finding => finding.Subject is null)
-            ? []
-            : UnusedPatterns.Find(
-                repository.InWaves,
-                new(repository.Windows, TimeProvider.System),
-                state.Documents,
-                [.. errors.Select(finding => finding.Subject!.Value).Distinct()]
-            );
+        if (errors.Exists(finding => finding.Subject is null))
+        {
+            return [];
+        }
+
+        return UnusedPatterns.Find(
+            repository.InWaves,
+            new(repository.Windows, TimeProvider.System),
+            state.Documents,
+            [.. errors.Select(finding => finding.Subject!.Value).Distinct()]
+        );
     }
 
     private static async Task<CheckResult> SignAsync(RepositoryConfiguration repository, CancellationToken cancellationToken)

@@ -44,9 +44,12 @@ internal static class Completion
     {
         if (before is not [var name, .. var given] || root.Subcommands.FirstOrDefault(one => one.Name == name) is not { } command)
         {
-            return before.Length > 0 ? []
-                : last.StartsWith('-') ? ["--help", "--version"]
-                : root.Subcommands.Where(one => !one.Hidden).Select(one => one.Name);
+            if (before.Length > 0)
+            {
+                return [];
+            }
+
+            return last.StartsWith('-') ? ["--help", "--version"] : root.Subcommands.Where(one => !one.Hidden).Select(one => one.Name);
         }
 
         var position = 0;

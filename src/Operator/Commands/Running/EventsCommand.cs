@@ -54,8 +54,8 @@ internal static class EventsCommand
                 if (DriftTime.Read(status.Operator?.Started) is { } started)
                 {
                     await Console.Error.WriteLineAsync(
-                        $"The operator was started {AgeText.Format(status.At - started)} ago. Of what happened before, it shows what it had "
-                            + "written to git"
+                        $"The operator was started {AgeText.Format(status.At - started)} ago. Of what happened before, it shows what it "
+                            + "had written to git"
                     );
                 }
 

@@ -29,7 +29,10 @@ internal static partial class OperatorAnswers
     {
         var answers = new SortedDictionary<ClusterKey, CommandAnswer>();
         var findings = new List<Finding>();
-        var (commits, unknown, waiting, leftOut) = (new List<string>(), new List<string>(), new List<string>(), new List<string>());
+        var commits = new List<string>();
+        var unknown = new List<string>();
+        var waiting = new List<string>();
+        var leftOut = new List<string>();
         foreach (var one in await FindAsync(running, cancellationToken))
         {
             if (await one.ReadSettingsAsync(cancellationToken) is null)

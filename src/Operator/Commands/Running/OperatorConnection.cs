@@ -73,7 +73,9 @@ internal sealed class OperatorConnection(
     {
         _http?.Dispose();
         _connections?.Dispose();
-        (_http, _connections, Address) = (null, null, null);
+        _http = null;
+        _connections = null;
+        Address = null;
     }
 
     private async Task<Uri> FindAsync(CancellationToken cancellationToken)

@@ -14,7 +14,12 @@ internal static class StatusText
     private static readonly TextCell Warning = new("Warning", TextColor.Yellow);
 
     /// <summary>A line a cluster, those first that somebody should look at; and what is wrong with repositories and the operator.</summary>
-    public static string Format(WrittenStatus status, IReadOnlyCollection<ClusterReport> clusters, DateTimeOffset now, TerminalColors colors)
+    public static string Format(
+        WrittenStatus status,
+        IReadOnlyCollection<ClusterReport> clusters,
+        DateTimeOffset now,
+        TerminalColors colors
+    )
     {
         var text = new StringBuilder();
         if (status.Operator?.Stopped is { } stopped)

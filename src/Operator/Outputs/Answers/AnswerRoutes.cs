@@ -86,7 +86,10 @@ internal sealed class AnswerRoutes(
         [
             .. repositories
                 .SelectMany(repository =>
-                    state.Clusters.ListByRepository(repository).Select(report => report.Cluster).Concat(state.Clusters.NotLookedAt(repository))
+                    state
+                        .Clusters.ListByRepository(repository)
+                        .Select(report => report.Cluster)
+                        .Concat(state.Clusters.NotLookedAt(repository))
                 )
                 .Select(cluster => cluster.Namespace),
         ];

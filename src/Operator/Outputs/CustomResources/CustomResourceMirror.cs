@@ -55,7 +55,13 @@ internal sealed partial class CustomResourceMirror
         ILogger<CustomResourceMirror> logger
     )
     {
-        (_kind, _handMade, _owner, _state, _notify, _time, _logger) = (kind, handMade, cache.Owner, state, notify, time, logger);
+        _kind = kind;
+        _handMade = handMade;
+        _owner = cache.Owner;
+        _state = state;
+        _notify = notify;
+        _time = time;
+        _logger = logger;
         _debouncer = new(Window, time);
         _calls = new(client, kind);
         _copy = cache.RequestOnDemand<CustomObject>(

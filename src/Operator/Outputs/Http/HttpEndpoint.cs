@@ -79,7 +79,8 @@ internal sealed class HttpEndpoint(
         }
 
         _exposition.Dispose();
-        (_server, _health) = (null, null);
+        _server = null;
+        _health = null;
     }
 
     private void AddHealth(IServiceCollection services) => HealthRoutes.Add(services, state);

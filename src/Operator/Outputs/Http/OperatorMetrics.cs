@@ -36,7 +36,8 @@ internal sealed class OperatorMetrics : IDisposable
         TimeProvider time
     )
     {
-        (_state, _time) = (state, time);
+        _state = state;
+        _time = time;
         (string, string)[] id = operatorId == "default" ? [] : [("operator_id", operatorId)];
         (string, string)[] part = shard.Count == 1 ? id : [.. id, ("shard", shard.Index.ToString(CultureInfo.InvariantCulture))];
         _meter.CreateObservableGauge("gitops_operator.shards", () => Measure(shard.Count, id), null, "Operators that share the clusters");
@@ -101,7 +102,10 @@ internal sealed class OperatorMetrics : IDisposable
         _meter.CreateObservableGauge(PhaseName, Phases, null, "1 for the phase that the cluster is in, 0 for the others");
         _meter.CreateObservableGauge(
             "gitops_operator.cluster.phase.timestamp",
-            () => from cluster in Clusters where cluster.Since is not null select Measure(cluster.Since!.Value.ToUnixTimeSeconds(), cluster),
+            () =>
+                from cluster in Clusters
+                where cluster.Since is not null
+                select Measure(cluster.Since!.Value.ToUnixTimeSeconds(), cluster),
             "s",
             "Since when the cluster is in its phase, in seconds since 1970"
         );
@@ -216,7 +220,8 @@ internal sealed class OperatorMetrics : IDisposable
         from healthy in (bool[])[true, false]
         select Measure(cluster.Members.Count(member => member.Healthy == healthy), cluster, ("healthy", healthy ? "true" : "false"));
 
-    private IEnumerable<Measurement<int>> Drifts() => Clusters.Select(cluster => Measure(cluster.Drifts.Count(drift => drift.IsOpen), cluster));
+    private IEnumerable<Measurement<int>> Drifts() =>
+        Clusters.Select(cluster => Measure(cluster.Drifts.Count(drift => drift.IsOpen), cluster));
 
     private IEnumerable<Measurement<long>> Certificates(Func<CertificateReport, DateTimeOffset> time) =>
         from cluster in Clusters

@@ -120,14 +120,19 @@ internal sealed class WrittenRollout
 
     public List<WaveReport>? Waves { get; set; }
 
-    public static WrittenRollout? FromReport(RolloutReport? rollout) =>
-        rollout is null
-            ? null
-            : new()
-            {
-                Revision = rollout.Revision,
-                Summary = rollout.Summary,
-                Stopped = rollout.Stopped,
-                Waves = [.. rollout.Waves],
-            };
+    public static WrittenRollout? FromReport(RolloutReport? rollout)
+    {
+        if (rollout is null)
+        {
+            return null;
+        }
+
+        return new()
+        {
+            Revision = rollout.Revision,
+            Summary = rollout.Summary,
+            Stopped = rollout.Stopped,
+            Waves = [.. rollout.Waves],
+        };
+    }
 }

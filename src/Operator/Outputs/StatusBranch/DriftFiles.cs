@@ -148,10 +148,15 @@ internal static class DriftFiles
 
     private static string Value(string? value) => value is null ? "absent" : MarkdownText.Escape(value);
 
-    private static string Done(DriftEntry entry) =>
-        entry.CuredAt is { } cured ? $"cured {DriftTime.Shown(cured)}"
-        : entry.When is { } when ? $"{entry.Action}, {when}"
-        : entry.Action;
+    private static string Done(DriftEntry entry)
+    {
+        if (entry.CuredAt is { } cured)
+        {
+            return $"cured {DriftTime.Shown(cured)}";
+        }
+
+        return entry.When is { } when ? $"{entry.Action}, {when}" : entry.Action;
+    }
 
     private static string Printable(string? value) => value is null ? "absent" : MarkdownText.Printable(value);
 }

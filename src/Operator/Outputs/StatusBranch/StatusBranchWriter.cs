@@ -42,8 +42,14 @@ internal sealed partial class StatusBranchWriter
         ILogger<StatusBranchWriter> logger
     )
     {
-        (_repository, _state, _tree, _branch, _slots) = (repository, state, tree, branch, slots);
-        (_identify, _time, _logger) = (identify, time, logger);
+        _repository = repository;
+        _state = state;
+        _tree = tree;
+        _branch = branch;
+        _slots = slots;
+        _identify = identify;
+        _time = time;
+        _logger = logger;
         _debouncer = new(window, time);
         state.Clusters.Changed += Notify;
         state.Repositories.Polled += polled =>
@@ -104,7 +110,11 @@ internal sealed partial class StatusBranchWriter
     private async Task WriteInTurnAsync(CancellationToken cancellationToken)
     {
         var repository = _state.Repositories[_repository];
-        if (!_state.Leadership.IsLeader || repository.Applied is not { } revision || await FirstSeenAsync(cancellationToken) is not { } seen)
+        if (
+            !_state.Leadership.IsLeader
+            || repository.Applied is not { } revision
+            || await FirstSeenAsync(cancellationToken) is not { } seen
+        )
         {
             return;
         }

@@ -70,10 +70,15 @@ public static class StatusFiles
     /// Returns the one cluster of another domain whose files would have the same names: the Prometheus <c>main</c> for the etcd cluster
     /// <c>prometheus-main</c>, and the other way round. Null where there can be none.
     /// </summary>
-    internal static ClusterKey? Namesake(ClusterKey cluster) =>
-        cluster.Domain != "etcd" ? new("etcd", cluster.Namespace, $"{cluster.Domain}-{cluster.Name}")
-        : cluster.Name.Split('-', 2) is [var domain, var name] ? new(domain, cluster.Namespace, name)
-        : null;
+    internal static ClusterKey? Namesake(ClusterKey cluster)
+    {
+        if (cluster.Domain != "etcd")
+        {
+            return new("etcd", cluster.Namespace, $"{cluster.Domain}-{cluster.Name}");
+        }
+
+        return cluster.Name.Split('-', 2) is [var domain, var name] ? new(domain, cluster.Namespace, name) : null;
+    }
 
     /// <summary>Subject of the commit: the cluster, its summary and what is new where one changed, else a count.</summary>
     /// <param name="before">What was last written of a cluster; null where nothing was.</param>

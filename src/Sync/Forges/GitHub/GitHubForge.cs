@@ -28,7 +28,8 @@ internal sealed class GitHubForge : IForge
             );
         }
 
-        (_owner, _name) = (owner, name);
+        _owner = owner;
+        _name = name;
         _connection = new(options, time, network);
         _client = new(_connection.Octokit);
         _checks = options.App is null ? null : new(_connection, owner, name);

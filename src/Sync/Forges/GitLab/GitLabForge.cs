@@ -127,14 +127,19 @@ internal sealed class GitLabForge : IForge
         await _statuses.SetAsync((await ProjectAsync(cancellationToken)).Id, pull, status, cancellationToken);
 
     /// <summary>GitLab does not say that a refusal is for a locked discussion.</summary>
-    private async Task<ForgeAnswer> JudgeAsync(int number, ForgeAnswer answer, CancellationToken cancellationToken) =>
-        answer.Status == System.Net.HttpStatusCode.Forbidden && await FindAsync(number, cancellationToken) is { IsLocked: true }
-            ? throw new ForgeException(
+    private async Task<ForgeAnswer> JudgeAsync(int number, ForgeAnswer answer, CancellationToken cancellationToken)
+    {
+        if (answer.Status == System.Net.HttpStatusCode.Forbidden && await FindAsync(number, cancellationToken) is { IsLocked: true })
+        {
+            throw new ForgeException(
                 ForgeErrorKind.Locked,
                 $"The discussion of merge request {number} of {_path} is locked; unlock it, or make the token's user a member of the "
                     + "project."
-            )
-            : answer;
+            );
+        }
+
+        return answer;
+    }
 
     private ForgeComment Comment(int number, GitLabNote note) =>
         new(

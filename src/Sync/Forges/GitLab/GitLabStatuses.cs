@@ -33,7 +33,8 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             return false;
         }
 
-        var (state, description) = (StateOf(status.State), status.DescriptionWithin(MaxDescriptionLength));
+        var state = StateOf(status.State);
+        var description = status.DescriptionWithin(MaxDescriptionLength);
         if (await IsSaidAsync(source, pull.Head, status.Context, state, description, cancellationToken) is not { } isSaid)
         {
             return false;

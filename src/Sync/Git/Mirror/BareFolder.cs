@@ -143,10 +143,12 @@ internal sealed class BareFolder : IDisposable
     /// <summary>What objects take on disk.</summary>
     public (long Bytes, int Files) Measure()
     {
-        var (bytes, files) = (0L, 0);
+        var bytes = 0L;
+        var files = 0;
         foreach (var file in new DirectoryInfo(Path.Combine(_path, "objects")).EnumerateFiles("*", SearchOption.AllDirectories))
         {
-            (bytes, files) = (bytes + file.Length, files + 1);
+            bytes = bytes + file.Length;
+            files = files + 1;
         }
 
         return (bytes, files);

@@ -272,7 +272,8 @@ internal sealed partial class BareRepository : IDisposable
                 _folder.ReplaceBy(fresh);
             }
 
-            (_prepared, _damage) = (fresh is not null, null);
+            _prepared = fresh is not null;
+            _damage = null;
         }
         finally
         {

@@ -76,7 +76,8 @@ public sealed partial class GitMirror
     public MergeOutcome Merge(string into, string proposed) =>
         _repository.Read<MergeOutcome>(repository =>
         {
-            var (ours, theirs) = (Find(repository, into), Find(repository, proposed));
+            var ours = Find(repository, into);
+            var theirs = Find(repository, proposed);
             if (repository.ObjectDatabase.FindMergeBase(ours, theirs) is not { } parent)
             {
                 return new MergeOutcome.Unrelated();

@@ -27,7 +27,11 @@ public sealed partial class GitMirror
 
         var (commit, ofCommit, ofTag) = _repository.Read(repository =>
             Peel(repository, fetched) is Commit found
-                ? (found.Sha, GitSignature.FromCommit(repository, found), FollowedTag(repository, found) is { } tag ? GitSignature.FromTag(tag) : null)
+                ? (
+                    found.Sha,
+                    GitSignature.FromCommit(repository, found),
+                    FollowedTag(repository, found) is { } tag ? GitSignature.FromTag(tag) : null
+                )
                 : default
         );
         if (commit is null || IsTrusted(commit))

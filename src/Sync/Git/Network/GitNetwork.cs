@@ -151,7 +151,8 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
     private async Task<GitNetworkReply> FetchAsync(Call call, CancellationToken cancellationToken)
     {
-        var (options, request) = (call.Options, call.Request);
+        var options = call.Options;
+        var request = call.Request;
         var refs = request.RemoteRefs;
         if (IsHttp(options))
         {
@@ -218,7 +219,8 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
     private async Task<GitNetworkReply> PushAsync(Call call, CancellationToken cancellationToken)
     {
-        var (options, request) = (call.Options, call.Request);
+        var options = call.Options;
+        var request = call.Request;
 
         // A call that has failed since the last fetch leaves open where the repository is.
         if (IsHttp(options) && _listing.PlaceOf(options.Url) is null)

@@ -144,9 +144,12 @@ internal static partial class GitNetworkErrors
             return SyncErrorKind.Local;
         }
 
-        return Array.Find(Kinds, kind => Says(said, kind.Text)) is { Text: not null } known ? known.Kind
-            : MayBeDamage(said) ? SyncErrorKind.Local
-            : SyncErrorKind.Unreachable;
+        if (Array.Find(Kinds, kind => Says(said, kind.Text)) is { Text: not null } known)
+        {
+            return known.Kind;
+        }
+
+        return MayBeDamage(said) ? SyncErrorKind.Local : SyncErrorKind.Unreachable;
     }
 
     /// <summary>Returns what git, ssh and the server say of the reason, without progress and advice.</summary>

@@ -197,10 +197,17 @@ internal sealed class HttpListing : IDisposable
         return found;
     }
 
-    private static GitNetworkReply Choose(IReadOnlyList<string> refs, Dictionary<string, string> found) =>
-        refs.Count == 0 ? new()
-        : refs.FirstOrDefault(found.ContainsKey) is { } name ? new() { RemoteRef = name, RemoteId = found[name] }
-        : new() { Error = SyncErrorKind.RefMissing };
+    private static GitNetworkReply Choose(IReadOnlyList<string> refs, Dictionary<string, string> found)
+    {
+        if (refs.Count == 0)
+        {
+            return new();
+        }
+
+        return refs.FirstOrDefault(found.ContainsKey) is { } name
+            ? new() { RemoteRef = name, RemoteId = found[name] }
+            : new() { Error = SyncErrorKind.RefMissing };
+    }
 
     /// <summary>Sends the login at once over https, and over plain http only where the server has asked for it.</summary>
     /// <param name="path">Below the repository.</param>

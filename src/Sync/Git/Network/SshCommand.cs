@@ -53,22 +53,35 @@ internal static partial class SshCommand
     public static SyncErrorKind? Kind(string said)
     {
         bool Says(string text) => said.Contains(text, StringComparison.OrdinalIgnoreCase);
-        return Says("permission denied")
+        if (
+            Says("permission denied")
             || Says("host key verification failed")
             || Says("UNPROTECTED PRIVATE KEY")
             || Says("invalid format")
             || Says("error in libcrypto")
-                ? SyncErrorKind.Auth
-            : Says("does not appear to be a git repository") || Says("repository not found") || Says("no such file or directory")
-                ? SyncErrorKind.NotFound
-            : Says("connection refused")
+        )
+        {
+            return SyncErrorKind.Auth;
+        }
+
+        if (Says("does not appear to be a git repository") || Says("repository not found") || Says("no such file or directory"))
+        {
+            return SyncErrorKind.NotFound;
+        }
+
+        if (
+            Says("connection refused")
             || Says("timed out")
             || Says("could not resolve")
             || Says("no route")
             || Says("connection closed")
             || Says("connection reset")
-                ? SyncErrorKind.Unreachable
-            : null;
+        )
+        {
+            return SyncErrorKind.Unreachable;
+        }
+
+        return null;
     }
 
     [GeneratedRegex(@"\A/[A-Za-z0-9._/+@-]+\z")]

@@ -58,8 +58,13 @@ internal sealed record GitSignature(string Text, string Signed)
         );
     }
 
-    private static int StartOfLine(string message, string beginning) =>
-        message.StartsWith(beginning, StringComparison.Ordinal) ? 0
-        : message.LastIndexOf("\n" + beginning, StringComparison.Ordinal) is >= 0 and var line ? line + 1
-        : -1;
+    private static int StartOfLine(string message, string beginning)
+    {
+        if (message.StartsWith(beginning, StringComparison.Ordinal))
+        {
+            return 0;
+        }
+
+        return message.LastIndexOf("\n" + beginning, StringComparison.Ordinal) is >= 0 and var line ? line + 1 : -1;
+    }
 }

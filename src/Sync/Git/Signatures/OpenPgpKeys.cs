@@ -70,7 +70,8 @@ internal sealed class OpenPgpKeys
             return $"it is signed by the OpenPGP key {signature.KeyId:X16}, which {_file} does not have";
         }
 
-        var (key, primary) = (ring.GetPublicKey(signature.KeyId), ring.GetPublicKey());
+        var key = ring.GetPublicKey(signature.KeyId);
+        var primary = ring.GetPublicKey();
         if ((WhyNot(primary, null) ?? (key.IsMasterKey ? null : WhyNot(key, primary))) is { } reason)
         {
             return $"it is signed by the OpenPGP key {signature.KeyId:X16}, {reason}";

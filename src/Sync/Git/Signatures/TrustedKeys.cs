@@ -36,9 +36,12 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
             var path = Path.Combine(folder.FullName, "signature");
             await File.WriteAllTextAsync(path, signature.Text, new UTF8Encoding(false), cancellationToken);
             var ssh = new SshSignature(path, signature.Signed);
-            return await ssh.IsByAnyAsync(file, cancellationToken) ? null
-                : await ssh.FindKeyAsync(cancellationToken) is { } key ? $"it is signed by the {key}, which {file} does not name"
-                : Bad;
+            if (await ssh.IsByAnyAsync(file, cancellationToken))
+            {
+                return null;
+            }
+
+            return await ssh.FindKeyAsync(cancellationToken) is { } key ? $"it is signed by the {key}, which {file} does not name" : Bad;
         }
         finally
         {

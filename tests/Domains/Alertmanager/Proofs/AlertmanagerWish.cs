@@ -19,10 +19,13 @@ internal sealed class AlertmanagerWish : ServerWish
     private AlertmanagerWish(char name, AlertmanagerDesired desired, RenderedConfiguration rendered, bool isRefused)
         : base(name, isRefused)
     {
-        var (set, template) = (AlertmanagerRendering.StatefulSetHash(desired), AlertmanagerRendering.TemplateHash(desired));
-        var (service, reached) = (AlertmanagerRendering.ServiceHash(desired), AlertmanagerRendering.DesiredHash(desired));
+        var set = AlertmanagerRendering.StatefulSetHash(desired);
+        var template = AlertmanagerRendering.TemplateHash(desired);
+        var service = AlertmanagerRendering.ServiceHash(desired);
+        var reached = AlertmanagerRendering.DesiredHash(desired);
         _hashes = new(_ => service, _ => set, _ => template, _ => "budget", _ => reached);
-        (_desired, _rendered) = (desired, rendered);
+        _desired = desired;
+        _rendered = rendered;
         Model = new AlertmanagerModel(desired, _hashes);
     }
 

@@ -47,10 +47,15 @@ public sealed class GeneratedDocumentTests
             document =>
             {
                 var turned = _generator.Accept(Turned(document.Root!).AsObject());
-                var (first, second, other) = (Text(document), Text(document), turned is null ? "a refused document" : Text(turned));
-                return first != second ? "Rendered twice it differs"
-                    : first != other ? $"{first}\nbecomes\n{other}"
-                    : null;
+                var first = Text(document);
+                var second = Text(document);
+                var other = turned is null ? "a refused document" : Text(turned);
+                if (first != second)
+                {
+                    return "Rendered twice it differs";
+                }
+
+                return first != other ? $"{first}\nbecomes\n{other}" : null;
             }
         );
 
@@ -66,7 +71,8 @@ public sealed class GeneratedDocumentTests
                 var secret = AlertmanagerRendering.Confirmed(desired, new() { Cluster = desired.Cluster });
                 var followed = FollowedDocument.Read(secret, desired.Cluster, desired.Owner)!;
                 var read = Desired(AlertmanagerDomain.DocumentOf(desired.Cluster, followed));
-                var (fromGit, fromKubernetes) = (Text(desired), Text(read));
+                var fromGit = Text(desired);
+                var fromKubernetes = Text(read);
                 return fromGit == fromKubernetes ? null : $"{fromGit}\nbecomes\n{fromKubernetes}";
             }
         );

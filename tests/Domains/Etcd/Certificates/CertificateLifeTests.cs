@@ -91,7 +91,8 @@ public sealed class CertificateLifeTests
         using var cluster = new TrustedCluster(seed: 1, size: 1, new EtcdTls());
         cluster.UntilAtRest();
         var name = cluster.Run.Names.ClientCertificate;
-        var (secret, authority) = (cluster.Run.Secret(name)!, cluster.Run.Secret(cluster.Run.Names.Authority)!);
+        var secret = cluster.Run.Secret(name)!;
+        var authority = cluster.Run.Secret(cluster.Run.Names.Authority)!;
         var early = CertificateAuthority.Issue(CertificateSecret.PairIn(authority)!, new("client", []), Life, cluster.Run.Now.AddDays(1));
         var trust = CertificateSecret.TextOf(secret, "ca.crt")!;
 

@@ -23,7 +23,8 @@ internal sealed class TrustedCluster : IDisposable
 
     public TrustedCluster(int seed, int size, EtcdTls? tls)
     {
-        (Run, _size) = (new(seed, size, tls: tls), size);
+        Run = new(seed, size, tls: tls);
+        _size = size;
         Run.Calm();
     }
 

@@ -45,7 +45,8 @@ public sealed class CorrectionTests
     [MemberData(nameof(Cases))]
     public void A_commit_to_a_running_cluster_is_corrected_by_the_next(string mistake, int size, string correction)
     {
-        var (wrong, right) = (Mistake.ByName[mistake], Scene.Desired(size).Spec);
+        var wrong = Mistake.ByName[mistake];
+        var right = Scene.Desired(size).Spec;
         var world = World(right, wrong);
         Assert.IsType<Decision<EtcdStep>.Converged>(world.Rest(Document("first", right)));
         var founded = world.Truth;
@@ -65,7 +66,8 @@ public sealed class CorrectionTests
     [MemberData(nameof(Cases))]
     public void The_first_commit_of_a_new_cluster_is_corrected_by_the_next(string mistake, int size, string correction)
     {
-        var (wrong, right) = (Mistake.ByName[mistake], Scene.Desired(size).Spec);
+        var wrong = Mistake.ByName[mistake];
+        var right = Scene.Desired(size).Spec;
         var world = World(right, wrong);
 
         world.Rest(Document("first", wrong.Change(right)));

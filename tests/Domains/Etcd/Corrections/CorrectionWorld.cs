@@ -134,7 +134,8 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
             return member;
         }
 
-        var (pod, heldUp) = (member.Pod, new EndpointLive.Unreachable(false) { CannotStart = true });
+        var pod = member.Pod;
+        var heldUp = new EndpointLive.Unreachable(false) { CannotStart = true };
         return effectOf(spec) switch
         {
             Corrections.Effect.OnNoNode when pod is not null => member with
@@ -186,11 +187,12 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ef
                 ),
             ],
         };
-        return seen.Members.Any(member => MemberHealth.Status(member) is { LinearizableRead: true }) || seen.Membership is null
-            ? EtcdModel.HasQuorum(Truth)
-                ? seen
-                : EtcdModel.Blind(seen)
-            : EtcdModel.Blind(seen);
+        if (seen.Members.Any(member => MemberHealth.Status(member) is { LinearizableRead: true }) || seen.Membership is null)
+        {
+            return EtcdModel.HasQuorum(Truth) ? seen : EtcdModel.Blind(seen);
+        }
+
+        return EtcdModel.Blind(seen);
     }
 
     private static bool Same(EtcdLive before, EtcdLive after) =>

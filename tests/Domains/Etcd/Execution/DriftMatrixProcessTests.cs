@@ -334,7 +334,8 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
         var before = drift.Looks.Length;
         await drift.UntilAsync(() => drift.Looks.Length >= before + 4, "four more looks", Token);
 
-        var (first, last) = (drift.Looks[before], drift.Looks[before + 3]);
+        var first = drift.Looks[before];
+        var last = drift.Looks[before + 3];
         Assert.Equal([], drift.World.Calls.Since(first.Kubernetes).Take(last.Kubernetes - first.Kubernetes));
         Assert.Equal(3 * 4, last.Etcd - first.Etcd);
     }
@@ -369,7 +370,8 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
 
     private async Task PatchAsync(string target, string patch)
     {
-        var (body, name) = (new V1Patch(patch, V1Patch.PatchType.StrategicMergePatch), target.Split('/')[1]);
+        var body = new V1Patch(patch, V1Patch.PatchType.StrategicMergePatch);
+        var name = target.Split('/')[1];
         await (
             target.Split('/')[0] switch
             {

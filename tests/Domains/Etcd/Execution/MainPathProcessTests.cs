@@ -54,7 +54,8 @@ public sealed class MainPathProcessTests
         // At rest no look costs a call to Kubernetes, and the calls to etcd are a few.
         var seen = passes.Count;
         await Eventually.TrueAsync(() => passes.Count >= seen + 6, "six more passes", Token);
-        var (first, last) = (counts.ElementAt(seen), counts.ElementAt(seen + 5));
+        var first = counts.ElementAt(seen);
+        var last = counts.ElementAt(seen + 5);
         Assert.Equal([], world.Calls.Since(first.Kubernetes).Take(last.Kubernetes - first.Kubernetes));
         Assert.Equal(5 * 4, last.Etcd - first.Etcd);
 

@@ -41,7 +41,8 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
         Assert.Contains("a later step stops them", Verdict(Mutants.HealthyFirst), StringComparison.Ordinal);
         Assert.Contains(FaultFindings.Never, Walk(3, 5, Version, Mutants.ForgetsItsIntent).Ends.Keys);
 
-        static string Verdict(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next) => FaultMessages.Summarize(Walk(3, 5, Version, next)).Verdict;
+        static string Verdict(Func<EtcdDesired, EtcdLive, Decision<EtcdStep>> next) =>
+            FaultMessages.Summarize(Walk(3, 5, Version, next)).Verdict;
     }
 
     [Fact]

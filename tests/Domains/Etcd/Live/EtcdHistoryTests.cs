@@ -1,6 +1,5 @@
 using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;

@@ -104,7 +104,8 @@ public sealed class EtcdRecordJsonTests
             }
         );
         string[] others = ["null", "-1", "2147483647", "1e99", "\"\"", "\"x\"", "{}", "[]", "[null]", "true"];
-        var (faults, records) = (0, 0);
+        var faults = 0;
+        var records = 0;
         foreach (var path in Paths(JsonNode.Parse(good)!["Record"]!, []))
         {
             foreach (var other in others)

@@ -123,7 +123,8 @@ public sealed class ForeignQuestionsTests : IDisposable
             (_, _) => Task.FromResult<IReadOnlySet<ulong>?>(null)
         );
         var own = new EtcdIdentity(new("certificate", "key"), "trust");
-        var (theirs, others) = (endpoints.ForCluster(new("etcd", "team-b", "payments")), endpoints.ForCluster(Scene.Orders));
+        var theirs = endpoints.ForCluster(new("etcd", "team-b", "payments"));
+        var others = endpoints.ForCluster(Scene.Orders);
 
         theirs.Identify(Victim, own);
         var connection = theirs.At(Victim);

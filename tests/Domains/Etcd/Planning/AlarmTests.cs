@@ -99,7 +99,9 @@ public sealed class AlarmTests
 
         Assert.Equal("corrupt", blocked.By.Rule);
         Assert.Contains("etcdctl member remove", blocked.By.Remediation, StringComparison.Ordinal);
-        var ready = EtcdReport.Create(Scene.Desired(size), live, blocked, note: null).Conditions.First(condition => condition.Type == "Ready");
+        var ready = EtcdReport
+            .Create(Scene.Desired(size), live, blocked, note: null)
+            .Conditions.First(condition => condition.Type == "Ready");
         Assert.Equal((false, "Corrupt"), (ready.Status, ready.Reason));
         Assert.Contains("a member that etcd does not name", ready.Message, StringComparison.Ordinal);
     }

@@ -218,7 +218,8 @@ public sealed class AskedSnapshotTests
     /// <summary>Three members, and a change of them that goes no further.</summary>
     private static (EtcdDesired Desired, EtcdLive Live) Busy(string what)
     {
-        var (running, newer) = (Scene.Running(3), Scene.Desired(3, version: "3.5.30"));
+        var running = Scene.Running(3);
+        var newer = Scene.Desired(3, version: "3.5.30");
         var waiting = Scene.Until(newer, running, live => live.Snapshot is not null);
         return what switch
         {

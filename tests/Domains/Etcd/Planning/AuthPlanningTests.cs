@@ -205,7 +205,8 @@ public sealed class AuthPlanningTests
     public void The_operator_stays_root_until_it_is_switched_off()
     {
         var live = AtRest(Everybody, Nothing);
-        var (was, certificates) = (live.Record!.Accepted!, live.Certificates!);
+        var was = live.Record!.Accepted!;
+        var certificates = live.Certificates!;
         var accepted = was with
         {
             BlobId = "given",

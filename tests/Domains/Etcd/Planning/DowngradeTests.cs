@@ -98,7 +98,8 @@ public sealed class DowngradeTests
 
         var steps = StepsTo(Older, live.With(2, m => m.Wiped()), out var end);
 
-        var (cancelled, added) = (steps.FindIndex(s => s is EtcdStep.CancelDowngrade), steps.FindIndex(s => s is EtcdStep.AddLearner));
+        var cancelled = steps.FindIndex(s => s is EtcdStep.CancelDowngrade);
+        var added = steps.FindIndex(s => s is EtcdStep.AddLearner);
         Assert.True(cancelled >= 0 && cancelled < added);
         Assert.All(Versions(end), version => Assert.Equal("3.5.33", version));
         var started = Scene.Until(Older, live.With(2, m => m.Wiped()), l => l.Members.Any(m => m is { Index: 3, Pod: not null }));

@@ -70,7 +70,8 @@ public sealed class HibernationTests
     [InlineData(true)]
     public void Members_that_fell_asleep_on_the_way_to_encrypted_addresses_or_back_find_each_other(bool isWayBack)
     {
-        var (plain, encrypted) = (Tls(Scene.Desired(3), null), Tls(Scene.Desired(3), new() { Clients = TlsMode.Allowed }));
+        var plain = Tls(Scene.Desired(3), null);
+        var encrypted = Tls(Scene.Desired(3), new() { Clients = TlsMode.Allowed });
         var (from, to) = isWayBack ? (encrypted, plain) : (plain, encrypted);
         var before = Until(from, Scene.Nothing with { Certificates = new() }, _ => false);
         var halfWay = Until(to, before, live => live is { Settled: true, Record.Intent: null } && Addresses(live).Distinct().Count() == 2);
@@ -136,7 +137,8 @@ public sealed class HibernationTests
     [InlineData(true)]
     public void Members_that_fall_asleep_after_a_way_back_wake_with_the_older_release(bool hasRun)
     {
-        var (older, newer) = (Scene.Desired(3, version: "3.6.17"), Scene.Desired(3, version: "3.7.4"));
+        var older = Scene.Desired(3, version: "3.6.17");
+        var newer = Scene.Desired(3, version: "3.7.4");
         var before = hasRun ? Scene.AtRest(newer, Scene.Nothing) : Scene.Accepting(newer, Scene.AtRest(older, Scene.Nothing));
 
         var asleep = SeenWalk.Until(older.Changed(spec => spec with { Hibernate = true }), before, Scene.Hashes);

@@ -94,7 +94,8 @@ public sealed class LossTests
                     return false;
                 }
             );
-            var (uid, next) = (live.Record!.Incarnation, live.Record.NextIndex);
+            var uid = live.Record!.Incarnation;
+            var next = live.Record.NextIndex;
             var gone = Gone(Tokens(live));
 
             var written = fromGit

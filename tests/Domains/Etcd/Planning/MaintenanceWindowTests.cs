@@ -60,7 +60,8 @@ public sealed class MaintenanceWindowTests
     [Fact]
     public void A_cluster_grows_while_its_restarts_wait()
     {
-        var (before, desired) = (Scene.AtRest(Scene.Desired(3), Scene.Running(3)), Scene.Desired(5, version: "3.5.34"));
+        var before = Scene.AtRest(Scene.Desired(3), Scene.Running(3));
+        var desired = Scene.Desired(5, version: "3.5.34");
 
         var waiting = WithoutDisruption(desired, before);
 

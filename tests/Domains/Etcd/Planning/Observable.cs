@@ -31,9 +31,18 @@ internal static class Observable
     {
         var keys = authority.Trusted.Split(',', StringSplitOptions.RemoveEmptyEntries);
         var bundled = authority.Bundle.Split(AuthorityLive.EndOfCertificate);
-        return bundled.Length != keys.Length + 1 || bundled[^1] != "" ? $"the certificates of {authority.Trusted} are '{authority.Bundle}'"
-            : authority.KeyId != "" && keys.FirstOrDefault() != authority.KeyId ? $"{authority.KeyId} signs, and is not trusted first"
-            : (authority.Leaving?.Split(',') ?? []).Except(keys).Any() ? $"the trust in {authority.Leaving} ends, and nobody has it"
+        if (bundled.Length != keys.Length + 1 || bundled[^1] != "")
+        {
+            return $"the certificates of {authority.Trusted} are '{authority.Bundle}'";
+        }
+
+        if (authority.KeyId != "" && keys.FirstOrDefault() != authority.KeyId)
+        {
+            return $"{authority.KeyId} signs, and is not trusted first";
+        }
+
+        return (authority.Leaving?.Split(',') ?? []).Except(keys).Any()
+            ? $"the trust in {authority.Leaving} ends, and nobody has it"
             : null;
     }
 }

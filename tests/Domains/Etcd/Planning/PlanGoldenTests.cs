@@ -53,7 +53,12 @@ public sealed class PlanGoldenTests
     private static EtcdAuth Users =>
         new(
             [new("billing", ["billing"]), new("client", ["root"])],
-            [new("billing", [new(PermissionType.ReadWrite, KeyRange.Below("/billing/")), new(PermissionType.Read, KeyRange.FromKey("/rates"))])]
+            [
+                new(
+                    "billing",
+                    [new(PermissionType.ReadWrite, KeyRange.Below("/billing/")), new(PermissionType.Read, KeyRange.FromKey("/rates"))]
+                ),
+            ]
         );
 
     private static EtcdAuth FewerUsers =>

@@ -100,7 +100,10 @@ public sealed partial class RestoreTests
     public void A_newer_document_corrects_what_keeps_the_first_members_data_from_being_restored(SnapshotState state)
     {
         var restoring = Scene.Until(Restoring(1), Scene.Nothing, live => live.Restore is not null);
-        var stuck = restoring with { Restore = restoring.Restore! with { State = state, WaitingReason = "no node fits", CannotStart = true } };
+        var stuck = restoring with
+        {
+            Restore = restoring.Restore! with { State = state, WaitingReason = "no node fits", CannotStart = true },
+        };
 
         var steps = Steps(Restoring(3), stuck, out var end);
 
@@ -212,7 +215,8 @@ public sealed partial class RestoreTests
     [InlineData("shop-snapshots")]
     public void What_is_approved_is_the_very_file(string? claim)
     {
-        var (desired, then) = (Restoring(3, new(claim, "snapshot-1.db")), new DateTimeOffset(2026, 12, 21, 3, 0, 0, TimeSpan.Zero));
+        var desired = Restoring(3, new(claim, "snapshot-1.db"));
+        var then = new DateTimeOffset(2026, 12, 21, 3, 0, 0, TimeSpan.Zero);
         var approved = desired with { Approvals = [Digest(Reason(desired, Holding(then)))] };
 
         var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(approved, Holding(then.AddDays(2)))).By;
@@ -503,7 +507,8 @@ public sealed partial class RestoreTests
     [Fact]
     public void Where_the_first_of_a_new_life_does_not_start_another_snapshot_is_taken_once_that_is_approved()
     {
-        var (lost, desired) = (WithoutMajority(Scene.Running(3)), Restoring(3, new(null, "snapshot-7.db")));
+        var lost = WithoutMajority(Scene.Running(3));
+        var desired = Restoring(3, new(null, "snapshot-7.db"));
         var approved = desired with { Approvals = [Digest(Reason(desired, lost))] };
         var started = Scene.Until(approved, lost, live => live.Members is [{ Index: 3, StatefulSet: not null }]);
         var silent = started.With(3, member => member.Silent(beyondGrace: true));
@@ -532,7 +537,8 @@ public sealed partial class RestoreTests
     [InlineData("3.5.16", "3.5.30", true)]
     public void A_new_life_takes_another_version_only_where_its_data_can(string was, string version, bool isTaken)
     {
-        var (lost, desired) = (WithoutMajority(Scene.Running(3, version: was)), Scene.Desired(3, version: version));
+        var lost = WithoutMajority(Scene.Running(3, version: was));
+        var desired = Scene.Desired(3, version: version);
         var approved = desired with { Approvals = [Digest(Reason(desired, lost))], NewIncarnation = "incarnation-2" };
 
         var founded = Scene.Until(approved, lost, live => live.Record is { Incarnation: "incarnation-2", ClusterId: not null });
@@ -584,7 +590,8 @@ public sealed partial class RestoreTests
     [InlineData("3.5.33")]
     public void A_way_on_takes_the_version_that_git_puts_back(string accepted)
     {
-        var (former, other) = (Scene.Desired(3, version: "3.6.17"), Scene.Desired(3, version: accepted));
+        var former = Scene.Desired(3, version: "3.6.17");
+        var other = Scene.Desired(3, version: accepted);
         var lost = WithoutMajority(Scene.Accepting(other, Scene.Running(3, version: "3.6.17")));
         var approved = other with { Approvals = [Digest(Reason(other, lost))], NewIncarnation = "incarnation-2" };
         var saved = Scene.Until(approved, lost, live => live.Record!.Successor is { From: not null });
@@ -631,7 +638,8 @@ public sealed partial class RestoreTests
     public void A_cluster_is_repaired_while_its_restore_waits_and_no_repair_lets_the_restore_in()
     {
         var (approved, waiting) = Restored(Backup, SnapshotState.Verified);
-        var (live, model) = (waiting.With(1, member => member.Wiped()), new EtcdModel(approved, Scene.Hashes));
+        var live = waiting.With(1, member => member.Wiped());
+        var model = new EtcdModel(approved, Scene.Hashes);
 
         for (var round = 0; round < 100; round++)
         {
@@ -735,7 +743,8 @@ public sealed partial class RestoreTests
     /// <summary>What is done until nothing is left to do.</summary>
     internal static List<EtcdStep> Steps(EtcdDesired desired, EtcdLive live, out EtcdLive end)
     {
-        var (steps, model) = (new List<EtcdStep>(), new EtcdModel(desired, Scene.Hashes));
+        var steps = new List<EtcdStep>();
+        var model = new EtcdModel(desired, Scene.Hashes);
         for (var round = 0; round < 500; round++)
         {
             var next = Scene.Next(desired, live) switch

@@ -158,7 +158,8 @@ public sealed class SnapshotFirstTests
     public void One_is_old_by_its_own_time_at_the_first_look_and_never_when_it_has_just_appeared()
     {
         var time = new FakeTimeProvider();
-        var (age, yesterday) = (new SnapshotAge(), time.GetUtcNow().AddDays(-1));
+        var age = new SnapshotAge();
+        var yesterday = time.GetUtcNow().AddDays(-1);
 
         Assert.True(age.IsOld(yesterday, time));
         Assert.False(age.IsOld(yesterday.AddMinutes(1), time));

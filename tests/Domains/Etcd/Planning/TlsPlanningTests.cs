@@ -112,7 +112,8 @@ public sealed class TlsPlanningTests
 
         var second = AtRest(Desired(3, new() { Rotate = "2", Overlap = time }), first);
 
-        var (before, authority) = (first.Certificates!.Authority!, second.Certificates!.Authority!);
+        var before = first.Certificates!.Authority!;
+        var authority = second.Certificates!.Authority!;
         Assert.NotEqual(before.KeyId, authority.KeyId);
         Assert.Equal(overlap is null ? $"{authority.KeyId},{before.Trusted}" : authority.KeyId, authority.Trusted);
         Assert.All(second.Certificates.Members.Values, one => Assert.Equal(authority.KeyId, one.Issuer));
@@ -124,7 +125,8 @@ public sealed class TlsPlanningTests
     [Fact]
     public void Members_with_ephemeral_storage_are_exchanged_under_another_authority()
     {
-        var (own, issuer) = (Ephemeral(new()), Ephemeral(new() { Issuer = "company-ca" }));
+        var own = Ephemeral(new());
+        var issuer = Ephemeral(new() { Issuer = "company-ca" });
         var live = AtRest(own, Nothing);
         var withoutKey = live with { Certificates = live.Certificates! with { Stored = null } };
 

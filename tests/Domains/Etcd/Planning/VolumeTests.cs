@@ -190,7 +190,8 @@ public sealed class VolumeTests
     [Fact]
     public void Volumes_that_no_voter_has_got_are_taken_back()
     {
-        var (ephemeral, persistent) = (Scene.Desired(3, ephemeral: true), Of("8Gi"));
+        var ephemeral = Scene.Desired(3, ephemeral: true);
+        var persistent = Of("8Gi");
         var before = Scene.AtRestAsRendered(ephemeral);
         var joining = Scene.Until(persistent, before, live => live.Members is [_, _, _, { Pod: not null }], EtcdHashes.Rendered);
         var pending = joining.With(

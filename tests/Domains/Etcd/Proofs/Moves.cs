@@ -224,7 +224,12 @@ internal static class Moves
     private static MemberLive OnNoNode(MemberLive member) =>
         SilentMember.Silence(member) with
         {
-            Pod = SilentMember.Silence(member).Pod! with { Phase = PodPhase.Pending, Node = null, NodeNotReadyReason = "no node takes its pod" },
+            Pod = SilentMember.Silence(member).Pod! with
+            {
+                Phase = PodPhase.Pending,
+                Node = null,
+                NodeNotReadyReason = "no node takes its pod",
+            },
         };
 
     /// <summary>Somebody enables a downgrade with etcdctl, or cancels one; null where etcd takes neither.</summary>
@@ -236,9 +241,13 @@ internal static class Moves
             return null;
         }
 
-        return statuses.Any(status => status.DowngradeTarget is not null) ? ("a downgrade is cancelled by hand", To(null))
-            : world.Running.All(runs => runs.FirstOfMinor == data)
-                ? ("a downgrade is enabled by hand", To(data with { Minor = data.Minor - 1 }))
+        if (statuses.Any(status => status.DowngradeTarget is not null))
+        {
+            return ("a downgrade is cancelled by hand", To(null));
+        }
+
+        return world.Running.All(runs => runs.FirstOfMinor == data)
+            ? ("a downgrade is enabled by hand", To(data with { Minor = data.Minor - 1 }))
             : null;
 
         World To(EtcdVersion? target) => world with { Truth = EtcdModel.GoBackTo(world.Truth, target), Wrong = world.Wrong + 1 };
@@ -251,11 +260,9 @@ internal static class Moves
     /// </summary>
     public static IEnumerable<(string What, World To)> Commits(World world, Scope scope)
     {
-        var (size, version, ephemeral) = (
-            world.Desired.Spec.Size,
-            world.Desired.Spec.Version.ToString(),
-            world.Desired.Spec.Storage is EtcdStorage.Ephemeral
-        );
+        var size = world.Desired.Spec.Size;
+        var version = world.Desired.Spec.Version.ToString();
+        var ephemeral = world.Desired.Spec.Storage is EtcdStorage.Ephemeral;
         if (world.Truth.Record is not { Accepted: var accepted } record || accepted != world.Desired.Source)
         {
             yield break;
@@ -478,11 +485,20 @@ internal static class Moves
     }
 
     /// <summary>Whoever is restarted finds the others again, unless the network is cut; and a new attempt has all its time.</summary>
-    private static IEnumerable<World> Connected(World after, EtcdStep step) =>
-        after.Connections == Connections.All ? [after]
-        : step is EtcdStep.UpdateMember ? [after, after with { Connections = Connections.All }]
-        : step is EtcdStep.WriteRecord ? [after with { Connections = Connections.Missing }]
-        : [after];
+    private static IEnumerable<World> Connected(World after, EtcdStep step)
+    {
+        if (after.Connections == Connections.All)
+        {
+            return [after];
+        }
+
+        if (step is EtcdStep.UpdateMember)
+        {
+            return [after, after with { Connections = Connections.All }];
+        }
+
+        return step is EtcdStep.WriteRecord ? [after with { Connections = Connections.Missing }] : [after];
+    }
 
     private static World Restarted(World world) =>
         world with

@@ -24,7 +24,8 @@ internal static class RunFacts
             var live = pass.Facts.Live;
             if (live.Record?.Incarnation is { } incarnation && incarnation != life)
             {
-                (life, reached) = (incarnation, null);
+                life = incarnation;
+                reached = null;
                 ids.Clear();
             }
 

@@ -75,7 +75,9 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
         var lost = RestoreTests.WithoutMajority(before);
         var digest = RestoreTests.Approval(Scene.Next(Scene.Desired(3), lost));
         var approved = Scene.Desired(3) with { Approvals = [digest], NewIncarnation = "incarnation-2" };
-        var (desired, live, model) = (approved, lost, new EtcdModel(approved, Scene.Hashes));
+        var desired = approved;
+        var live = lost;
+        var model = new EtcdModel(approved, Scene.Hashes);
         EtcdStep? late = null;
         for (var move = 0; move < Moves; move++)
         {

@@ -45,19 +45,33 @@ internal static class DayTruth
     }
 
     /// <summary>While the newest document cannot be used no cluster has converged, whatever the one before says.</summary>
-    private static ClusterPhase PhaseOf(SimulatedDay day, EtcdClusterDocument document) =>
-        document.Spec.Suspend ? ClusterPhase.Suspended
-        : day.Fault is not null ? ClusterPhase.Blocked
-        : ClusterPhase.Converged;
+    private static ClusterPhase PhaseOf(SimulatedDay day, EtcdClusterDocument document)
+    {
+        if (document.Spec.Suspend)
+        {
+            return ClusterPhase.Suspended;
+        }
+
+        return day.Fault is not null ? ClusterPhase.Blocked : ClusterPhase.Converged;
+    }
 
     private static string Said(ClusterReport report) =>
         $"{report.Phase}: {(report.Doing.Length > 0 ? report.Doing : report.Summary)}{(report.Remedy is { } remedy ? $". {remedy}" : "")}";
 
-    private static string? Deleted(SimulatedDay day, EtcdClusterDocument document) =>
-        day.Kubernetes.Pods.Any() ? "it is deleted, and pods of it are left"
-        : document.DeletesVolumes && day.Kubernetes.DataOf(0) is not null ? "its volumes were to be deleted"
-        : !document.DeletesVolumes ? Kept(day)
-        : null;
+    private static string? Deleted(SimulatedDay day, EtcdClusterDocument document)
+    {
+        if (day.Kubernetes.Pods.Any())
+        {
+            return "it is deleted, and pods of it are left";
+        }
+
+        if (document.DeletesVolumes && day.Kubernetes.DataOf(0) is not null)
+        {
+            return "its volumes were to be deleted";
+        }
+
+        return !document.DeletesVolumes ? Kept(day) : null;
+    }
 
     private static string? Asleep(SimulatedDay day) => day.Kubernetes.Pods.Any() ? "it sleeps, and pods of it are left" : Kept(day);
 
@@ -89,11 +103,18 @@ internal static class DayTruth
         }
 
         var behind = day.Kubernetes.Behind(day.Names.ClientService).ToList();
-        return behind.Count != spec.Size ? $"the clients' Service leads to {behind.Count} of {spec.Size} members"
-            : behind.Find(pod => pod.Spec.Containers[0].Image != spec.Image) is { } other
-                ? $"{other.Metadata.Name} runs {other.Spec.Containers[0].Image}"
-            : behind.Find(pod => !CanWrite(day, pod, spec.Tls?.Clients ?? TlsMode.Disabled)) is { } refusing
-                ? $"{refusing.Metadata.Name} takes no write of a client"
+        if (behind.Count != spec.Size)
+        {
+            return $"the clients' Service leads to {behind.Count} of {spec.Size} members";
+        }
+
+        if (behind.Find(pod => pod.Spec.Containers[0].Image != spec.Image) is { } other)
+        {
+            return $"{other.Metadata.Name} runs {other.Spec.Containers[0].Image}";
+        }
+
+        return behind.Find(pod => !CanWrite(day, pod, spec.Tls?.Clients ?? TlsMode.Disabled)) is { } refusing
+            ? $"{refusing.Metadata.Name} takes no write of a client"
             : day.Plan();
     }
 

@@ -106,7 +106,8 @@ internal static class Flaws
         if (request.RequestUri!.AbsolutePath.EndsWith(Eviction, StringComparison.Ordinal))
         {
             request.RequestUri = new(request.RequestUri, request.RequestUri.AbsolutePath[..^Eviction.Length]);
-            (request.Method, request.Content) = (HttpMethod.Delete, null);
+            request.Method = HttpMethod.Delete;
+            request.Content = null;
         }
     }
 

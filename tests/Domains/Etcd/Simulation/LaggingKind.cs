@@ -24,7 +24,9 @@ internal sealed class LaggingKind<T> : ILaggingKind, IObjectSource
 
     public LaggingKind(Store store, ResourceKind kind, TimeProvider time)
     {
-        (_kind, _time, _current) = (kind, time, time.GetTimestamp());
+        _kind = kind;
+        _time = time;
+        _current = time.GetTimestamp();
         Copy = new(
             kind.Kind,
             show =>

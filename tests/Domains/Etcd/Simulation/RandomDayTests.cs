@@ -17,7 +17,8 @@ public sealed class RandomDayTests(ITestOutputHelper output)
     public void Whatever_is_committed_can_be_taken_back()
     {
         LongTests.Only();
-        var (first, documents) = (TestSeed.Choose(), EtcdDocuments.Generator());
+        var first = TestSeed.Choose();
+        var documents = EtcdDocuments.Generator();
         var broken = new Dictionary<string, string>(StringComparer.Ordinal);
         for (var seed = first; seed < first + Runs && broken.Count < Shown; seed++)
         {

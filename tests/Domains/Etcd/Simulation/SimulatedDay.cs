@@ -83,7 +83,9 @@ internal sealed class SimulatedDay : SimulatedWorld
         _read = _reader.Read([new SourceFile(Path, BlobId(text), Encoding.UTF8.GetBytes(text))]);
         if (_read.Documents is [EtcdClusterDocument document])
         {
-            (Document, _noReasonToWrite, _lastChange) = (document, null, Time.GetTimestamp());
+            Document = document;
+            _noReasonToWrite = null;
+            _lastChange = Time.GetTimestamp();
         }
         else if (IsAtRest)
         {
@@ -111,7 +113,8 @@ internal sealed class SimulatedDay : SimulatedWorld
     /// <summary>Something has happened that the operator may answer.</summary>
     public void Happen(string what, Action happen)
     {
-        (_noReasonToWrite, _lastChange) = (null, Time.GetTimestamp());
+        _noReasonToWrite = null;
+        _lastChange = Time.GetTimestamp();
         Tell(what);
         happen();
     }
@@ -158,7 +161,8 @@ internal sealed class SimulatedDay : SimulatedWorld
             var news = $"  {report.Phase}: {(report.Doing.Length > 0 ? report.Doing : report.Summary)}";
             if (news != _news)
             {
-                (_news, _lastNews) = (news, Time.GetTimestamp());
+                _news = news;
+                _lastNews = Time.GetTimestamp();
                 Tell(news);
             }
 

@@ -44,8 +44,12 @@ internal sealed partial class SimulatedEtcd
             return;
         }
 
-        (_life, Auth, Acknowledged, Members) = (life, auth, null, []);
-        (_clusterMinor, _downgradeTo) = (null, null);
+        _life = life;
+        Auth = auth;
+        Acknowledged = null;
+        Members = [];
+        _clusterMinor = null;
+        _downgradeTo = null;
         _alarms.Clear();
         Full.Clear();
     }

@@ -58,7 +58,9 @@ internal sealed partial class SimulatedEtcd
         var term = votes.Max(voter => voter.Data.Term) + 1;
         foreach (var voter in votes)
         {
-            (voter.Data.Term, voter.Leads, voter.LeaderId) = (term, false, candidate.Data.Id);
+            voter.Data.Term = term;
+            voter.Leads = false;
+            voter.LeaderId = candidate.Data.Id;
         }
 
         candidate.Leads = true;
@@ -72,7 +74,8 @@ internal sealed partial class SimulatedEtcd
     /// <returns>Whether a majority has all of the leader's log.</returns>
     private bool Replicate(SimulatedMember leader)
     {
-        var (voters, have) = (0, new List<ulong>());
+        var voters = 0;
+        var have = new List<ulong>();
         foreach (var member in leader.Data.Members)
         {
             voters += member.IsLearner ? 0 : 1;
@@ -119,8 +122,11 @@ internal sealed partial class SimulatedEtcd
 
     private static void Follow(SimulatedMember member, SimulatedMember leader, bool whole)
     {
-        (member.Leads, member.LeaderId, member.Data.Term) = (false, leader.Data.Id, leader.Data.Term);
-        var (has, all) = (member.Data.Last?.IsIn(leader.Data.Last) is true ? member.Data.Last.Index : 0, leader.Data.Last!.Index);
+        member.Leads = false;
+        member.LeaderId = leader.Data.Id;
+        member.Data.Term = leader.Data.Term;
+        var has = member.Data.Last?.IsIn(leader.Data.Last) is true ? member.Data.Last.Index : 0;
+        var all = leader.Data.Last!.Index;
         member.Data.Last = whole || all - has <= Part ? leader.Data.Last : LogEntry.At(leader.Data.Last, has + ((all - has) / 2));
         if (member.Data.Committed?.IsIn(member.Data.Last) is not true && member.Data.Committed is not null)
         {

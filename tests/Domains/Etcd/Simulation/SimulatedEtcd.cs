@@ -339,12 +339,19 @@ internal sealed partial class SimulatedEtcd(Random random)
     }
 
     /// <summary>The leader that a member follows, if each hears the other.</summary>
-    public SimulatedMember? LeaderOf(SimulatedMember member) =>
-        member.IsStopped ? null
-        : member.Leads ? member
-        : _running.Values.FirstOrDefault(one =>
-            one.Leads && one.Data.Id == member.LeaderId && one.Data.Term == member.Data.Term && Hear(one, member)
-        );
+    public SimulatedMember? LeaderOf(SimulatedMember member)
+    {
+        if (member.IsStopped)
+        {
+            return null;
+        }
+
+        return member.Leads
+            ? member
+            : _running.Values.FirstOrDefault(one =>
+                one.Leads && one.Data.Id == member.LeaderId && one.Data.Term == member.Data.Term && Hear(one, member)
+            );
+    }
 
     /// <summary>The leader of the history that has all that was acknowledged, with a majority behind it.</summary>
     public SimulatedMember? Serving => _running.Values.FirstOrDefault(one => one.Leads && Continues(one.Data.Last) && Confirms(one));

@@ -62,7 +62,8 @@ internal sealed class SimulatedFaults(Simulation run, bool betweenReleases = fal
             return;
         }
 
-        var (index, node) = (member.Index, SimulatedKubernetes.NodeNames[run.Random.Next(3)]);
+        var index = member.Index;
+        var node = SimulatedKubernetes.NodeNames[run.Random.Next(3)];
         var drawn = betweenReleases && run.Random.Next(3) == 0 ? 24 + (4 * run.Random.Next(2)) : run.Random.Next(29);
         switch (drawn)
         {

@@ -54,7 +54,10 @@ internal sealed partial class SimulatedKubernetes
 
     public SimulatedKubernetes(Random random, TimeProvider time, SimulatedEtcd etcd, EtcdNames names)
     {
-        (_random, _time, _etcd, _names) = (random, time, etcd, names);
+        _random = random;
+        _time = time;
+        _etcd = etcd;
+        _names = names;
         Store = new(historyLimit: 5_000, watchBuffer: 5_000);
         (_writes, _deletions) = (new(Store, time), new(Store, time));
         FirstObjects.Create(Store, time);
@@ -441,10 +444,12 @@ internal sealed partial class SimulatedKubernetes
             boot[EtcdBoot.InitialClusterKey],
             boot[EtcdBoot.TokenKey]
         );
-        (volume.Data, container.Runs) = (data, exited is null);
+        volume.Data = data;
+        container.Runs = exited is null;
         if (exited is not null)
         {
-            (container.Ended, container.Message) = (Now, exited);
+            container.Ended = Now;
+            container.Message = exited;
         }
     }
 
@@ -452,9 +457,12 @@ internal sealed partial class SimulatedKubernetes
     {
         var isOwn = pod.Spec.Volumes?.Any(volume => volume is { Name: "data", EmptyDir: not null }) == true;
         var holder = isOwn ? pod.Metadata.Uid : Store.Get(Claims, Namespace, _names.Claim(index))?.Uid;
-        return holder is null ? null
-            : _volumes.TryGetValue(holder, out var volume) ? volume
-            : _volumes[holder] = new(pod.Spec.NodeName);
+        if (holder is null)
+        {
+            return null;
+        }
+
+        return _volumes.TryGetValue(holder, out var volume) ? volume : _volumes[holder] = new(pod.Spec.NodeName);
     }
 
     private static V1PodStatus StatusOf(Container container, bool ready)

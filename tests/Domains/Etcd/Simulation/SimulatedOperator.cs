@@ -41,7 +41,8 @@ internal sealed class SimulatedOperator : IDisposable
         Flaw flaw
     )
     {
-        (_time, _flaw) = (time, flaw);
+        _time = time;
+        _flaw = flaw;
         _view = new(store, time, flaw.MaxAge);
         var view = _view.Kubernetes;
         var seen = new EtcdEndpoints(open, (url, _) => Task.FromResult(activePeers(url)));

@@ -40,7 +40,8 @@ internal sealed class SimulatedProcess : IDisposable
         _view = new(kubernetes.Store, time, MaxAge, secrets);
         _connection = ApiConnection.Open(new KubernetesClientConfiguration { Host = "http://simulated" }, MaxAge, time, api);
         _endpoints = new(open, (url, _) => Task.FromResult(activePeers(url)));
-        var (client, view) = (_connection.Client, _view.Kubernetes);
+        var client = _connection.Client;
+        var view = _view.Kubernetes;
         var services = new DomainServices(
             client,
             new KubernetesCache(_connection, new("default"), new(), time, NullLoggerFactory.Instance),

@@ -24,7 +24,8 @@ internal static class SimulationRun
             run.Advance();
         }
 
-        var (faults, person) = (new SimulatedFaults(run, betweenReleases: from is not null), new SimulatedPerson(run));
+        var faults = new SimulatedFaults(run, betweenReleases: from is not null);
+        var person = new SimulatedPerson(run);
         for (var round = 0; round < disturbed && run.Broken is null; round++)
         {
             faults.Advance();

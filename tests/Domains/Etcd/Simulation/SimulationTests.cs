@@ -15,9 +15,11 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact]
     public void No_acknowledged_write_is_lost_whatever_the_operator_is_told()
     {
-        var (seed, runs) = (TestSeed.Choose(), LongTests.Chosen ? 2000 : 20);
+        var seed = TestSeed.Choose();
+        var runs = LongTests.Chosen ? 2000 : 20;
         output.WriteLine($"runs: {runs}");
-        var (writes, steps) = (0L, 0L);
+        var writes = 0L;
+        var steps = 0L;
         var broken = new List<string>();
         for (var run = 0; run < runs && broken.Count < 3; run++)
         {
@@ -29,7 +31,8 @@ public sealed class SimulationTests(ITestOutputHelper output)
                 output.WriteLine(broken[^1]);
             }
 
-            (writes, steps) = (writes + end.Writes, steps + end.Steps);
+            writes = writes + end.Writes;
+            steps = steps + end.Steps;
         }
 
         Assert.True(broken.Count == 0, string.Join("\n\n", broken));
@@ -43,8 +46,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
     [Fact]
     public void Clusters_go_back_a_release_and_on_again_whatever_goes_wrong()
     {
-        var (seed, runs) = (TestSeed.Choose(), LongTests.Chosen ? 500 : 3);
-        var (run, downgrades) = (0, 0);
+        var seed = TestSeed.Choose();
+        var runs = LongTests.Chosen ? 500 : 3;
+        var run = 0;
+        var downgrades = 0;
 
         // Chance decides whether a run has a way back that ends, and without one nothing was tried.
         for (; run < runs || (downgrades == 0 && run < 10 * runs); run++)

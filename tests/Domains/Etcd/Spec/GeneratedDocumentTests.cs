@@ -63,11 +63,19 @@ public sealed partial class GeneratedDocumentTests
                     return null;
                 }
 
-                var (desired, reordered) = (Desired(document), Desired(Generator.Accept(Reversed(root).AsObject())!));
-                return EtcdRendering.DesiredHash(desired, 0) != EtcdRendering.DesiredHash(reordered, 0) ? "members would be restarted"
-                    : Objects(desired).Zip(Objects(reordered)).All(pair => JsonNode.DeepEquals(Meaning(pair.First), Meaning(pair.Second)))
-                        ? null
-                    : "other objects are rendered";
+                var desired = Desired(document);
+                var reordered = Desired(Generator.Accept(Reversed(root).AsObject())!);
+                if (EtcdRendering.DesiredHash(desired, 0) != EtcdRendering.DesiredHash(reordered, 0))
+                {
+                    return "members would be restarted";
+                }
+
+                if (Objects(desired).Zip(Objects(reordered)).All(pair => JsonNode.DeepEquals(Meaning(pair.First), Meaning(pair.Second))))
+                {
+                    return null;
+                }
+
+                return "other objects are rendered";
             }
         );
 

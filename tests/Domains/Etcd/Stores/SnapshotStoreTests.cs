@@ -153,7 +153,8 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     public async Task A_store_with_an_authority_of_its_own_is_trusted_by_that_alone()
     {
         var now = TimeProvider.System.GetUtcNow();
-        var (own, other) = (CertificateAuthority.Create("own", now), CertificateAuthority.Create("other", now));
+        var own = CertificateAuthority.Create("own", now);
+        var other = CertificateAuthority.Create("other", now);
         var leaf = CertificateAuthority.Issue(own, new("", ["127.0.0.1"]), TimeSpan.FromDays(1), now);
         using var certificate = X509Certificate2.CreateFromPem(leaf.Certificate, leaf.Key);
         await using var server = await ObjectServer.StartAsync(
@@ -178,7 +179,8 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     [InlineData("cut while it reads")]
     public async Task What_fails_once_is_done_again(string fault)
     {
-        var (disturbed, content) = (new HashSet<string>(), RandomNumberGenerator.GetBytes(40_000_000));
+        var disturbed = new HashSet<string>();
+        var content = RandomNumberGenerator.GetBytes(40_000_000);
         await using var server = await ObjectServer.StartAsync(
             new(Path.Combine(_root, "store"), "me", "secret") { Disturb = FailOnceAsync },
             Token
@@ -193,7 +195,8 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
 
         async Task<bool> FailOnceAsync(HttpContext context)
         {
-            var (request, answer) = (context.Request, context.Response);
+            var request = context.Request;
+            var answer = context.Response;
             var isMeant = fault switch
             {
                 "cut while it sends" => request.Method == "PUT",

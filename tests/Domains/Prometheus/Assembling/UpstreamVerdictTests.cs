@@ -50,7 +50,8 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
             "no folder of cases: SELECT_DIR names none, and there is no shared/select-0.93 around the checkout"
         );
         using var promtool = new PromtoolCheck(Path.Combine(Binaries.Folder, "prometheus"));
-        var (cases, same) = (0, 0);
+        var cases = 0;
+        var same = 0;
         foreach (var file in Directory.GetFiles(Folder!, "*-*.json").Order(StringComparer.Ordinal))
         {
             using var document = JsonDocument.Parse(await File.ReadAllBytesAsync(file, TestContext.Current.CancellationToken));
@@ -75,8 +76,10 @@ public sealed class UpstreamVerdictTests(ITestOutputHelper output)
     /// <summary>Why it is left out; null where it is taken.</summary>
     private static async Task<string?> JudgeAsync(JsonElement root, PromtoolCheck promtool)
     {
-        var (kind, item) = (root.GetProperty("kind").GetString(), root.GetProperty("object"));
-        var (space, name) = (Metadata(item, "namespace"), Metadata(item, "name"));
+        var kind = root.GetProperty("kind").GetString();
+        var item = root.GetProperty("object");
+        var space = Metadata(item, "namespace");
+        var name = Metadata(item, "name");
         var monitors = MonitorObject.None.Add($"{space}/{name}", new(space, name, new(item.GetProperty("spec").Clone())));
         var input = new RenderingInput
         {

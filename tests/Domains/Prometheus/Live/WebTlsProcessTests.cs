@@ -29,7 +29,9 @@ public sealed class WebTlsProcessTests
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         var folder = Directory.CreateTempSubdirectory("prometheus-test-").FullName;
-        var (port, first, second) = (LoopbackPorts.Free(), Pair(), Pair());
+        var port = LoopbackPorts.Free();
+        var first = Pair();
+        var second = Pair();
         await PutAsync(first);
         await File.WriteAllTextAsync(Path.Combine(folder, "prometheus.yaml"), "global: {}\n", cancellationToken);
         var web = PrometheusServer

@@ -59,10 +59,8 @@ public sealed class EditedFilesTests
         var desired = Desired("ruleSelector: {}");
         var files = (await Nothing(desired).SeenByAsync(desired)).Rendered.Files!;
 
-        var (first, again) = (
-            PrometheusRendering.Configuration(desired, files, 0),
-            PrometheusRendering.Configuration(desired, files, 0, "1a2b")
-        );
+        var first = PrometheusRendering.Configuration(desired, files, 0);
+        var again = PrometheusRendering.Configuration(desired, files, 0, "1a2b");
         Assert.Equal("- /etc/prometheus/rules/gitops-operator-generation-1a2b/*.yaml", Added(Text(first), Text(again)).Trim());
         Assert.DoesNotContain(PrometheusLimits.GenerationAnnotation, first.Metadata.Annotations.Keys);
         Assert.Equal("1a2b", again.Metadata.Annotations[PrometheusLimits.GenerationAnnotation]);

@@ -49,7 +49,8 @@ public sealed class PrometheusAgentTests
     [Fact]
     public async Task Nobody_waits_for_the_agent_of_a_node_that_is_silent_and_it_gets_what_it_has_missed()
     {
-        var (before, after) = (Agents(OnEachNode), Agents($"{OnEachNode}\nlogLevel: debug\nexternalLabels: {{site: north}}"));
+        var before = Agents(OnEachNode);
+        var after = Agents($"{OnEachNode}\nlogLevel: debug\nexternalLabels: {{site: north}}");
         var live = await RunningAsync(before);
         live = PrometheusModel.With(live, 0, shard => shard with { Set = shard.Set! with { Replicas = 3 } });
         (live, _) = Walk(before, live);
@@ -70,7 +71,8 @@ public sealed class PrometheusAgentTests
     [Fact]
     public async Task A_plan_for_agents_on_thousands_of_nodes_counts_them_all()
     {
-        var (before, after) = (Agents(OnEachNode), Agents($"{OnEachNode}\nlogLevel: debug"));
+        var before = Agents(OnEachNode);
+        var after = Agents($"{OnEachNode}\nlogLevel: debug");
         var live = await RunningAsync(before);
         live = PrometheusModel.With(live, 0, shard => shard with { Set = shard.Set! with { Replicas = 2_000 } });
         (live, _) = Walk(before, live);
@@ -85,7 +87,8 @@ public sealed class PrometheusAgentTests
     [Fact]
     public async Task One_more_node_than_at_the_review_holds_nothing_back()
     {
-        var (before, after) = (Agents(OnEachNode), Agents($"{OnEachNode}\nlogLevel: debug"));
+        var before = Agents(OnEachNode);
+        var after = Agents($"{OnEachNode}\nlogLevel: debug");
         var live = await RunningAsync(before);
         var reviewed = PlanReview.Summarize(PrometheusForecast.Unfold(after, await live.SeenByAsync(after), Hashes), "pull request 7");
         var larger = PrometheusModel.With(live, 0, shard => shard with { Set = shard.Set! with { Replicas = 3 } });
@@ -110,7 +113,8 @@ public sealed class PrometheusAgentTests
     public async Task A_configuration_names_its_digest_without_rule_files_and_so_does_what_is_written_again()
     {
         var files = (await RunningAsync(Three)).Confirmed!;
-        var (text, digest) = (files.Shards[0].Text, files.Shards[0].Digest);
+        var text = files.Shards[0].Text;
+        var digest = files.Shards[0].Digest;
 
         Assert.DoesNotContain("rule_files", text, StringComparison.Ordinal);
         Assert.Contains(

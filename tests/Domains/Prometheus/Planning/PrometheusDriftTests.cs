@@ -55,7 +55,8 @@ public sealed class PrometheusDriftTests
     [InlineData(2)]
     public async Task In_mode_report_files_that_were_never_confirmed_are_taken_back(int stepsDone)
     {
-        var (before, faster) = (Reporting(Desired()), Reporting(Desired("scrapeInterval: 10s")));
+        var before = Reporting(Desired());
+        var faster = Reporting(Desired("scrapeInterval: 10s"));
         var live = await (await RunningAsync(before)).SeenByAsync(faster);
         for (var step = 0; step < stepsDone; step++)
         {

@@ -14,7 +14,8 @@ public sealed class PrometheusLocalTests
     [Fact]
     public async Task Nobody_tells_them_to_reload_and_nobody_says_that_they_did()
     {
-        var (before, after) = (Desired(Local), Desired($"{Local}\nserviceMonitorSelector: {{}}"));
+        var before = Desired(Local);
+        var after = Desired($"{Local}\nserviceMonitorSelector: {{}}");
         var live = await (await RunningAsync(before)).SeenByAsync(after);
 
         var (end, steps) = Walk(after, live);

@@ -18,7 +18,8 @@ public sealed class PrometheusWebTests
     [Fact]
     public async Task The_replicas_are_restarted_one_after_the_other_and_who_asks_them_is_told_to_follow()
     {
-        var (before, after) = (Desired(), Desired(Encrypted));
+        var before = Desired();
+        var after = Desired(Encrypted);
         var live = Answering(await RunningAsync(before), before);
 
         var (_, steps) = Walk(after, await live.SeenByAsync(after));

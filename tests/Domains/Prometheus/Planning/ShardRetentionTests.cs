@@ -21,7 +21,10 @@ public sealed class ShardRetentionTests
     [InlineData("shardRetentionPolicy: {whenScaled: Retain}\nretention: \"\"\nretentionSize: 5GB", null)]
     [InlineData(Retain, 3)]
     public void Pods_are_kept_as_long_as_prometheus_operator_would_or_for_ever_where_nothing_is_said(string policy, int? days) =>
-        Assert.Equal(days is { } some ? TimeSpan.FromDays(some) : null, ShardRetention.FromSpec(Desired($"{Selecting}\n{policy}").Spec).Period);
+        Assert.Equal(
+            days is { } some ? TimeSpan.FromDays(some) : null,
+            ShardRetention.FromSpec(Desired($"{Selecting}\n{policy}").Spec).Period
+        );
 
     [Fact]
     public async Task Pods_of_a_removed_shard_end_after_all_others_have_its_targets_and_volumes_stay()

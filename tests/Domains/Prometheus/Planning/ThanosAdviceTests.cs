@@ -13,7 +13,8 @@ public sealed class ThanosAdviceTests
     [Fact]
     public async Task Whoever_begins_to_upload_is_told_that_nothing_is_compacted_and_each_replica_is_restarted()
     {
-        var (before, after) = (Desired(), Desired(Uploading));
+        var before = Desired();
+        var after = Desired(Uploading);
         var live = await RunningAsync(before);
 
         Assert.Contains(Warnings(after, live), line => line.StartsWith("Prometheus compacts no more", StringComparison.Ordinal));

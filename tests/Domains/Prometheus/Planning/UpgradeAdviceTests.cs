@@ -94,7 +94,8 @@ public sealed class UpgradeAdviceTests
 
     private static async Task<ImmutableArray<string>> AdviceAsync(string from, string to, string documents = Documents)
     {
-        var (before, after) = (Desired(from, documents), Desired(to, documents));
+        var before = Desired(from, documents);
+        var after = Desired(to, documents);
         var plan = PrometheusForecast.Unfold(after, await (await RunningAsync(before)).SeenByAsync(after));
         return [.. plan.Warnings.Where(line => !line.Contains("promtool", StringComparison.Ordinal))];
     }

@@ -114,7 +114,8 @@ internal sealed class PrometheusWish : ServerWish
                 (Set: PrometheusRendering.StatefulSetHash(desired, shard), Template: PrometheusRendering.TemplateHash(desired, shard))
             )
             .ToArray();
-        var (service, reached) = (PrometheusRendering.ServiceHash(desired, there: null), PrometheusRendering.DesiredHash(desired));
+        var service = PrometheusRendering.ServiceHash(desired, there: null);
+        var reached = PrometheusRendering.DesiredHash(desired);
         return new(
             (_, _) => service,
             (_, shard) => hashes[shard].Set,

@@ -20,7 +20,8 @@ internal static class OwnCase
         var state = new DocumentReader(MonitoringKind.All).Read([new("input.yaml", name, content)]);
         Assert.Empty(state.Findings);
         var whole = Assert.IsType<PrometheusDocument>(Assert.Single(state.Documents));
-        var (prometheus, others) = (whole.Prometheus, whole.Objects);
+        var prometheus = whole.Prometheus;
+        var others = whole.Objects;
         Assert.All(others, document => Assert.True(MonitorSelection.Evaluate(prometheus, document, namespaceLabels: null).IsSelected));
         return SelectedObjects.InputOf(prometheus, others) with
         {

@@ -178,7 +178,8 @@ public sealed class PodFieldsTests
     [Fact]
     public void The_port_of_a_sidecar_stays_on_the_Service_that_a_namespace_shares()
     {
-        var (plain, uploading) = (Desired(), Desired("thanos: {}"));
+        var plain = Desired();
+        var uploading = Desired("thanos: {}");
         var service = PrometheusRendering.GoverningService(uploading, there: null);
 
         Assert.Equal(["web", "grpc"], service.Spec.Ports.Select(port => port.Name));
@@ -192,7 +193,9 @@ public sealed class PodFieldsTests
     [Fact]
     public void The_shared_Service_names_the_port_by_its_number_only_where_pods_call_it_otherwise()
     {
-        var (plain, renamed, uploading) = (Desired(), Desired("portName: http-web"), Desired("thanos: {}"));
+        var plain = Desired();
+        var renamed = Desired("portName: http-web");
+        var uploading = Desired("thanos: {}");
         Assert.Equal("6e3835d816a7963a", PrometheusRendering.ServiceHash(plain, there: null));
         Assert.Equal("web", PrometheusRendering.GoverningService(plain, there: null).Spec.Ports[0].TargetPort);
 

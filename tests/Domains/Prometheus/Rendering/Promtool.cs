@@ -34,12 +34,15 @@ internal static class Promtool
     public static async Task<string?> CheckAsync(PrometheusVersion version, string file, bool isAgent, CancellationToken cancellationToken)
     {
         var (exitCode, said) = await RunAsync(version, [file], isAgent, cancellationToken);
-        return exitCode == 0
-            ? null
-            : string.Join(
-                ' ',
-                said.Replace(file, "FILE", StringComparison.Ordinal).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
-            );
+        if (exitCode == 0)
+        {
+            return null;
+        }
+
+        return string.Join(
+            ' ',
+            said.Replace(file, "FILE", StringComparison.Ordinal).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)
+        );
     }
 
     /// <summary>Those of many files that are accepted: a start of promtool takes longer than to read one.</summary>

@@ -79,7 +79,8 @@ public sealed partial class PromtoolTests(ITestOutputHelper output)
                 }
             }
 
-            var (refused, excused) = (0, 0);
+            var refused = 0;
+            var excused = 0;
             foreach (var (name, input, file) in files.Where(item => !accepted.Contains(item.File)))
             {
                 if (await RefusalAsync(input, file, cancellationToken) is { } words)

@@ -27,7 +27,8 @@ internal static class UpstreamCase
     {
         using var document = JsonDocument.Parse(File.ReadAllBytes(file));
         var root = document.RootElement;
-        var (prometheus, options) = (root.GetProperty("prometheus"), root.GetProperty("options"));
+        var prometheus = root.GetProperty("prometheus");
+        var options = root.GetProperty("options");
         return new()
         {
             Namespace = Metadata(prometheus, "namespace"),

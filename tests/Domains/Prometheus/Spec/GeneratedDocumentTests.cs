@@ -53,14 +53,15 @@ public sealed class GeneratedDocumentTests
             document =>
             {
                 var turned = generator.Accept(Turned(document.Root!).AsObject());
-                var (first, second, other) = (
-                    Text(Desired(document)),
-                    Text(Desired(document)),
-                    turned is null ? "a refused document" : Text(Desired(turned))
-                );
-                return first != second ? "Rendered twice it differs"
-                    : first != other ? $"{first}\nbecomes\n{other}"
-                    : null;
+                var first = Text(Desired(document));
+                var second = Text(Desired(document));
+                var other = turned is null ? "a refused document" : Text(Desired(turned));
+                if (first != second)
+                {
+                    return "Rendered twice it differs";
+                }
+
+                return first != other ? $"{first}\nbecomes\n{other}" : null;
             }
         );
     }
@@ -78,7 +79,8 @@ public sealed class GeneratedDocumentTests
                 var secret = PrometheusRendering.Confirmed(desired, new() { Cluster = desired.Cluster });
                 var followed = FollowedDocument.Read(secret, desired.Cluster, desired.Owner)!;
                 var read = Desired(PrometheusDomain.DocumentOf(desired.Cluster, followed));
-                var (fromGit, fromKubernetes) = (Text(desired), Text(read));
+                var fromGit = Text(desired);
+                var fromKubernetes = Text(read);
                 return FaultOf(secret) ?? (fromGit == fromKubernetes ? null : $"{fromGit}\nbecomes\n{fromKubernetes}");
             }
         );

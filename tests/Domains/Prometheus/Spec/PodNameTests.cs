@@ -88,7 +88,10 @@ public sealed class PodNameTests
         Assert.Equal("rulefiles-10", names.RuleVolume(10));
         Assert.All(Enumerable.Range(0, 200), index => Assert.True(names.IsRuleVolume(names.RuleVolume(index))));
         var desired = Desired("") with { Layout = new(RuleMaps: 12, JobSecrets: 0) };
-        Assert.Equal(12, PrometheusLayout.FromPod(PrometheusRendering.StatefulSet(desired, 0, 1).Spec.Template.Spec, desired.Names).RuleMaps);
+        Assert.Equal(
+            12,
+            PrometheusLayout.FromPod(PrometheusRendering.StatefulSet(desired, 0, 1).Spec.Template.Spec, desired.Names).RuleMaps
+        );
     }
 
     /// <summary>Whoever asks for a second shard does not stop a Prometheus that had the name before.</summary>

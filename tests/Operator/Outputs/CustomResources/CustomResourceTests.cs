@@ -187,7 +187,8 @@ public sealed class CustomResourceTests
         await OperatorWorld.UntilAsync(
             () =>
                 Task.FromResult(
-                    OperatorWorld.State(host).Clusters.ListByRepository("platform").Single() is { Revision: var taken, Desired: "5 members of 3.5.16" }
+                    OperatorWorld.State(host).Clusters.ListByRepository("platform").Single()
+                        is { Revision: var taken, Desired: "5 members of 3.5.16" }
                         && taken == world.Head
                 ),
             "the commit is taken over"

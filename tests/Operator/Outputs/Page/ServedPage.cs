@@ -22,7 +22,8 @@ internal sealed class ServedPage : IAsyncDisposable
 
     private ServedPage(PageRoutes routes, HttpServer server)
     {
-        (_routes, _server) = (routes, server);
+        _routes = routes;
+        _server = server;
         _client = new() { BaseAddress = server.Address };
     }
 

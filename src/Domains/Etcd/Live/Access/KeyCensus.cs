@@ -66,14 +66,19 @@ internal sealed class KeyCensus(EtcdEndpoint endpoint, KV.KVClient keys)
             end += length + 1;
         }
 
-        return end > 1 ? key[..end]
-            : key.IndexOfAny(OtherSeparators) is > 0 and var separator ? key[..(separator + 1)]
-            : key;
+        if (end > 1)
+        {
+            return key[..end];
+        }
+
+        return key.IndexOfAny(OtherSeparators) is > 0 and var separator ? key[..(separator + 1)] : key;
     }
 
     private Task<RangeResponse> RangeAsync(byte[] from, byte[] end, RangeRequest range, CancellationToken cancellationToken)
     {
-        (range.Key, range.RangeEnd, range.Serializable) = (ByteString.CopyFrom(from), ByteString.CopyFrom(end), true);
+        range.Key = ByteString.CopyFrom(from);
+        range.RangeEnd = ByteString.CopyFrom(end);
+        range.Serializable = true;
         return endpoint.CallAsync("Range", token => keys.RangeAsync(range, new CallOptions(cancellationToken: token)), cancellationToken);
     }
 }

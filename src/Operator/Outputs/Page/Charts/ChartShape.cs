@@ -31,7 +31,8 @@ internal static class ChartShape
             }
 
             // What was measured once is a dot: a line from a point to itself, with round ends.
-            var (x, y) = (X(i, series.Values.Length), Y(value, least, most));
+            var x = X(i, series.Values.Length);
+            var y = Y(value, least, most);
             path.Append(CultureInfo.InvariantCulture, $"{(isOn ? "L" : $"M{x} {y}L")}{x} {y}");
             isOn = true;
         }

@@ -61,7 +61,8 @@ internal sealed class FigureHistory
                     }
 
                     ring.Set(_count, (float)value);
-                    (ring.Limit, ring.Text) = (limit, text);
+                    ring.Limit = limit;
+                    ring.Text = text;
                 }
             }
 
