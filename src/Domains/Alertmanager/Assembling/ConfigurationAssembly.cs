@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Servers.Spec;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
@@ -83,7 +84,7 @@ internal sealed class ConfigurationAssembly(
             return null;
         }
 
-        var former = document with { Spec = spec };
+        var former = document with { Spec = Selectors.CopyFromGit(spec, document.Spec, ["alertmanagerConfig"]) };
         return await RenderAsync(former, OldestRelease(former, live), live, @base, cancellationToken);
     }
 

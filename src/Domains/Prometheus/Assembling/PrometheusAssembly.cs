@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Servers.Spec;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
@@ -101,7 +102,8 @@ public sealed class PrometheusAssembly(
             return null;
         }
 
-        var spec = RunningSpec.Find(own.Spec, live) ?? own.Spec;
+        var former = Selectors.CopyFromGit(own.Spec, document.Prometheus.Spec, MonitorSelection.Prefixes);
+        var spec = RunningSpec.Find(former, live) ?? former;
         var rendered = await _files.RenderAsync(WithSpec(document, spec), confirmed.Shards.Length, live, own, cancellationToken);
         var mounted = PrometheusLayout.Mounted(live);
         return rendered.Files is { } files && files.Jobs.Length <= mounted.JobSecrets

@@ -15,6 +15,9 @@ public static class MonitorSelection
 {
     private static readonly string[] TlsFiles = ["caFile", "certFile", "keyFile"];
 
+    /// <summary>What the names of the selectors begin with, one for each kind.</summary>
+    public static IEnumerable<string> Prefixes => MonitoringKind.InCluster.Select(kind => Prefix(kind.Name));
+
     /// <param name="namespaceLabels">
     /// The labels of the object's namespace; null where only those are known that every namespace has.
     /// </param>

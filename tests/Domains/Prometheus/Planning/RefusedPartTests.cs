@@ -84,6 +84,32 @@ public sealed class RefusedPartTests
         Assert.Null(live.Rejected);
     }
 
+    /// <summary>As when a Helm release is renamed.</summary>
+    [Fact]
+    public async Task A_refused_field_drops_nothing_whose_labels_change_with_the_selectors()
+    {
+        var before = Team(Usual, "", "", release: "a");
+        var live = await FollowAsync(before, Nothing(before));
+
+        var end = await FollowAsync(Team($"externalLabels: {{a: {Refused}}}", "", "rule-a monitor-a", release: "b"), live, Rejected);
+
+        AssertAtWork(end, "", "rule-a monitor-a");
+    }
+
+    [Fact]
+    public async Task A_wider_selector_brings_in_all_but_the_refused_monitor()
+    {
+        var before = Team(Usual, "", "", release: "a");
+        before = before with { Document = before.Document with { Objects = Team(Usual, "", "").Document.Objects } };
+        var live = await FollowAsync(before, Nothing(before));
+
+        var end = await FollowAsync(Team(Usual, "monitor-b", ""), live);
+
+        Assert.Contains("old-monitor-a", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
+        Assert.Contains("old-monitor-c", end.Confirmed.Shards[0].Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("old-monitor-b", end.Confirmed.Shards[0].Text, StringComparison.Ordinal);
+    }
+
     /// <summary>The refused monitor has another job with each of the two documents.</summary>
     [Fact]
     public async Task A_refused_monitor_keeps_no_change_of_the_Prometheus_back()
@@ -138,14 +164,17 @@ public sealed class RefusedPartTests
         }
     }
 
-    private static PrometheusDesired Team(string own, string bad, string changed)
+    /// <param name="release">The label that monitors and rules have and are selected by. Null if all are selected.</param>
+    private static PrometheusDesired Team(string own, string bad, string changed, string? release = null)
     {
+        var labels = release is null ? "{}" : $"{{release: {release}}}";
+        var selector = release is null ? "{}" : $"{{matchLabels: {labels}}}";
         string[] names = ["a", "b", "c"];
         var monitors = names.Select(name =>
             $$$"""
                 apiVersion: monitoring.coreos.com/v1
                 kind: ServiceMonitor
-                metadata: {name: monitor-{{{name}}}, namespace: monitoring}
+                metadata: {name: monitor-{{{name}}}, labels: {{{labels}}}, namespace: monitoring}
                 spec: {selector: {}, endpoints: [{port: web, path: /{{{Form($"monitor-{name}")}}}}]}
                 ---
 
@@ -155,7 +184,7 @@ public sealed class RefusedPartTests
             $$$"""
                 apiVersion: monitoring.coreos.com/v1
                 kind: PrometheusRule
-                metadata: {name: rule-{{{name}}}, namespace: monitoring}
+                metadata: {name: rule-{{{name}}}, labels: {{{labels}}}, namespace: monitoring}
                 spec: {groups: [{name: a, rules: [{record: a, expr: "1", labels: {form: {{{Form($"rule-{name}")}}}}}]}]}
                 ---
 
@@ -168,7 +197,7 @@ public sealed class RefusedPartTests
                 apiVersion: monitoring.coreos.com/v1
                 kind: Prometheus
                 metadata: {name: main, namespace: monitoring}
-                spec: {version: v3.5.3, replicas: 2, {{own}}, serviceMonitorSelector: {}, ruleSelector: {} }
+                spec: {version: v3.5.3, replicas: 2, {{own}}, serviceMonitorSelector: {{selector}}, ruleSelector: {{selector}} }
                 """
             ),
             ("clusters/objects.yaml", string.Concat(monitors.Concat(rules)))
