@@ -22,12 +22,15 @@ public sealed record AlertmanagerDesired(
 
     public AlertmanagerNames Names => new(Cluster) { FilesApart = Layout.FilesApart };
 
-    /// <summary>Returns the same with the names that its objects have, and for the release that runs.</summary>
+    /// <summary>
+    /// Returns the same with the names that its objects have, and for the release that was last at work. The set may be of a release that a
+    /// reverted commit asked for.
+    /// </summary>
     public AlertmanagerDesired For(AlertmanagerLive live) =>
         this with
         {
             Layout = Layout with { FilesApart = live.FilesApart },
-            Document = Document with { Running = live.Version },
+            Document = Document with { Running = live.KeptVersion ?? live.Version },
         };
 
     /// <inheritdoc/>

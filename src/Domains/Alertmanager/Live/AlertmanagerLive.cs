@@ -32,6 +32,9 @@ public sealed record AlertmanagerLive : ServersLive
             .Select(text => AlertmanagerVersion.TryParse(text, out var version) ? version : (AlertmanagerVersion?)null)
             .FirstOrDefault(version => version >= AlertmanagerVersion.Oldest);
 
+    /// <summary>The release with which all that git asked for was last in force. Null before that was first written down.</summary>
+    public AlertmanagerVersion? KeptVersion { get; init; }
+
     /// <summary>What git's documents come to. The observer does not fill it in.</summary>
     public RenderedConfiguration Rendered { get; init; } = RenderedConfiguration.None;
 }

@@ -13,6 +13,9 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
     /// <summary>Digest of the configuration that a Secret was written with.</summary>
     public const string DigestAnnotation = "gitops-operator.dev/files-digest";
 
+    /// <summary>On the confirmed Secret: <see cref="AlertmanagerLive.KeptVersion"/>.</summary>
+    public const string KeptVersionAnnotation = "gitops-operator.dev/kept-version";
+
     /// <summary>Folder in which a container has its silences and what it has sent.</summary>
     public const string DataFolder = "/alertmanager";
 

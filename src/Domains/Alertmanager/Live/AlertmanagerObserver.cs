@@ -86,6 +86,7 @@ public sealed class AlertmanagerObserver(
             Rejected = confirmed is null ? null : ConfirmedConfiguration.Rejection(confirmed)?.AsOf(time.GetUtcNow()),
             Suspects = SuspectParts.Read(confirmed?.Data?.AsReadOnly().GetValueOrDefault(SuspectParts.Entry)).AsOf(time.GetUtcNow()),
             Reached = confirmed?.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
+            KeptVersion = ConfirmedConfiguration.ReadKeptVersion(confirmed),
             Held = HeldChange.Read(confirmed?.GetAnnotation(HeldChange.Annotation)),
             Approval = ApprovalLive.Read(confirmed?.GetAnnotation(ApprovalLive.Annotation)),
         };

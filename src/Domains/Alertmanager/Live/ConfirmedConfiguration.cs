@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
+using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
@@ -75,6 +76,9 @@ public static class ConfirmedConfiguration
 
     /// <summary>Null where nothing was refused, or nobody can read any more what.</summary>
     public static RejectedFiles? Rejection(V1Secret secret) => Read<RejectedFiles>(secret, RejectedKey);
+
+    public static AlertmanagerVersion? ReadKeptVersion(V1Secret? secret) =>
+        AlertmanagerVersion.TryParse(secret?.GetAnnotation(AlertmanagerNames.KeptVersionAnnotation), out var version) ? version : null;
 
     private static T? Read<T>(V1Secret secret, string key)
         where T : class

@@ -84,6 +84,11 @@ public static partial class AlertmanagerRendering
             metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = reached;
         }
 
+        if (live.KeptVersion is { } kept)
+        {
+            metadata.Annotations[AlertmanagerNames.KeptVersionAnnotation] = kept.ToString();
+        }
+
         var document = FollowedDocument.Create(AlertmanagerKind.Instance.Name, desired.Document, desired.Spec, desired.Commit);
         return new()
         {

@@ -25,7 +25,7 @@ public sealed record AlertmanagerDocument(
     public AlertmanagerVersion Version =>
         AlertmanagerVersion.TryParse(Spec["version"].Text, out var version) ? version : Running ?? AlertmanagerVersion.Default;
 
-    /// <summary>The release that runs, which counts if the document names none. Null if none runs, or nobody has looked.</summary>
+    /// <summary>The release last at work, which counts if the document names none. Null if there is none, or nobody has looked.</summary>
     public AlertmanagerVersion? Running { get; init; }
 
     /// <summary>The parts whose documents in git cannot be used now; what was known of them before stays in force.</summary>

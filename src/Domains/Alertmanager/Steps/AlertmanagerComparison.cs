@@ -190,7 +190,14 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
         new AlertmanagerStep.ApplyStatefulSet(shard, replicas, isNew);
 
     /// <inheritdoc/>
-    protected override bool IsMoreToRemember => live.Confirmed!.Sources is null;
+    protected override bool IsMoreToRemember => live.KeptVersion is null || CanCompleteConfirmed();
+
+    /// <inheritdoc/>
+    public override AlertmanagerLive Remember(ServerFiles files, bool isAllSo, DateTimeOffset now) =>
+        (AlertmanagerLive)base.Remember(files, isAllSo, now) with
+        {
+            KeptVersion = isAllSo ? Desired.Version : live.KeptVersion,
+        };
 
     /// <inheritdoc/>
     protected override bool IsAppliedAsAsked(ShardSetLive set) => set.DesiredHash == DesiredHash;
@@ -199,6 +206,19 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     private bool IsFirstMissing =>
         live.Replicas.Any(replica => replica is { Ordinal: > 0, Terminating: false })
         && !live.Replicas.Any(replica => replica.Ordinal == 0 && HasCaughtUp(replica));
+
+    /// <summary>Returns whether the confirmed Secret lacks something that a fallback is made from, and has room for it.</summary>
+    private bool CanCompleteConfirmed()
+    {
+        var stored = live.Confirmed!;
+        if (stored is { Sources: not null, Spec: not null })
+        {
+            return false;
+        }
+
+        var written = ConfirmedConfiguration.Read(AlertmanagerRendering.Confirmed(Desired, live with { Confirmed = DesiredFiles }))!;
+        return (stored.Sources is null && written.Sources is not null) || (stored.Spec is null && written.Spec is not null);
+    }
 
     /// <summary>Git does not ask for it any more, and it does not come up.</summary>
     private bool IsGivenUp(ReplicaLive replica) => replica.Ordinal >= Desired.Replicas && replica.CannotStart;

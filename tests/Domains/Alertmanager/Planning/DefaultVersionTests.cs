@@ -1,5 +1,9 @@
 using GitOpsOperator.Domains.Alertmanager.Live;
+using GitOpsOperator.Domains.Alertmanager.Planning;
+using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Domains.Alertmanager.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Planning;
@@ -27,5 +31,39 @@ public sealed class DefaultVersionTests
         Assert.Equal(version, end.Set!.Version);
         Assert.DoesNotContain(steps, step => step is ServerStep.Restart);
         Assert.Equal(version, NoVersion.For(live.With(shard => shard with { Set = null })).Version.ToString());
+    }
+
+    [Fact]
+    public async Task What_ran_before_the_operator_was_upgraded_is_written_down_and_stays()
+    {
+        var live = await ReachedAsync(NoVersion);
+        live = live.With(shard => shard with { Set = shard.Set! with { Version = "0.27.0" } }) with { KeptVersion = null };
+        var steps = new List<ServerStep>();
+
+        var end = Follow(NoVersion, live, steps);
+
+        Assert.IsType<ServerStep.Confirm>(Assert.Single(steps));
+        Assert.Equal("0.27.0", ConfirmedConfiguration.ReadKeptVersion(AlertmanagerRendering.Confirmed(NoVersion, end)).ToString());
+    }
+
+    [Theory]
+    [InlineData("replicas: 2")]
+    [InlineData("storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}")]
+    public async Task A_commit_that_adds_a_version_is_reverted_while_its_first_pod_is_missing(string spec)
+    {
+        var before = Desired(spec);
+        var changed = Desired($"{spec}\nversion: v0.33.9");
+        var live = await (await ReachedAsync(before)).SeenByAsync(changed);
+        while (AlertmanagerPlanner.Decide(changed, live).Decision is Decision<ServerStep>.Act act)
+        {
+            live = new AlertmanagerModel(changed, AlertmanagerHashes.Rendered).Apply(live, act.Step);
+        }
+
+        var steps = new List<ServerStep>();
+        var end = Follow(before.For(live), await live.SeenByAsync(before.For(live)), steps);
+
+        Assert.Equal("0.33.9", live.Set!.Version);
+        Assert.Equal("0.33.1", end.Set!.Version);
+        Assert.DoesNotContain(steps, step => step is ServerStep.Restart);
     }
 }

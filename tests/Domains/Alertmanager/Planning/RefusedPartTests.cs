@@ -69,6 +69,58 @@ public sealed class RefusedPartTests
         Assert.Equal(end.Confirmed.Digest, end.PublishedDigest);
     }
 
+    /// <summary>As when a Helm release is renamed.</summary>
+    [Fact]
+    public async Task A_missing_base_drops_no_receiver_whose_labels_change_with_the_selector()
+    {
+        var live = await FollowAsync(Release("a"), new() { Cluster = Release("a").Cluster }, Base);
+
+        var end = await FollowAsync(Release("b"), live, text: null, "alertmanager-configuration");
+
+        Assert.Contains("https://example.org/b", end.Confirmed!.Text, StringComparison.Ordinal);
+
+        static AlertmanagerDesired Release(string name) =>
+            Desired(
+                $"alertmanagerConfigSelector: {{matchLabels: {{release: {name}}}}}",
+                $$"""
+                apiVersion: monitoring.coreos.com/v1alpha1
+                kind: AlertmanagerConfig
+                metadata: {name: team, labels: {release: {{name}} }, namespace: monitoring}
+                spec:
+                  route: {receiver: web}
+                  receivers: [{name: web, webhookConfigs: [{url: "https://example.org/{{name}}"}]}]
+                """
+            );
+    }
+
+    [Fact]
+    public async Task What_an_earlier_release_has_confirmed_gets_a_fallback_and_no_restart()
+    {
+        var before = Teams("", "");
+        var live = await ReachedAsync(before);
+        var steps = new List<ServerStep>();
+
+        live = Follow(before, live with { Confirmed = live.Confirmed! with { Spec = null } }, steps);
+        var end = await FollowAsync(Teams("", "a"), live, "route: [", "alertmanager-configuration");
+
+        Assert.IsType<ServerStep.Confirm>(Assert.Single(steps));
+        Assert.Contains("/new-a", end.Confirmed!.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_spec_that_the_confirmed_Secret_has_no_room_for_is_not_confirmed_for_ever()
+    {
+        var desired = Desired($"externalUrl: https://example.org/{new string('a', 8 << 10)}");
+        var live = await ReachedAsync(desired);
+        var large = live.Rendered.Files! with { Others = live.Rendered.Files.Others.Add("a.tmpl", new('a', (1 << 20) - (8 << 10))) };
+        var stored = ConfirmedConfiguration.Read(AlertmanagerRendering.Confirmed(desired, live with { Confirmed = large }))!;
+
+        live = live with { Confirmed = stored, Rendered = live.Rendered with { Files = large } };
+
+        Assert.Null(stored.Spec);
+        Assert.IsType<Decision<ServerStep>.Converged>(AlertmanagerPlanner.Decide(desired, live).Decision);
+    }
+
     private static AlertmanagerDesired Teams(string bad, string changed) =>
         Desired(
             "replicas: 2\nalertmanagerConfigSelector: {}",
