@@ -39,18 +39,20 @@ public static class ReplicaRules
                 return new Act(context.Restart(shard, next));
             }
 
-            if (context.IsRestartedByHand)
+            var wait = context.IsRestartedByHand ? WaitForDeletion(context, shard, next) : WaitForOthers(context, shard, next);
+            if (wait is null)
             {
-                return new Progress(
-                    $"somebody to delete pod {context.Replica(shard, next)}, which is outdated: spec.updateStrategy.type is OnDelete"
-                );
+                return new Act(context.Restart(shard, next));
             }
 
-            return WaitForOthers(context, shard, next) ?? new Act(context.Restart(shard, next));
+            return context.JudgeWait() ?? wait;
         }
 
         return null;
     }
+
+    private static Progress WaitForDeletion(ServerComparison context, ShardLive shard, ReplicaLive next) =>
+        new($"somebody to delete pod {context.Replica(shard, next)}, which is outdated: spec.updateStrategy.type is OnDelete");
 
     /// <summary>
     /// One that does not serve costs nothing, and one that Services do not lead to costs little. Then the highest ordinal comes first, as

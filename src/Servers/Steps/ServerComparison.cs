@@ -141,6 +141,9 @@ public abstract class ServerComparison
     /// <summary>Compares the first replica of the new template with the others. Null if nothing is against restarting these.</summary>
     public virtual Decision<ServerStep>? JudgeFirst(ShardLive shard) => null;
 
+    /// <summary>Returns a blocker if outdated replicas are at risk while they wait for their restart, otherwise null.</summary>
+    public virtual Decision<ServerStep>? JudgeWait() => null;
+
     /// <summary>Restarts a replica, in the domain's words.</summary>
     public abstract ServerStep.Restart Restart(ShardLive shard, ReplicaLive replica);
 

@@ -50,10 +50,19 @@ public sealed record PrometheusLive : ServersLive
         ?? Kept?.Version;
 
     /// <summary>
-    /// The oldest release that is left serving while no pod of the newest template can start, as where its image cannot be pulled. Null as
-    /// soon as one starts: then files are for that one, and the others keep what they have.
+    /// The release that files are made for while no pod of the newest template can start. Null as soon as one starts: then files are for
+    /// that one, and the others keep what they have.
     /// </summary>
-    public PrometheusVersion? VersionLeftServing
+    public PrometheusVersion? VersionLeftServing => VersionWithoutFiles is null ? OldestLeft : null;
+
+    /// <summary>
+    /// A release that is left serving and gets no files that it can read. The new pod may start at any moment, and would find no retention
+    /// in files of a release that has it as a flag.
+    /// </summary>
+    public PrometheusVersion? VersionWithoutFiles => HasRetentionInFiles && OldestLeft is { } left && !ReadsRetention(left) ? left : null;
+
+    /// <summary>The oldest release that serves while no pod of the newest template can start, as where its image is missing.</summary>
+    private PrometheusVersion? OldestLeft
     {
         get
         {
@@ -70,9 +79,7 @@ public sealed record PrometheusLive : ServersLive
                 return null;
             }
 
-            // The new pod may start at any moment, and would find no retention in files of a release that has it as a flag.
-            var oldest = replicas[false].Select(replica => replica.Process()?.Release).Min();
-            return HasRetentionInFiles && oldest is { } release && !ReadsRetention(release) ? null : oldest;
+            return replicas[false].Select(replica => replica.Process()?.Release).Min();
         }
     }
 

@@ -32,6 +32,10 @@ internal static class PrometheusBlockers
     /// <remarks>See its targets and rules and fix the document, or put <c>spec.version</c> back.</remarks>
     public static readonly BlockerRule CanaryWorse = new("canary-worse");
 
+    /// <summary>No pod of Prometheus 3.11 or later can start, and the replicas of an older release would not survive a restart.</summary>
+    /// <remarks>Make the new pod start, or set <c>spec.version</c> to the release that still runs; until then restart no replica.</remarks>
+    public static readonly BlockerRule UpgradeStuck = new("retention-upgrade-stuck");
+
     public static readonly ServerMessages Words = new("Prometheus", Live.PrometheusNames.WebPort)
     {
         Paused = Paused,

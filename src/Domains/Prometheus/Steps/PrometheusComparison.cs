@@ -168,6 +168,9 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     public override Decision<ServerStep>? JudgeFirst(ShardLive shard) => FirstReplica.Judge(this, shard);
 
     /// <inheritdoc/>
+    public override Decision<ServerStep>? JudgeWait() => StuckUpgrade.Find(this);
+
+    /// <inheritdoc/>
     public override ServerStep.Restart Restart(ShardLive shard, ReplicaLive replica) =>
         new PrometheusStep.RestartReplica(shard.Index, replica.Ordinal, replica.PodUid);
 

@@ -185,6 +185,50 @@ public sealed class FilesFirstTests
         Assert.False(PrometheusPlanner.Next(changed, refused) is Decision<ServerStep>.Act { Step: ServerStep.Publish });
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("updateStrategy: {type: OnDelete}")]
+    public async Task An_upgrade_that_leaves_a_replica_without_files_to_start_on_is_a_blocker_with_a_way_back(string strategy)
+    {
+        var changed = Desired("version: v3.11.0");
+        var live = Settled(await RunningAsync(Desired()));
+        while (!live.Shards[0].Replicas.Any(replica => replica.NotReadyReason is not null))
+        {
+            live = await live.SeenByAsync(changed);
+            var step = Step(changed, live);
+            live = step is ServerStep.Reload reload ? WithRefusal(live, reload) : new PrometheusModel(changed, Hashes).Apply(live, step);
+            live = step is PrometheusStep.RestartReplica ? WithUnpulled(live) : live;
+        }
+
+        var stuck = Desired($"version: v3.11.0\n{strategy}");
+        live = await ActAsync(stuck, live);
+
+        var blocker = PrometheusPlanner.Next(stuck, live).Blocker!;
+        Assert.Equal("retention-upgrade-stuck", blocker.Rule);
+        Assert.Contains("prometheus-main-1: ErrImagePull", blocker.Reason, StringComparison.Ordinal);
+        Assert.Contains("spec.version to v3.5.3", blocker.Remediation, StringComparison.Ordinal);
+
+        var back = await ActAsync(Desired(), live);
+        Assert.IsType<Decision<ServerStep>.Progress>(PrometheusPlanner.Next(Desired(), back));
+        Assert.Equal(back.Rendered.Files!.Digest, back.PublishedDigest);
+        Assert.Equal(live.Shards[0].Replicas[0].PodUid, Assert.Single(back.Shards[0].Replicas).PodUid);
+
+        static PrometheusLive WithRefusal(PrometheusLive live, ServerStep.Reload reload) =>
+            live.With(0, reload.Ordinal, replica => replica with { Refusal = new(reload.Digest, "field retention not found") });
+    }
+
+    /// <summary>Does what the planner says until it has to wait. Files are rendered anew before each decision.</summary>
+    private static async Task<PrometheusLive> ActAsync(PrometheusDesired desired, PrometheusLive live)
+    {
+        live = await live.SeenByAsync(desired);
+        for (var turn = 0; turn < 50 && PrometheusPlanner.Next(desired, live) is Decision<ServerStep>.Act act; turn++)
+        {
+            live = await new PrometheusModel(desired, Hashes).Apply(live, act.Step).SeenByAsync(desired);
+        }
+
+        return live;
+    }
+
     [Fact]
     public async Task A_replica_that_waits_for_its_restart_loads_new_files_too()
     {
