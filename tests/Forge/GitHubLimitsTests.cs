@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
+using System.Security.Cryptography;
 using System.Text;
 using System.Web;
 using GitOpsOperator.Sync.Forges;
@@ -72,6 +73,27 @@ public sealed class GitHubLimitsTests : IDisposable
         await second.ListOpenAsync("main", Token);
     }
 
+    [Theory]
+    [InlineData(HttpStatusCode.TooManyRequests, 1)]
+    [InlineData(HttpStatusCode.Unauthorized, 2)]
+    public async Task Repositories_of_one_installation_share_a_limit_and_not_a_refused_key(HttpStatusCode status, int requests)
+    {
+        using var key = RSA.Create(2048);
+        _server.Refusal = (status, "no");
+
+        await Assert.ThrowsAsync<ForgeException>(() =>
+            Open("first", key.ExportRSAPrivateKeyPem(), isApp: true).ListOpenAsync("main", Token)
+        );
+
+        // Asking for a token is a write, and writes keep their distance.
+        _time.Advance(TimeSpan.FromSeconds(5));
+        await Assert.ThrowsAsync<ForgeException>(() =>
+            Open("second", key.ExportRSAPrivateKeyPem(), isApp: true).ListOpenAsync("main", Token)
+        );
+
+        Assert.Equal(requests, _server.Counted);
+    }
+
     [Fact]
     public async Task Writes_with_one_token_keep_their_distance_across_repositories()
     {
@@ -100,16 +122,17 @@ public sealed class GitHubLimitsTests : IDisposable
         Assert.Contains("out of the archive", error.Message, StringComparison.Ordinal);
     }
 
-    private GitHubForge Open(string repository, string token)
+    private GitHubForge Open(string repository, string secret, bool isApp = false)
     {
         var file = Path.Combine(_folder.FullName, repository);
-        File.WriteAllText(file, token);
+        File.WriteAllText(file, secret);
         var options = new ForgeOptions
         {
             Kind = "github",
             Api = new("https://forge.example/"),
             Repository = $"acme/{repository}",
             TokenFile = file,
+            App = isApp ? new("4711", 1, file) : null,
             Accounts = _accounts,
         };
         return new(options, _time, _server);

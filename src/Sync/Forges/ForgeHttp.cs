@@ -68,7 +68,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
             if (ForgePause.After(response, body, options.Api.Host, rateLimitHeaders, failures, time.GetUtcNow()) is { } pause)
             {
                 _backoff.Keep(pause);
-                if (pause.Kind is ForgeErrorKind.RateLimited or ForgeErrorKind.Auth)
+                if (AppliesToAccount(pause))
                 {
                     account.Backoff.Keep(pause);
                 }
@@ -92,6 +92,10 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
             throw Unreachable(failures, $"no answer within {options.Timeout.TotalSeconds:0.###} s", e);
         }
     }
+
+    /// <summary>Repositories of one installation share its limits, but each has its own key and token.</summary>
+    private bool AppliesToAccount(ForgePause pause) =>
+        pause.Kind == ForgeErrorKind.RateLimited || (pause.Kind == ForgeErrorKind.Auth && options.App is null);
 
     private async Task<byte[]> ReadAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
