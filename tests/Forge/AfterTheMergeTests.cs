@@ -3,7 +3,9 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Budgets;
 using GitOpsOperator.TestKit.GitHub;
+using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Forge.Tests;
 
@@ -45,6 +47,32 @@ public sealed partial class AfterTheMergeTests
         // What is open, and what is queued; nothing of the one that is done.
         Assert.Equal(2, repository.Forge.Requests.Count);
         Assert.DoesNotContain(repository.Forge.Requests, request => request.Contains("/7", StringComparison.Ordinal));
+    }
+
+    [GitHubFact]
+    public async Task A_merge_that_has_no_room_is_not_called_done_and_is_followed_later()
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
+        await using var repository = await ReviewedRepository.StartAsync(time);
+        var account = new SharedBudget("memory", "limits.memoryBytes", 64 * 1024 * 1024, 0.25, ["clusters"])["clusters"];
+        repository.Memory = new(account, TimeSpan.FromHours(1));
+        repository.Forget();
+        repository.Propose(7, files: (File, ReviewedRepository.Document(5)));
+        await repository.PassAsync();
+        Follow(repository, await repository.MergeAsync(7));
+
+        using (var others = account.Claim())
+        {
+            others.GrowUpTo(long.MaxValue);
+            repository.Forget();
+            await repository.PassAsync();
+        }
+
+        Assert.DoesNotContain("Done", repository.Comment(7), StringComparison.Ordinal);
+        Assert.Contains("limits.memoryBytes", repository.Log, StringComparison.Ordinal);
+        time.Advance(TimeSpan.FromMinutes(1));
+        await repository.PassAsync();
+        Assert.Contains("not yet observed", repository.Comment(7), StringComparison.Ordinal);
     }
 
     [GitHubFact]

@@ -32,6 +32,13 @@ public sealed partial class HeldBranchTests
         var approval = $"annotations: {{gitops-operator.dev/approve: \"{Digest().Match(repository.Comment(3)).Value}\"}}\n  name: a";
         var approving = await ReviewAsync(repository, 4, (path, document!.Replace("name: a", approval, StringComparison.Ordinal)));
         Assert.Matches("^Safe: .+ for 2 of 4 clusters$", approving);
+
+        repository.Clusters.Followed = await repository.MergeAsync(4);
+        repository.Clusters.HeldAt = null;
+        await repository.PassAsync();
+        var progress = repository.Comment(4).Split("<details")[0];
+        Assert.Contains("etcd/a", progress, StringComparison.Ordinal);
+        Assert.Contains("etcd/b", progress, StringComparison.Ordinal);
     }
 
     private static (string Path, string? Content) Cluster(string name, int size) =>

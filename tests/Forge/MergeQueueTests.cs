@@ -1,3 +1,4 @@
+using GitOpsOperator.Sync.Budgets;
 using GitOpsOperator.TestKit.GitHub;
 using Microsoft.Extensions.Time.Testing;
 
@@ -73,6 +74,32 @@ public sealed class MergeQueueTests
         Assert.Contains("Safe", repository.Comment(7), StringComparison.Ordinal);
         Assert.Single(repository.Forge.Requests, request => request.Contains("/matching-refs/", StringComparison.Ordinal));
         Assert.Contains("merge queue cannot be read", repository.Log, StringComparison.Ordinal);
+    }
+
+    [GitHubFact]
+    public async Task One_that_has_no_room_stays_in_the_queue_and_is_judged_later()
+    {
+        await using var repository = await ReviewedRepository.StartAsync(_time);
+        var account = new SharedBudget("memory", "limits.memoryBytes", 64 * 1024 * 1024, 0.25, ["clusters"])["clusters"];
+        repository.Memory = new(account, TimeSpan.FromHours(1));
+        repository.Forget();
+        Queue(repository, 7, (File, ReviewedRepository.Document(5)));
+        await repository.PassAsync();
+        var queued = Queue(repository, 8, (File, ReviewedRepository.Document(7)));
+
+        using (var others = account.Claim())
+        {
+            others.GrowUpTo(long.MaxValue);
+            await repository.PassAsync();
+        }
+
+        _time.Advance(TimeSpan.FromMinutes(1));
+        await repository.PassAsync();
+
+        Assert.Equal(
+            ["pending", "success"],
+            repository.Forge.Statuses.Where(status => status.Commit == queued).Select(status => status.State)
+        );
     }
 
     /// <summary>As GitHub does: a branch with what the target would become.</summary>

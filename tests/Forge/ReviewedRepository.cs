@@ -67,6 +67,9 @@ internal sealed class ReviewedRepository : IAsyncDisposable
     /// <summary>What the repository does about drift, from the next <see cref="Forget"/> on.</summary>
     public DriftMode Mode { get; set; }
 
+    /// <summary>The memory that reviews have, from the next <see cref="Forget"/> on. Null for any amount.</summary>
+    public ProposalMemory? Memory { get; set; }
+
     public SceneClusters Clusters { get; } = new();
 
     /// <summary>What its comments promise.</summary>
@@ -237,7 +240,7 @@ internal sealed class ReviewedRepository : IAsyncDisposable
             },
             NewForge(),
             _mirror,
-            new(_mirror, Modules.AllKinds, DocumentPolicy.Everything),
+            new(_mirror, Modules.AllKinds, DocumentPolicy.Everything, Memory),
             Clusters,
             new Reviewer(Url, Mode, new([], Time), new(Limit), Waves, Clusters, _reviewerLog),
             new(),

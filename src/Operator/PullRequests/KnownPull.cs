@@ -11,6 +11,9 @@ internal sealed class KnownPull
 
     public Proposal? Proposal { get; set; }
 
+    /// <summary>The proposal as it was reviewed: with the target's changes that are held back. Null until then.</summary>
+    public Proposal? WithHeld { get; set; }
+
     /// <summary>When a proposal that was over the budget is read again. Null for any other.</summary>
     public DateTimeOffset? ReadAgainAt { get; set; }
 

@@ -68,10 +68,7 @@ internal sealed partial class MergeQueue(
             return;
         }
 
-        if (
-            await heads.ReadAsync(merge.Ref, NameOf(merge.Last.Number), head, known, target, isTrusted: true, cancellationToken)
-            is not { } proposal
-        )
+        if (await heads.ReadAsync(merge.Ref, NameOf(merge.Last.Number), head, known, target, cancellationToken) is not { } proposal)
         {
             // Taken out of the queue meanwhile.
             return;
@@ -79,7 +76,10 @@ internal sealed partial class MergeQueue(
 
         // Who has put it there may write to the branch, whoever wrote it.
         var review = await reviewer.ReviewAsync(proposal, withoutLiveState: null, cancellationToken);
-        var status = new CommitStatus(settings.StatusContext, StateOf(review), ReviewMessages.Verdict(review), null)
+
+        // A failure would take it out of the queue, and there may be room later.
+        var state = proposal.IsOverBudget ? CommitState.Pending : StateOf(review);
+        var status = new CommitStatus(settings.StatusContext, state, ReviewMessages.Verdict(review), null)
         {
             Findings = forge.ShowsFindings ? review.Findings : [],
         };
@@ -87,6 +87,12 @@ internal sealed partial class MergeQueue(
         {
             await forge.SetStatusAsync(merge.Last, status, cancellationToken);
             known.Status = (head, status);
+        }
+
+        if (proposal.IsOverBudget)
+        {
+            // It is read again after a pause, not in each pass.
+            throw new IOException(proposal.Blocker!.By.Reason);
         }
     }
 

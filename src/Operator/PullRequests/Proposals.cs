@@ -19,11 +19,24 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     /// <summary>Records the bytes of the proposals that are kept, beside which the next one needs room.</summary>
     public void CountKept(long bytes) => memory?.Count(bytes);
 
+    /// <summary>Returns the proposal with its size if there is room to keep it, or else one that is over the budget.</summary>
+    /// <param name="isTrusted">Whether its author may write to the repository.</param>
+    public Proposal Admit(Proposal proposal, bool isTrusted)
+    {
+        try
+        {
+            return memory?.Admit(proposal, isTrusted) ?? proposal;
+        }
+        catch (OverBudgetException e)
+        {
+            return Proposal.OverBudget(proposal.Target, proposal.Head, e.Message);
+        }
+    }
+
     /// <param name="target">The revision to merge into.</param>
     /// <param name="head">A commit that was fetched.</param>
-    /// <param name="isTrusted">Whether its author may write to the repository.</param>
     /// <exception cref="IOException">The mirror is damaged, or the target is too large.</exception>
-    public Proposal Compare(string target, string head, bool isTrusted = true)
+    public Proposal Compare(string target, string head)
     {
         switch (mirror.Merge(target, head))
         {
@@ -52,25 +65,20 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
                     )
                 );
             case MergeOutcome.Merged merged:
-                return CompareWithinBudget(target, head, merged.Tree, isTrusted);
+                return CompareWithinBudget(target, head, merged.Tree);
             default:
                 throw new InvalidOperationException("A kind of merge that is not known here");
         }
     }
 
-    private Proposal CompareWithinBudget(string target, string head, string tree, bool isTrusted)
+    private Proposal CompareWithinBudget(string target, string head, string tree)
     {
         // First, so that the head is charged only for the files that it changes.
         Read(target);
         try
         {
-            Proposal proposal;
-            using (var meter = memory?.BeginHead())
-            {
-                proposal = Compare(target, head, mirror.ReadTree(tree, "the merge", meter is null ? null : meter.Spend), meter);
-            }
-
-            return memory?.Admit(proposal, isTrusted) ?? proposal;
+            using var meter = memory?.BeginHead();
+            return Compare(target, head, mirror.ReadTree(tree, "the merge", meter is null ? null : meter.Spend), meter);
         }
         catch (OverBudgetException e)
         {

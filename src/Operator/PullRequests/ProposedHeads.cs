@@ -10,13 +10,8 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
 {
     /// <returns>Null where it has moved on meanwhile; the next pass tries again.</returns>
     /// <exception cref="IOException">It cannot be fetched, or the mirror is damaged.</exception>
-    public Task<Proposal?> ReadAsync(
-        PullRequest pull,
-        KnownPull known,
-        string target,
-        bool isTrusted,
-        CancellationToken cancellationToken
-    ) => ReadAsync(forge.HeadRef(pull.Number), $"{pull.Number}", pull.Head, known, target, isTrusted, cancellationToken);
+    public Task<Proposal?> ReadAsync(PullRequest pull, KnownPull known, string target, CancellationToken cancellationToken) =>
+        ReadAsync(forge.HeadRef(pull.Number), $"{pull.Number}", pull.Head, known, target, cancellationToken);
 
     /// <param name="name">Under which the mirror keeps it.</param>
     /// <returns>Null where the ref is no longer there, or has moved on; the next pass tries again.</returns>
@@ -27,7 +22,6 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
         string head,
         KnownPull known,
         string target,
-        bool isTrusted,
         CancellationToken cancellationToken
     )
     {
@@ -61,6 +55,6 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
             }
         }
 
-        return proposals.Compare(target, head, isTrusted);
+        return proposals.Compare(target, head);
     }
 }

@@ -152,6 +152,7 @@ internal sealed partial class PullRequestPass(
             )
             {
                 var digest = _comments.DigestOf(comment);
+                var made = CompareMerge(before, pull.MergeCommit!);
                 _known.Set(
                     pull.Number,
                     new()
@@ -163,8 +164,8 @@ internal sealed partial class PullRequestPass(
                         // Edited by somebody, it is no longer what was reviewed.
                         Reviewed = digest is null ? null : ProgressMarkdown.ReviewedIn(PlanComment.TextOf(comment.Body)),
                         Merged = pull,
-                        Proposal = proposals.Compare(before, pull.MergeCommit!),
-                        IsAsMerged = true,
+                        Proposal = made,
+                        IsAsMerged = !made.IsOverBudget,
                     }
                 );
             }
@@ -184,18 +185,19 @@ internal sealed partial class PullRequestPass(
         )
         {
             proposals.CountKept(_known.Bytes - (known.Proposal?.Bytes ?? 0));
-            if (await _heads.ReadAsync(pull, known, target, isTrusted: settings.Distrust(pull) is null, cancellationToken) is not { } read)
+            if (await _heads.ReadAsync(pull, known, target, cancellationToken) is not { } read)
             {
                 LogMoved(settings.Repository, pull.Number);
                 return;
             }
 
-            known.Proposal = proposal = read;
-            known.ReadAgainAt = read.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;
+            known.Proposal = proposal = proposals.Admit(read, isTrusted: settings.Distrust(pull) is null);
+            known.WithHeld = null;
+            known.ReadAgainAt = proposal.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;
         }
 
         known.Hear(pull.IsLocked);
-        proposal = await IncludeHeldAsync(proposal, cancellationToken);
+        known.WithHeld = proposal = await IncludeHeldAsync(proposal, cancellationToken);
         var review = await reviewer.ReviewAsync(proposal, settings.Distrust(pull), cancellationToken) with
         {
             AsOf = settings.Distrust(pull) is null ? time.GetUtcNow() : null,
@@ -288,7 +290,15 @@ internal sealed partial class PullRequestPass(
         var isReviewed = proposal.Head == merged.Head && proposal.Blocker is null;
         if (!known.IsAsMerged && mirror.ParentOf(commit) is { } before)
         {
-            known.Proposal = proposal = isReviewed ? proposals.AsMerged(proposal, commit) : proposals.Compare(before, commit);
+            proposal = isReviewed ? proposals.AsMerged(known.WithHeld ?? proposal, commit) : CompareMerge(before, commit);
+            if (proposal.IsOverBudget)
+            {
+                // It lists no changes, which would read as done. It is compared again after a pause.
+                throw new IOException(proposal.Blocker!.By.Reason);
+            }
+
+            known.Proposal = proposal;
+            known.WithHeld = null;
             known.IsAsMerged = true;
         }
 
@@ -298,7 +308,7 @@ internal sealed partial class PullRequestPass(
             return;
         }
 
-        var progress = new Progress(mirror, proposals, clusters, known.Review).Evaluate(commit, proposal);
+        var progress = new Progress(mirror, proposals, clusters, known.Review).Evaluate(commit, known.WithHeld ?? proposal);
         await _comments.SayAsync(
             number,
             known,
@@ -311,6 +321,8 @@ internal sealed partial class PullRequestPass(
             await ForgetAsync(number, cancellationToken);
         }
     }
+
+    private Proposal CompareMerge(string before, string commit) => proposals.Admit(proposals.Compare(before, commit), isTrusted: true);
 
     private async Task ForgetAsync(int number, CancellationToken cancellationToken)
     {
