@@ -68,6 +68,20 @@ public sealed class BudgetedMirrorTests : IDisposable
     }
 
     [Fact]
+    public async Task A_commit_that_has_no_room_leaves_the_accepted_revision_in_the_copy()
+    {
+        using var first = Open("first", _first);
+        var accepted = CommitNoise(_first, 4);
+        Expect.Is<PollResult.Advanced>(await first.PollAsync(Token));
+        Propose(1, 0.1);
+        Assert.Null((await first.FetchProposalAsync("refs/pull/1/head", "1", Token)).Error);
+        CommitNoise(_first, 9);
+
+        Assert.Equal(SyncErrorKind.Full, Expect.Is<PollResult.Failed>(await first.PollAsync(Token)).Error.Kind);
+        Assert.True(first.Has(accepted));
+    }
+
+    [Fact]
     public async Task A_copy_is_kept_while_only_a_call_of_another_repository_is_in_the_way()
     {
         using var first = Open("first", _first);

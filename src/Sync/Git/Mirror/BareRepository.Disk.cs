@@ -23,11 +23,28 @@ internal sealed partial class BareRepository
     /// <summary>The room that was not enough for the last fetch that was refused.</summary>
     private long _refusedRoom;
 
+    /// <summary>Bytes that this process has fetched for proposals and not yet removed.</summary>
+    private long _proposalBytes;
+
+    /// <summary>Bytes that an earlier process has left in the copy. Null until the copy is measured.</summary>
+    private long? _inheritedBytes;
+
     /// <summary>
-    /// Whether a refused fetch may succeed in an empty copy: proposals and rewritten history may be what fills it. Room that only the calls
-    /// of others have reserved comes back by itself.
+    /// Whether a refused fetch may succeed in an empty copy. Room that only the calls of others have reserved comes back by itself.
     /// </summary>
-    private bool IsWorthEmptying => _options.Share!.Disk.LastingRoom <= _refusedRoom && Size > _refusedRoom / 4;
+    private bool IsWorthEmptying => _options.Share!.Disk.LastingRoom <= _refusedRoom && EstimateDispensableBytes() > _refusedRoom / 4;
+
+    /// <summary>Estimates what an empty copy would not fetch again. The followed history is needed in any case.</summary>
+    private long EstimateDispensableBytes()
+    {
+        if (_followed.IsShallow)
+        {
+            return Size;
+        }
+
+        var hasProposals = Read(repository => repository.Refs.FromGlob($"{GitMirror.ProposalsRef}*").Any());
+        return _proposalBytes + (hasProposals ? _inheritedBytes ?? 0 : 0);
+    }
 
     private async Task<GitNetworkReply> CallWithinBudgetAsync(GitNetworkRequest request, CancellationToken cancellationToken)
     {
@@ -80,7 +97,9 @@ internal sealed partial class BareRepository
             reply = new() { Error = SyncErrorKind.TooLarge, Message = oversized };
         }
 
+        var before = _stored!.Bytes;
         Count();
+        _proposalBytes += request.IsProposal ? _stored.Bytes - before : 0;
         return (reply, room);
     }
 
@@ -109,5 +128,6 @@ internal sealed partial class BareRepository
     {
         _stored ??= _options.Share?.Disk.Claim();
         _stored?.Set(Size);
+        _inheritedBytes ??= _stored?.Bytes;
     }
 }

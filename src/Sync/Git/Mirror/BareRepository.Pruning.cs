@@ -48,6 +48,7 @@ internal sealed partial class BareRepository
         }
 
         var after = Size;
+        _proposalBytes = Math.Max(0, _proposalBytes - Math.Max(0, before - after));
         await File.WriteAllTextAsync(PrunedFile, after.ToString(CultureInfo.InvariantCulture), cancellationToken);
         return (before, after);
     }

@@ -274,6 +274,8 @@ internal sealed partial class BareRepository : IDisposable
 
             _prepared = fresh is not null;
             _damage = null;
+            _proposalBytes = 0;
+            _inheritedBytes = 0;
         }
         finally
         {

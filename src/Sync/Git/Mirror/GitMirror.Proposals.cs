@@ -8,7 +8,7 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 /// runs.</summary>
 public sealed partial class GitMirror
 {
-    private const string ProposalsRef = "refs/gitops/proposals/";
+    internal const string ProposalsRef = "refs/gitops/proposals/";
 
     /// <summary>Objects of proposals that were removed may still be in the copy, also from an earlier process.</summary>
     private volatile bool _mayHoldRemoved = true;
