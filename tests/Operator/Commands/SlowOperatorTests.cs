@@ -1,4 +1,6 @@
 using System.Net;
+using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Requests;
@@ -77,6 +79,41 @@ public sealed class SlowOperatorTests
         var (code, text) = await RunAsync("reconcile", "--server", $"{server.Address}", "--kubeconfig", world.Kubeconfig);
 
         Assert.Equal((3, $"Kubernetes API: {client.BaseUri}\nit goes on\n"), (code, text));
+    }
+
+    [Fact]
+    public async Task The_stop_is_written_before_any_shard_has_answered()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        await using var server = await ServeAsync(async context =>
+        {
+            await OperatorWorld.UntilAsync(IsStoppedAsync, "the stop is written");
+            await SayAsync(context, new() { Operator = new() { Stopped = StopSwitch.Shown("") } });
+        });
+        await CreateLeaseAsync("databases", "2 shards");
+        await CreateLeaseAsync("databases-shard-0", "pod-0_1");
+        await CreateLeaseAsync("databases-shard-1", "pod-1_1");
+
+        var (code, text) = await RunAsync("suspend", "--operator", "default/databases", "--kubeconfig", world.Kubeconfig);
+
+        Assert.True(code == 0, text);
+
+        async Task<bool> IsStoppedAsync() =>
+            (await client.CoreV1.ListNamespacedConfigMapAsync("default", cancellationToken: Token)).Items.Any(map =>
+                map.GetAnnotation(StopSwitch.Annotation) is not null
+            );
+
+        Task CreateLeaseAsync(string name, string holder)
+        {
+            var lease = new V1Lease
+            {
+                Metadata = new() { Name = name },
+                Spec = new() { HolderIdentity = holder },
+            };
+            lease.SetAnnotation(LeaseCalls.PageAnnotation, $"{server.Address}");
+            return client.CoordinationV1.CreateNamespacedLeaseAsync(lease, "default", cancellationToken: Token);
+        }
     }
 
     [Fact]

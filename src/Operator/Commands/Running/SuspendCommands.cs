@@ -63,12 +63,19 @@ internal static class SuspendCommands
     {
         var all = await running.FindAllAsync(cancellationToken);
         await ApiServerProbe.SayAsync(all[0].Client);
-        var known = await Task.WhenAll(all.Select(one => AskAsync(one, cancellationToken)));
+        var asking = all.Select(one => AskAsync(one, cancellationToken)).ToList();
+
+        // Only resume reports the state from before. A stop must not wait for a shard that is silent.
+        if (reason is null)
+        {
+            await Task.WhenAll(asking);
+        }
+
         var refusals = await SetCommonAsync(running, reason, cancellationToken);
         (ExitCode Code, string Text)[] answers =
         [
             .. refusals,
-            .. await Task.WhenAll(all.Zip(known, (one, before) => SetAsync(one, before, reason, cancellationToken))),
+            .. await Task.WhenAll(all.Zip(asking, (one, asked) => SetAsync(one, asked, reason, cancellationToken))),
         ];
         foreach (var (code, text) in answers.Distinct())
         {
@@ -102,14 +109,14 @@ internal static class SuspendCommands
 
     private static async Task<(ExitCode Code, string Text)> SetAsync(
         RunningOperator running,
-        (WrittenStatus? Status, string? Unanswered) known,
+        Task<(WrittenStatus? Status, string? Unanswered)> asking,
         string? reason,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            var (before, unanswered) = known;
+            var (before, unanswered) = await asking;
             var map = running.ConfigMapOf(before);
             await map.AnnotateAsync(StopSwitch.Annotation, reason, cancellationToken);
             var expected = reason is null ? null : StopSwitch.Shown(reason);
