@@ -2,6 +2,7 @@ using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
@@ -151,6 +152,38 @@ public sealed class WaitProgressTests
         };
 
         Assert.Equal(code, WaitProgress.FromStatus(status, Orders, revision: null).Code);
+    }
+
+    [Theory]
+    [InlineData(SyncErrorKind.Rewritten, ExitCode.Progressing), InlineData(SyncErrorKind.Unreachable, ExitCode.Success)]
+    public void A_followed_commit_does_not_count_while_the_branch_is_rewritten(SyncErrorKind kind, ExitCode code)
+    {
+        var status = new WrittenStatus
+        {
+            Repositories =
+            [
+                new()
+                {
+                    Name = "platform",
+                    Revision = "1234567890",
+                    HasRevision = true,
+                    Error = $"{new SyncError(kind, "why")}",
+                },
+            ],
+            Clusters =
+            [
+                new()
+                {
+                    Cluster = "etcd/orders",
+                    Phase = "Converged",
+                    Summary = "3/3 healthy",
+                    Repository = "platform",
+                },
+            ],
+        };
+
+        Assert.Equal(code, WaitProgress.FromStatus(status, Orders, "abcdef0").Code);
+        Assert.Equal((true, false), (WaitProgress.IsPast(status, "abcdef0"), WaitProgress.IsPast(status, "1234567")));
     }
 
     [Fact]

@@ -80,9 +80,10 @@ internal static class WaitCommand
         {
             // A commit that was just pushed may define a new cluster, and an operator that was just deployed may not answer yet. What else
             // is wrong with the question is said as soon as it is certain.
-            await ReadCertainAsync();
+            var first = await ReadCertainAsync();
             var began = TimeProvider.System.GetTimestamp();
-            if (revision is not null || await PollAsync())
+            var needsPoll = revision is null || WaitProgress.IsPast(first, revision);
+            if (!needsPoll || await PollAsync())
             {
                 var left = timeout - TimeProvider.System.GetElapsedTime(began);
                 await running.WaitAsync(Judge, left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellationToken, revision);
@@ -119,7 +120,11 @@ internal static class WaitCommand
                 return false;
             }
 
-            _ = cluster.Select(await ReadCertainAsync());
+            if (revision is null)
+            {
+                _ = cluster.Select(await ReadCertainAsync());
+            }
+
             return true;
         }
 

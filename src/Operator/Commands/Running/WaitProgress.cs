@@ -38,6 +38,12 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     public static bool IsKnown(WrittenStatus status, ClusterKey cluster) =>
         (status.Clusters ?? []).Exists(one => one.Cluster == cluster.ToString());
 
+    /// <summary>Returns whether a later commit is followed. The branch may have been reset to this one since the last poll.</summary>
+    public static bool IsPast(WrittenStatus status, string revision) =>
+        (status.Repositories ?? []).Exists(repository =>
+            repository.HasRevision == true && repository.Revision?.StartsWith(revision, StringComparison.OrdinalIgnoreCase) == false
+        );
+
     /// <param name="revision">The commit; null for whatever is followed.</param>
     public static WaitProgress FromStatus(WrittenStatus status, ClusterKey cluster, string? revision)
     {
@@ -48,7 +54,8 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
             return new(false, ExitCode.Progressing, $"{cluster}: {revision} is not followed yet{(error is null ? "" : $": {error}")}");
         }
 
-        if (revision is null && FindUnread(status.Repositories ?? [], written) is { } unread)
+        // A branch that was reset to the commit is refused, and the revision that stays in force contains the commit, too.
+        if (FindUnread(status.Repositories ?? [], written) is { } unread && (revision is null || IsRewritten(unread)))
         {
             return new(false, ExitCode.Progressing, $"{cluster}: the repository {unread.Name} cannot be followed now: {unread.Error}");
         }
@@ -86,6 +93,9 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     /// <summary>Returns the cluster's repository if the operator does not know its newest commit. Null if it does.</summary>
     private static WrittenRepository? FindUnread(List<WrittenRepository> repositories, WrittenReport? cluster) =>
         repositories.Find(repository => repository.Name == cluster?.Repository && repository.Error is not null);
+
+    private static bool IsRewritten(WrittenRepository repository) =>
+        repository.Error?.StartsWith($"{SyncErrorKind.Rewritten}:", StringComparison.Ordinal) == true;
 
     private static string IdentityOf(WrittenRepository repository) => RepositoryUrl.IdentityOf(repository.Url ?? "");
 
