@@ -28,6 +28,18 @@ internal sealed partial class BudgetStart(
         {
             memory.CountRunning();
         }
+
+        try
+        {
+            foreach (var memory in memories)
+            {
+                await memory.RecallDocumentsAsync(cancellationToken);
+            }
+        }
+        catch (Exception e) when (e is IOException || IsTimeout(e, cancellationToken))
+        {
+            LogSizesUnread(e.Message);
+        }
     }
 
     /// <summary>Returns the <c>sizeLimit</c> of the volume that holds a folder, or null if it has none.</summary>
@@ -60,7 +72,7 @@ internal sealed partial class BudgetStart(
             var pod = await api.Client.CoreV1.ReadNamespacedPodAsync(name, @namespace, cancellationToken: cancellationToken);
             return FindSizeLimit(pod, Path.GetFullPath(configuration.StateDirectory)) ?? FindFileSystemBytes();
         }
-        catch (Exception e) when (e is HttpOperationException or HttpRequestException || IsTimeout(e))
+        catch (Exception e) when (e is HttpOperationException or HttpRequestException || IsTimeout(e, cancellationToken))
         {
             // The size that the chart gives the volume.
             var mirrors = configuration.Repositories.Sum(repository => Math.Min(repository.Limits.MaxMirrorBytes, 1L << 50));
@@ -69,9 +81,10 @@ internal sealed partial class BudgetStart(
             LogPodUnread(assumed, reason);
             return assumed;
         }
-
-        bool IsTimeout(Exception e) => e is OperationCanceledException && !cancellationToken.IsCancellationRequested;
     }
+
+    private static bool IsTimeout(Exception error, CancellationToken cancellationToken) =>
+        error is OperationCanceledException && !cancellationToken.IsCancellationRequested;
 
     /// <summary>Returns null if the file system does not tell its size.</summary>
     private long? FindFileSystemBytes()
@@ -90,4 +103,7 @@ internal sealed partial class BudgetStart(
         Message = "The operator's own pod cannot be read ({Error}), so stateDirectory is taken to have {Bytes} bytes; set limits.diskBytes"
     )]
     private partial void LogPodUnread(long bytes, string error);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "No memory is set aside for documents until their repository is read: {Error}")]
+    private partial void LogSizesUnread(string error);
 }

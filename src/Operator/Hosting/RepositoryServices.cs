@@ -51,7 +51,8 @@ internal static class RepositoryServices
                         repository.Name,
                         MemoryOf(provider, repository),
                         ReadTimeOf(repository),
-                        provider.GetRequiredService<ClusterSupervisor>()
+                        provider.GetRequiredService<ClusterSupervisor>(),
+                        provider.GetRequiredService<RepositoryRecords>()
                     )
             );
             services.AddSingleton(provider => provider.GetRequiredKeyedService<RepositoryMemory>(repository.Name));

@@ -49,7 +49,8 @@ internal sealed partial class RepositoryFollower(
         var began = time.GetTimestamp();
         var before = known[name];
         var after = before;
-        var error = (await PollAsync(isApplied: true, cancellationToken))?.ToString();
+        var failure = await PollAsync(isApplied: true, cancellationToken);
+        var error = failure?.ToString();
         var revision = _isRecalled ? mirror.Revision : null;
         if (
             revision is not null
@@ -65,7 +66,9 @@ internal sealed partial class RepositoryFollower(
             try
             {
                 (after, var unusable) = await ApplyAsync(before, revision, cancellationToken);
-                error = unusable ?? error;
+
+                // A rewrite comes first: it may be the attempt to take the unusable revision back.
+                error = failure?.Kind == SyncErrorKind.Rewritten ? error : unusable ?? error;
             }
             catch (IOException unread)
             {
@@ -112,6 +115,7 @@ internal sealed partial class RepositoryFollower(
         if (after.Applied is not null)
         {
             await (leftAlone?.WriteAsync(name, clusters.LeftAlone(name), cancellationToken) ?? Task.CompletedTask);
+            await (memory?.RememberDocumentsAsync(cancellationToken) ?? Task.CompletedTask);
         }
         else if (error is not null)
         {

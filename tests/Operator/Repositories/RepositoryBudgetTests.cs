@@ -69,6 +69,45 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
         Assert.Equal(99, Read(memory, Clusters(99)).Documents.Length);
     }
 
+    [Fact]
+    public async Task After_a_restart_a_repository_has_the_room_of_its_documents_whoever_is_read_first()
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var records = await KeptRecords.StartAsync();
+        var documents = Clusters(1_000);
+        var (before, _) = Start();
+        Read(before, documents);
+        await before.RememberDocumentsAsync(token);
+
+        var (after, budgets) = Start();
+        var room = budgets.Memory["b"].Room;
+        await after.RecallDocumentsAsync(token);
+
+        Assert.InRange(room - budgets.Memory["b"].Room, Mebibyte, 64 * Mebibyte);
+
+        (RepositoryMemory, RepositoryBudgets) Start()
+        {
+            // The share of a is taken, so that all that it claims is missing from the pool.
+            var started = new RepositoryBudgets(["a", "b"], 1024 * Mebibyte);
+            started.Memory["a"].Claim().Set(started.Memory.Share);
+            return (new("a", started.Memory["a"], TimeSpan.FromHours(1), _clusters, records.Open()), started);
+        }
+    }
+
+    [Fact]
+    public async Task A_repository_without_any_room_still_reads_the_status_files_of_its_clusters()
+    {
+        var budgets = new RepositoryBudgets(["a", "b"], 64 * Mebibyte);
+        var memory = new RepositoryMemory("a", budgets.Memory["a"], TimeSpan.FromHours(1), _clusters);
+        Read(memory, Clusters(100));
+        budgets.Memory["b"].Claim().GrowUpTo(long.MaxValue);
+
+        await ReadFilesAsync(Mebibyte);
+        await Assert.ThrowsAsync<OverBudgetException>(() => ReadFilesAsync(4 * Mebibyte));
+
+        Task ReadFilesAsync(long bytes) => memory.ReadEarlierFilesAsync(spend => Task.Run(() => spend(bytes)));
+    }
+
     [Theory]
     [InlineData("/var/lib/gitops-operator", 2048 * Mebibyte)]
     [InlineData("/tmp/state", 256 * Mebibyte)]
