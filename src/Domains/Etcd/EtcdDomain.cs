@@ -328,9 +328,8 @@ public sealed class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
         return IsUrgent(live) || (live.Alarms.Any() && step is not EtcdStep.WriteRecord { BeginsAnotherVersion: true });
     }
 
-    /// <summary>What was announced was admitted, and takes effect before its own step.</summary>
-    protected override bool HasBegun(EtcdLive live) =>
-        live.Record is { HasBegun: true } or { Intent: EtcdIntent.Update or EtcdIntent.Remove };
+    /// <inheritdoc/>
+    protected override bool HasBegun(EtcdLive live, EtcdStep step) => BegunChange.IsContinuedBy(live, step);
 
     /// <inheritdoc/>
     protected override IEnumerable<string> Silent(EtcdLive live) =>

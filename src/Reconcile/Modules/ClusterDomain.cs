@@ -145,10 +145,10 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal virtual bool IsUrgent(TLive live, TStep step) => IsUrgent(live);
 
     /// <summary>
-    /// Whether a change is half way, as the cluster itself tells. It is finished outside of maintenance windows, too, whatever became of
-    /// the operator that began it.
+    /// Whether the step continues a change that is half way, as the cluster itself tells. Such a change is finished outside of maintenance
+    /// windows, too, whatever became of the operator that began it.
     /// </summary>
-    protected internal virtual bool HasBegun(TLive live) => false;
+    protected internal virtual bool HasBegun(TLive live, TStep step) => false;
 
     /// <summary>How soon time alone will make another observation of this one; null where it will not.</summary>
     protected internal virtual TimeSpan? DueIn(TLive live) => null;

@@ -310,7 +310,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     }
 
     private StepRequest Request(TLive live, TStep step) =>
-        new(_cluster, step.Describe(live).IsDisruptive, _domain.IsUrgent(live, step)) { HasBegun = _domain.HasBegun(live) };
+        new(_cluster, step.Describe(live).IsDisruptive, _domain.IsUrgent(live, step)) { HasBegun = _domain.HasBegun(live, step) };
 
     /// <param name="beside">
     /// What else keeps the cluster from being as desired, and would be hidden by the wait. Null if nothing does.

@@ -656,7 +656,23 @@ public sealed partial class RestoreTests
         Assert.False(live.Record!.Successor!.IsRestored);
         Assert.Empty(UpkeepRules.Changing.Except(EtcdPlanner.RuleIds));
 
-        bool MayRun(EtcdStep step) => !step.Describe(live).IsDisruptive || live.Record!.Intent is EtcdIntent.Remove;
+        bool MayRun(EtcdStep step) => !step.Describe(live).IsDisruptive || BegunChange.IsContinuedBy(live, step);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Restarts_that_are_half_done_do_not_let_a_restore_in_outside_of_its_window(bool isOldCopy)
+    {
+        var from = isOldCopy ? new(null, "copy.db") { Etcd = Scene.Shop } : Backup;
+        var (approved, waiting) = Restored(from, SnapshotState.Verified);
+        var live = waiting with { Record = waiting.Record! with { HasBegun = true }, IsRestoreOld = isOldCopy };
+
+        var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(approved, live)).Step;
+
+        Assert.True(step.Describe(live).IsDisruptive);
+        Assert.False(BegunChange.IsContinuedBy(live, step));
+        Assert.True(BegunChange.IsContinuedBy(live, new EtcdStep.RemoveFromClientService(0)));
     }
 
     [Theory]
