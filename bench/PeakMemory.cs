@@ -7,11 +7,11 @@ internal static class PeakMemory
 {
     /// <summary>Looks ten times a second until it is stopped, and returns the most bytes that it has seen.</summary>
     /// <param name="except">A child that does not count, nor what it starts.</param>
-    public static async Task<long> WatchChildrenAsync(int except, CancellationToken stop)
+    public static async Task<long> WatchChildrenAsync(int except, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         var most = 0L;
-        while (!stop.IsCancellationRequested && await timer.WaitForNextTickAsync(CancellationToken.None))
+        while (!cancellationToken.IsCancellationRequested && await timer.WaitForNextTickAsync(CancellationToken.None))
         {
             var processes = Directory.EnumerateDirectories("/proc").Select(Read).OfType<Usage>().Where(process => process.Id != except);
             most = Math.Max(most, Below(Environment.ProcessId, processes.ToLookup(process => process.Parent)));
