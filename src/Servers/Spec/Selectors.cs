@@ -11,15 +11,21 @@ public static class Selectors
     /// nothing of git's documents.
     /// </summary>
     /// <param name="prefixes">One for each kind that is selected: <c>rule</c> for <c>ruleSelector</c> and that of its namespaces.</param>
-    public static SpecNode CopyFromGit(SpecNode former, SpecNode git, IEnumerable<string> prefixes)
+    /// <param name="restrictions">Fields that restrict what is selected. They are copied with changed selectors.</param>
+    public static SpecNode CopyFromGit(SpecNode former, SpecNode git, IEnumerable<string> prefixes, IEnumerable<string> restrictions)
     {
+        string[] selectors = [.. prefixes.SelectMany(prefix => new[] { $"{prefix}Selector", $"{prefix}NamespaceSelector" })];
+        if (selectors.All(field => former[field] == git[field]))
+        {
+            return former;
+        }
+
         var changed = new JsonObject();
-        var fields = prefixes.SelectMany(prefix => new[] { $"{prefix}Selector", $"{prefix}NamespaceSelector" });
-        foreach (var field in fields.Where(field => former[field] != git[field]))
+        foreach (var field in selectors.Concat(restrictions).Where(field => former[field] != git[field]))
         {
             changed[field] = git[field].Exists ? JsonNode.Parse(git[field].ToString()) : null;
         }
 
-        return changed.Count == 0 ? former : former.With(changed);
+        return former.With(changed);
     }
 }

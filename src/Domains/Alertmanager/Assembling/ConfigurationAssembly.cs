@@ -84,7 +84,8 @@ internal sealed class ConfigurationAssembly(
             return null;
         }
 
-        var former = document with { Spec = Selectors.CopyFromGit(spec, document.Spec, ["alertmanagerConfig"]) };
+        var selecting = Selectors.CopyFromGit(spec, document.Spec, ["alertmanagerConfig"], ["alertmanagerConfigMatcherStrategy"]);
+        var former = document with { Spec = selecting };
         return await RenderAsync(former, OldestRelease(former, live), live, @base, cancellationToken);
     }
 

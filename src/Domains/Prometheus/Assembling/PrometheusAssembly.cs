@@ -102,7 +102,7 @@ public sealed class PrometheusAssembly(
             return null;
         }
 
-        var former = Selectors.CopyFromGit(own.Spec, document.Prometheus.Spec, MonitorSelection.Prefixes);
+        var former = Selectors.CopyFromGit(own.Spec, document.Prometheus.Spec, MonitorSelection.Prefixes, MonitorSelection.Restrictions);
         var spec = RunningSpec.Find(former, live) ?? former;
         var rendered = await _files.RenderAsync(WithSpec(document, spec), confirmed.Shards.Length, live, own, cancellationToken);
         var mounted = PrometheusLayout.Mounted(live);

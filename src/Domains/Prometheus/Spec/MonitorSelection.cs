@@ -18,6 +18,10 @@ public static class MonitorSelection
     /// <summary>What the names of the selectors begin with, one for each kind.</summary>
     public static IEnumerable<string> Prefixes => MonitoringKind.InCluster.Select(kind => Prefix(kind.Name));
 
+    /// <summary>The fields of a Prometheus that restrict what selected monitors and rules may do.</summary>
+    public static IEnumerable<string> Restrictions =>
+        ["enforcedNamespaceLabel", "excludedFromEnforcement", "arbitraryFSAccessThroughSMs", "ignoreNamespaceSelectors"];
+
     /// <param name="namespaceLabels">
     /// The labels of the object's namespace; null where only those are known that every namespace has.
     /// </param>

@@ -97,6 +97,18 @@ public sealed class RefusedPartTests
     }
 
     [Fact]
+    public async Task Restrictions_come_with_new_selectors_while_another_field_is_refused()
+    {
+        var before = Team(Usual, "", "", release: "a");
+        var live = await FollowAsync(before, Nothing(before));
+        var restricted = Team($"externalLabels: {{a: {Refused}}}, enforcedNamespaceLabel: tenant", "", "", release: "b");
+
+        var end = await FollowAsync(restricted, live, Rejected);
+
+        Assert.Contains("target_label: tenant", end.Confirmed!.Shards[0].Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_wider_selector_brings_in_all_but_the_refused_monitor()
     {
         var before = Team(Usual, "", "", release: "a");
