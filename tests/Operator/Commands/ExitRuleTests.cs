@@ -31,7 +31,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("broken document", "reconcile OPERATOR", 4, "broken.yaml:4:14"),
         ("broken document", "wait etcd/broken --timeout 1s OPERATOR", 4, "etcd/broken"),
         ("broken document", "status etcd/broken OPERATOR", 0, "broken.yaml:4:14"),
-        ("broken document", "status etcd/broken --output json OPERATOR", 0, "\"phase\": \"Refused\""),
+        ("broken document", "status etcd/broken --output json OPERATOR", 0, "\"phase\": \"Blocked\""),
         ("broken document", "explain etcd/broken OPERATOR", 0, "broken.yaml:4:14"),
         ("broken document", "events OPERATOR", 0, "operator was started"),
         ("broken document", "convert FOLDER/broken.yaml", 4, "broken.yaml:4:14"),
