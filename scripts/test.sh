@@ -11,7 +11,7 @@ cd "$(dirname "$0")/.." || exit
 
 # A project that hangs must not take the others' result with it: it is ended, counted as failed, and the rest goes on.
 # A single test that hangs ends earlier than that, by itself and with the place where it waits (tests/TestTimeLimit.cs).
-limit=${TEST_PROJECT_LIMIT:-1800} # seconds for one project; the longest takes about a fifth of it on two cores
+limit=${TEST_PROJECT_LIMIT:-2700} # seconds for one project; the longest takes about a third of it on two slow cores
 all=${TEST_LIMIT:-5000}           # seconds for all of them
 slow=120                          # seconds after which a test still running is named
 
@@ -88,7 +88,7 @@ run() {
   [ "$project" = "$1" ] || only=(-class "${1#*=}")
   local name
   name=$(basename "$project" .csproj)
-  [ "${name#Domains.}" = "$name" ] || runtime=()
+  [ "${name#Domains.}" = "$name" ] || runtime=("TEST_TIME_LIMIT=${TEST_TIME_LIMIT:-1500}") # four proofs share one core
   echo "== $name"
   ((limit < all - SECONDS)) || limit=$((all > SECONDS ? all - SECONDS : 1))
   local pauses=

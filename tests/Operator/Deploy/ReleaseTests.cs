@@ -23,12 +23,14 @@ public sealed class ReleaseTests : IDisposable
         File.ReadAllLines(Checkout.File("deploy", "chart", "Chart.yaml"))
             .Single(line => line.StartsWith("version: ", StringComparison.Ordinal))[9..];
 
-    /// <summary>Each is a build of its own.</summary>
-    private static string[] Architectures => LongTests.Chosen ? ["amd64", "arm64"] : [InstalledCommandLine.OwnArchitecture];
+    private static string[] Architectures => ["amd64", "arm64"];
 
     [Fact]
     public async Task It_names_the_image_by_its_digest_and_everything_by_its_checksum()
     {
+        // It builds the program three times.
+        LongTests.Only();
+
         // Skipped where there is no helm.
         await Helm.RunAsync(Token, "version");
         var (code, text) = await ReleaseAsync(Version);

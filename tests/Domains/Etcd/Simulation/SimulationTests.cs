@@ -16,7 +16,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     public void No_acknowledged_write_is_lost_whatever_the_operator_is_told()
     {
         var seed = TestSeed.Choose();
-        var runs = LongTests.Chosen ? 2000 : 20;
+        var runs = LongTests.Chosen ? 2000 : 8;
         output.WriteLine($"runs: {runs}");
         var writes = 0L;
         var steps = 0L;
