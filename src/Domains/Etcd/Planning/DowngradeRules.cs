@@ -95,12 +95,17 @@ internal static class DowngradeRules
     {
         var accepted = context.Accepted.Spec;
         var isUntouched = context.Live.Members.All(member =>
-            VersionChangeRules.LastVersionOf(context, member) is { } last && accepted.Version.IsOfNewerMinorThan(last)
+            !HasAnotherImageWaiting(member)
+            && VersionChangeRules.LastVersionOf(context, member) is { } last
+            && accepted.Version.IsOfNewerMinorThan(last)
         );
         return isUntouched && context.Record is { Intent: not EtcdIntent.Update, Waiting: { } waiting }
             ? context.Desired.Ran(waiting)
             : accepted;
     }
+
+    /// <summary>Returns whether the member's next pod would have another image than its present one.</summary>
+    private static bool HasAnotherImageWaiting(MemberLive member) => member.Pod is { } pod && pod.Image != member.StatefulSet?.Image;
 
     /// <summary>Why members cannot go back though the releases could; null where they can.</summary>
     /// <param name="running">What the members run.</param>
