@@ -85,6 +85,7 @@ internal static class ObjectRules
     /// </summary>
     private static bool IsKept(EtcdPlanningContext context, MemberLive member) =>
         !HistoryChoice.IsDiscarded(context.Desired, context.Record, member)
+        && !IsLeftBehind(context, member)
         && (
             context.Live.Membership is null
                 ? context.Intent is not EtcdIntent.Add { Index: var joining }
@@ -93,6 +94,21 @@ internal static class ObjectRules
                 : member.Entry is { Started: true }
                     && (context.Intent is not EtcdIntent.Remove { Index: var leaving } || leaving != member.Index)
         );
+
+    /// <summary>
+    /// Returns whether a member that is to leave has left, whether or not etcd can be asked: the others' data has moved on to a newer
+    /// minor, which it does not while a member of the older one is listed.
+    /// </summary>
+    private static bool IsLeftBehind(EtcdPlanningContext context, MemberLive member)
+    {
+        if (context.Intent is not EtcdIntent.Remove { Index: var leaving } || leaving != member.Index)
+        {
+            return false;
+        }
+
+        var version = context.Accepted.Starting(context.Live, member.Index).Spec.Version;
+        return context.Live.Members.Any(other => MemberHealth.Status(other)?.StorageVersion?.IsOfNewerMinorThan(version) == true);
+    }
 
     private static bool CanHoldData(MemberLive member) =>
         member.StatefulSet is not { Terminating: true }
