@@ -69,22 +69,34 @@ internal sealed partial class RepositoryRecords(
             Metadata = new() { Name = name, NamespaceProperty = @namespace },
             Data = new Dictionary<string, string> { [key] = CompactText.Write(text) },
         };
-        if (
-            await CallAsync(() =>
-                client.CoreV1.PatchNamespacedConfigMapAsync(
-                    new V1Patch(map, V1Patch.PatchType.MergePatch),
-                    name,
-                    @namespace,
-                    fieldManager: ObjectLabels.FieldManager,
-                    cancellationToken: cancellationToken
-                )
-            ) || await CallAsync(() => client.CoreV1.CreateNamespacedConfigMapAsync(map, @namespace, cancellationToken: cancellationToken))
-        )
+        if (await CallAsync(() => PatchAsync(map, cancellationToken)) || await CallAsync(() => CreateAsync(map, cancellationToken)))
         {
             _written[key] = (text, time.GetTimestamp());
         }
 
         return true;
+    }
+
+    private async Task PatchAsync(V1ConfigMap map, CancellationToken cancellationToken) =>
+        await client.CoreV1.PatchNamespacedConfigMapAsync(
+            new V1Patch(map, V1Patch.PatchType.MergePatch),
+            name,
+            @namespace,
+            fieldManager: ObjectLabels.FieldManager,
+            cancellationToken: cancellationToken
+        );
+
+    private async Task CreateAsync(V1ConfigMap map, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await client.CoreV1.CreateNamespacedConfigMapAsync(map, @namespace, cancellationToken: cancellationToken);
+        }
+        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Conflict)
+        {
+            // Another repository has created the ConfigMap at the same moment.
+            await PatchAsync(map, cancellationToken);
+        }
     }
 
     /// <returns>False where there is no such object, or the operator may not ask.</returns>
