@@ -19,7 +19,7 @@ internal sealed class StopSwitch
     private readonly WatchedConfigMap[] _maps = [];
 
     /// <param name="names">
-    /// Of the ConfigMaps, the operator's own first. A shard also obeys that of all shards, which stays when their number changes.
+    /// The ConfigMaps' names, the operator's own first. A shard also obeys that of all shards, which stays when their number changes.
     /// </param>
     /// <param name="state">Is told why nothing is changed.</param>
     /// <param name="changes">Notified when it may have been thrown or released.</param>

@@ -26,7 +26,7 @@ internal sealed class RepositoryMemory(
     private readonly BudgetClaim _statuses = account.Claim();
     private readonly BudgetClaim _earlierFiles = account.Claim();
 
-    /// <summary>Of the last revision that was admitted. The first one after a start adds nothing if all its clusters run.</summary>
+    /// <summary>The size of the last admitted revision. The first one after a start adds nothing if all its clusters run.</summary>
     private long _documentBytes = long.MaxValue;
 
     /// <summary>Room that is claimed for the documents of before the start, until a revision is admitted.</summary>

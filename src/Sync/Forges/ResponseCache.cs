@@ -13,7 +13,7 @@ internal sealed class ResponseCache
     /// <summary>All pages of the longest list of pull requests, and some other answers.</summary>
     private const int MaxResponses = 256;
 
-    /// <summary>Of all bodies together. They are kept compressed: the rows of a list repeat each other.</summary>
+    /// <summary>The size limit of all bodies together. They are kept compressed: the rows of a list repeat each other.</summary>
     private const int MaxBytes = 16 * 1024 * 1024;
 
     private readonly Lock _lock = new();

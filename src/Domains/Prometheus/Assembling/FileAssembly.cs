@@ -208,7 +208,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
     private static long SizeOf(MarkedRules rules) => rules.Files.Sum(file => (long)file.Value.Length);
 
-    /// <summary>By itself, so that nothing else of the rendering is kept for it.</summary>
+    /// <summary>Defers the text for people. It is a method of its own, so that the closure keeps nothing else alive.</summary>
     private static Lazy<string?> ShownLater(ConfigMapping? tree, bool isDivided, SpecNode spec) =>
         new(() =>
             tree is null ? null

@@ -5,7 +5,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>With other zones each shard gives targets to the others, so no order of reloads is without a gap. Pure.</summary>
+/// <summary>The warning for changed zones: each shard gives targets to the others, so no order of reloads avoids a gap.</summary>
 internal static class ShardingAdvice
 {
     public static IEnumerable<string> Of(PrometheusDesired desired, PrometheusLive live)

@@ -59,7 +59,7 @@ internal static class PrometheusLosses
             );
     }
 
-    /// <summary>By the processes' own word, or else by their flags, or else by what was written down.</summary>
+    /// <summary>Returns the retention as the processes report it, or else from their flags, or else from what is stored.</summary>
     private static (string Name, Retention Retention, HistoryLive? History)[] Kept(PrometheusComparison s, ShardLive shard)
     {
         var told = shard
