@@ -25,7 +25,7 @@ internal static class HibernationRules
                 context.Live.Members.OrderByDescending(member => member.Index),
                 withClaims: false
             )
-                ?? (Decision<EtcdStep>?)SuccessionRules.RestoreRefused(context)
+                ?? (Decision<EtcdStep>?)RestoreRequest.RestoreRefused(context)
                 ?? new Converged(),
 
             _ => MayBegin(context) ? Begin(context) : null,

@@ -73,7 +73,7 @@ internal static class KeptSnapshots
     /// </summary>
     public static string Doing(string name, SnapshotLive pod) =>
         pod.Running is var (container, since)
-            ? $" (container {container} of pod {name} has run since {SuccessionRules.Shown(since)}, and its log says what it does)"
+            ? $" (container {container} of pod {name} has run since {RestoreRequest.Shown(since)}, and its log says what it does)"
             : "";
 
     /// <summary>Ends a pod by force whose node does not say that it has ended; null where none is stuck.</summary>

@@ -45,9 +45,9 @@ internal static class LostQuorumRules
     private static Remedy? Offer(EtcdPlanningContext context)
     {
         var ways = WaysOn(context).Select(way => By(way.With, way.Digest)).ToList();
-        if (SuccessionRules.RestoreRefused(context) is { By.Approval: { } digest })
+        if (RestoreRequest.RestoreRefused(context) is { By.Approval: { } digest })
         {
-            ways.Add(By($"{SuccessionRules.Described(context, SuccessionRules.Asked(context)!)}, which spec.restore asks for", digest));
+            ways.Add(By($"{RestoreRequest.Described(context, RestoreRequest.Asked(context)!)}, which spec.restore asks for", digest));
         }
 
         if (ways.Count == 0)
@@ -58,7 +58,7 @@ internal static class LostQuorumRules
         return $"If that cannot be, approve in {context.Desired.Source.Path} that the cluster goes on {Remedy.Join("; or ", ways)}. What "
             + $"is not in there is lost then; the volumes that are left are kept";
 
-        static Remedy By(string with, string digest) => $"with {with}, by {SuccessionRules.Annotation(digest)}";
+        static Remedy By(string with, string digest) => $"with {with}, by {RestoreRequest.Annotation(digest)}";
     }
 
     /// <summary>What a cluster without a quorum may go on with: a member that is left, or the newest snapshot, wherever that is.</summary>
@@ -80,7 +80,7 @@ internal static class LostQuorumRules
             yield break;
         }
 
-        var taken = kept.Taken is { } time ? $" of {SuccessionRules.Shown(time)}" : "";
+        var taken = kept.Taken is { } time ? $" of {RestoreRequest.Shown(time)}" : "";
         if (kept.IsOn(context.Live.SnapshotClaim))
         {
             yield return new($"the snapshot {kept.File}{taken}", DigestWith(context, kept.File, kept)) { From = new(null, kept.File) };
@@ -142,14 +142,14 @@ internal static class LostQuorumRules
 
     /// <summary>The decision is another one where a further member answers, or one of them knows more.</summary>
     private static string DigestWith(EtcdPlanningContext context, MemberLive survivor) =>
-        SuccessionRules.Digest(
+        RestoreRequest.Digest(
             context,
             $"go on with {context.Name(survivor.Index)} at index {MemberHealth.Status(survivor)!.AppliedIndex}",
             $"without {context.NamesOf(context.Live.Members.Where(member => MemberHealth.Status(member) is null))}"
         );
 
     private static string DigestWith(EtcdPlanningContext context, string name, KeptSnapshot kept) =>
-        SuccessionRules.Digest(context, $"go on with {name} {kept.For} {kept.Taken?.ToUnixTimeSeconds()}", "quorum lost");
+        RestoreRequest.Digest(context, $"go on with {name} {kept.For} {kept.Taken?.ToUnixTimeSeconds()}", "quorum lost");
 
     /// <summary>What a cluster without a quorum may go on with, once somebody approves that.</summary>
     /// <param name="With">The same in words.</param>

@@ -1,8 +1,6 @@
-using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
@@ -22,7 +20,9 @@ internal static class SuccessionRules
     {
         if (context.Record.Successor is not { } successor)
         {
-            return Asked(context) is { } from && RestoreRefused(context) is null ? Announce(context, from) : null;
+            return RestoreRequest.Asked(context) is { } from && RestoreRequest.RestoreRefused(context) is null
+                ? Announce(context, from)
+                : null;
         }
 
         if (Obsolete(context, successor) is { } why)
@@ -51,7 +51,7 @@ internal static class SuccessionRules
     /// </summary>
     private static Decision<EtcdStep>? Correct(EtcdPlanningContext context, SuccessorCluster successor)
     {
-        if (successor.From is not { } from || !context.Desired.IsFromGit || Unfit(context, from) is not null)
+        if (successor.From is not { } from || !context.Desired.IsFromGit || RestoreRequest.Unfit(context, from) is not null)
         {
             return null;
         }
@@ -86,7 +86,7 @@ internal static class SuccessionRules
                     From = isSame ? newest.Spec.Restore : from,
                 },
             },
-            $"the document of {PlanText.ShortCommit(newest.Commit)} is accepted for the life with {Described(context, from)}"
+            $"the document of {PlanText.ShortCommit(newest.Commit)} is accepted for the life with {RestoreRequest.Described(context, from)}"
         );
     }
 
@@ -138,149 +138,14 @@ internal static class SuccessionRules
         );
     }
 
-    /// <summary>The document asks for data that is none of this life of the cluster; null where it does not, or has it already.</summary>
-    public static EtcdRestore? Asked(EtcdPlanningContext context) =>
-        context.Record is { Accepted: { } accepted } and ({ ClusterId: not null } or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true } })
-        && context.Desired.Spec.Restore is { } from
-        && !from.IsSameDataAs(accepted.Spec.Restore)
-        && context.Desired.Spec.Storage is EtcdStorage.Persistent
-            ? from
-            : null;
-
-    /// <summary>
-    /// Returns why a restore that git asks for is not begun; null where there is none, or where it may be. It is not done unasked: whoever
-    /// added the field to a cluster that runs may have meant a new one.
-    /// </summary>
-    public static Refused? RestoreRefused(EtcdPlanningContext context)
-    {
-        if (Asked(context) is not { } from)
-        {
-            return null;
-        }
-
-        if (Unfit(context, from) is { } unfit)
-        {
-            return new(unfit);
-        }
-
-        if (context.Desired.Approvals.Contains(Digest(context, from)))
-        {
-            return null;
-        }
-
-        return new(
-            new Blocker(
-                ReconcileBlockers.NeedsApproval,
-                $"spec.restore puts {Described(context, from)} in the place of all that this cluster has stored, and what was written "
-                    + $"since is lost{Unlisted(context, from)}; nothing of this commit is applied",
-                $"If that is meant, put {Annotation(Digest(context, from))} on the document in {context.Desired.Source.Path}: the cluster "
-                    + $"stops once the snapshot is restored, and comes back with it; the volumes that it has now are kept. To leave the "
-                    + $"data as it is, remove spec.restore"
-            )
-            {
-                Approval = Digest(context, from),
-            }
-        );
-    }
-
-    /// <summary>
-    /// Says that the record lists no such file on the cluster's own claim, as the end of a sentence. Somebody may have put it there, so it
-    /// is not refused.
-    /// </summary>
-    private static string Unlisted(EtcdPlanningContext context, EtcdRestore from)
-    {
-        if (!IsOnOwnClaim(context, from) || KeptSnapshots.Find(context, from) is not null)
-        {
-            return "";
-        }
-
-        var files = KeptSnapshot.AllOf(context.Record).Where(kept => kept.IsOn(context.Live.SnapshotClaim)).Select(kept => kept.File);
-        return $"; this operator knows of no {from.File} there (it has kept: {string.Join(", ", files.DefaultIfEmpty("none"))})";
-    }
-
-    public static bool IsOnOwnClaim(EtcdPlanningContext context, EtcdRestore from) =>
-        from is { Store: null, Etcd: null } && (from.Claim is null || from.Claim == context.Names.SnapshotClaim);
-
-    /// <summary>
-    /// Returns why the new life could not begin, or would turn clients away, though its data were there; null where nothing is known to be
-    /// in its way. Afterwards it would be too late: the members that there are have stopped.
-    /// </summary>
-    private static Blocker? Unfit(EtcdPlanningContext context, EtcdRestore from)
-    {
-        var was = context.Accepted.Spec;
-        var desired = context.Desired.Spec;
-        if (context.Record.Import is not null)
-        {
-            return new(
-                EtcdBlockers.RestoreFailed,
-                "spec.restore comes while the cluster takes over another one, whose members are still in it; nothing of this commit is "
-                    + "applied",
-                "Remove spec.restore, and give it again once the others have left"
-            );
-        }
-
-        if (was.Tls != desired.Tls || was.Clients != desired.Clients)
-        {
-            return new(
-                EtcdBlockers.RestoreFailed,
-                $"spec.restore comes with another {(was.Tls != desired.Tls ? "spec.tls" : "spec.networkPolicy")}, which members go over to "
-                    + "one by one, and all of them stop for a restore; nothing of this commit is applied",
-                "Make it two commits, and the second once the first is carried out"
-            );
-        }
-
-        if (desired.Tls is not null && context.Live.Certificates?.Authority is { Fault: { } fault })
-        {
-            return new(
-                EtcdBlockers.AuthorityUnusable,
-                $"spec.restore needs a certificate for a new member, and none can be signed: {fault}; nothing of this commit is applied",
-                $"Put Secret {desired.Tls.Outside ?? context.Names.Authority} back as it was, and it resumes automatically"
-            );
-        }
-
-        return KeptSnapshots.Find(context, from) is { Of: var of } && EtcdVersionRules.CheckSnapshot(of, desired.Version) is { } other
-            ? other with
-            {
-                Reason =
-                    $"{Described(context, from)} is of etcd {of}, and spec.version is {desired.Version}: {other.Reason}; nothing of "
-                    + "this commit is applied",
-            }
-            : AuthenticationRules.CutOff(context, was, desired)?.By;
-    }
-
-    public static string Shown(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
-
-    public static Remedy Annotation(string digest) => $"the annotation {new Cure.Approve(digest)}";
-
-    public static string Described(EtcdPlanningContext context, EtcdRestore from) =>
-        from.Describe(context.Names.SnapshotClaim)
-        + (KeptSnapshots.Find(context, from) is { Taken: { } taken } ? $" of {Shown(taken)}" : "");
-
-    /// <summary>
-    /// Files are written in turn, so a name alone says nothing of what is in there by the time that it is restored. Names of objects are
-    /// never given again.
-    /// </summary>
-    private static string Digest(EtcdPlanningContext context, EtcdRestore from) =>
-        from.Store is null && KeptSnapshots.Find(context, from) is { Taken: { } taken } kept
-            ? DigestOfRestore(context, from, $" {kept.For} {taken.ToUnixTimeSeconds()}")
-            : DigestOfRestore(context, from);
-
-    private static string DigestOfRestore(EtcdPlanningContext context, EtcdRestore from, string identity = "") =>
-        Digest(context, $"restore {from.Describe(context.Names.SnapshotClaim)}{identity}", "all that the cluster has stored");
-
-    public static string Digest(EtcdPlanningContext context, string effect, string before) =>
-        ApprovalDigest.Compute(
-            context.Desired.Cluster,
-            [context.Record.Incarnation],
-            [new DataEffect(effect, before, "what was written since")],
-            used: 0
-        );
-
     private static Decision<EtcdStep> Announce(EtcdPlanningContext context, EtcdRestore from) =>
         Announce(
             context,
-            new(context.Desired.NewIncarnation, context.Record.NextIndex, Digest(context, from), context.Desired.Source) { From = from },
-            Described(context, from)
+            new(context.Desired.NewIncarnation, context.Record.NextIndex, RestoreRequest.Digest(context, from), context.Desired.Source)
+            {
+                From = from,
+            },
+            RestoreRequest.Described(context, from)
         );
 
     public static Decision<EtcdStep> Announce(EtcdPlanningContext context, SuccessorCluster successor, string with) =>
@@ -333,9 +198,9 @@ internal static class SuccessionRules
     private static bool IsOtherFile(EtcdPlanningContext context, SuccessorCluster successor) =>
         successor is { OnlyWithoutQuorum: false, IsRestored: false, From: { } from }
         && KeptSnapshots.Find(context, from) is { Taken: not null }
-        && successor.Approval != Digest(context, from)
+        && successor.Approval != RestoreRequest.Digest(context, from)
         // Of a release that knew the file by its name alone.
-        && successor.Approval != DigestOfRestore(context, from);
+        && successor.Approval != RestoreRequest.DigestOfRestore(context, from);
 
     private static Decision<EtcdStep> Undo(EtcdPlanningContext context, SuccessorCluster successor, string why) =>
         RestoreRules.Over(context)

@@ -76,7 +76,7 @@ internal static class UpkeepRules
     private static string? Overwritten(EtcdPlanningContext context, SuccessorCluster successor)
     {
         var next = KeptSnapshot.FileAfter(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots);
-        return successor.From is { } from && from.File == next && SuccessionRules.IsOnOwnClaim(context, from)
+        return successor.From is { } from && from.File == next && RestoreRequest.IsOnOwnClaim(context, from)
             ? $"it would be written over {next}, which spec.restore names; backups go on once that is carried out or removed"
             : null;
     }

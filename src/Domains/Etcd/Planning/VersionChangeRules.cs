@@ -14,7 +14,7 @@ internal static class VersionChangeRules
     {
         var was = context.Accepted.Spec;
         var desired = context.Desired.Spec;
-        return SuccessionRules.RestoreRefused(context)
+        return RestoreRequest.RestoreRefused(context)
             ?? ImportRules.IntoExisting(context)
             ?? VolumeRules.Refusal(context, was.Storage, desired.Storage)
             ?? VersionRefused(context, was.Version, desired.Version)

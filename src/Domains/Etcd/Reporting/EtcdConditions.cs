@@ -200,7 +200,7 @@ internal static class EtcdConditions
             .. new[]
             {
                 kept.Object is { } name ? $"object {name}" : kept.For,
-                kept.Taken is { } taken ? SuccessionRules.Shown(taken) : null,
+                kept.Taken is { } taken ? RestoreRequest.Shown(taken) : null,
             }.OfType<string>(),
         ];
         return $"{kept.File} of etcd {kept.Of}{(details.Length > 0 ? $" ({string.Join(", ", details)})" : "")}";
@@ -216,7 +216,7 @@ internal static class EtcdConditions
             return [];
         }
 
-        var kept = last?.Kept is { } time ? $"The newest backup is of {SuccessionRules.Shown(time)}" : "There is no backup yet";
+        var kept = last?.Kept is { } time ? $"The newest backup is of {RestoreRequest.Shown(time)}" : "There is no backup yet";
         var next = last is null ? null : backup.Next(last.Tried, incarnation);
         return
         [
@@ -227,13 +227,13 @@ internal static class EtcdConditions
                     "BackedUp",
                     false,
                     "Failed",
-                    $"{kept}. That of {SuccessionRules.Shown(last.Tried)} failed: {fault}{KeptSnapshots.AnotherClaim(context)}"
+                    $"{kept}. That of {RestoreRequest.Shown(last.Tried)} failed: {fault}{KeptSnapshots.AnotherClaim(context)}"
                 ),
                 _ => new(
                     "BackedUp",
                     true,
                     "Verified",
-                    $"{kept}, the next is taken at {(next is { } due ? SuccessionRules.Shown(due) : "no time")}"
+                    $"{kept}, the next is taken at {(next is { } due ? RestoreRequest.Shown(due) : "no time")}"
                 ),
             },
         ];
@@ -252,7 +252,7 @@ internal static class EtcdConditions
                 "FormerAuthorityTrusted",
                 true,
                 "Overlap",
-                $"Certificates of the authority before are accepted until {SuccessionRules.Shown(end)}; then each member is restarted "
+                $"Certificates of the authority before are accepted until {RestoreRequest.Shown(end)}; then each member is restarted "
                     + "once more, without it. spec.tls.overlap: 0s ends it now"
             ),
         ];

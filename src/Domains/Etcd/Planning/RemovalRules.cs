@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -8,144 +7,11 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A membership change that the record announces is finished before anything else is begun. How far it got is read from etcd's list
+/// Finishes the removal of a member that the record announces, before anything else is begun. Its progress is read from etcd's list
 /// and the objects, never from the record, so it does not matter where the operator was stopped.
 /// </summary>
-internal static class InFlightRules
+internal static class RemovalRules
 {
-    public static Decision<EtcdStep>? AdditionInFlight(EtcdPlanningContext context)
-    {
-        if (context.Intent is not EtcdIntent.Add { Index: var index })
-        {
-            return null;
-        }
-
-        return (context.Member(index) ?? new MemberLive(index)) switch
-        {
-            { Entry: null } gone when MemberHealth.HasObjects(gone) => GiveUpJoining(
-                context,
-                gone,
-                RemovalReason.Departed,
-                "was removed by someone else while it joined"
-            ),
-            { Entry: null } => Gated(context, new EtcdStep.AddLearner(index)),
-            { Entry.IsLearner: false } => Write(
-                context,
-                context.Record with
-                {
-                    Intent = null,
-                    FailedJoins = 0,
-                    Reconnects = 0,
-                    Voters = context.Voters.Length,
-                },
-                $"{context.Name(index)} is a voter"
-            ),
-            var learner => Join(context, learner, learner.Entry!),
-        };
-    }
-
-    private static Decision<EtcdStep> Join(EtcdPlanningContext context, MemberLive learner, MemberEntry entry) =>
-        learner switch
-        {
-            _ when MemberHealth.IsWiped(learner) => GiveUpJoining(
-                context,
-                learner,
-                RemovalReason.Wiped,
-                "has lost its data while it joined"
-            ),
-            _ when context.Voters.FirstOrDefault(AlarmRules.IsCorrupt) is { } corrupt => GiveUpJoining(
-                context,
-                learner,
-                RemovalReason.Lost,
-                $"may get its data from {context.Name(corrupt.Index)}, which is said to be corrupt,"
-            ),
-            _ when AlarmRules.IsSomebodyCorrupt(context) => GiveUpJoining(
-                context,
-                learner,
-                RemovalReason.Lost,
-                "may get its data from a member that is corrupt"
-            ),
-            _ when MemberHealth.IsSilentBeyondGrace(learner) => GiveUpJoining(
-                context,
-                learner,
-                RemovalReason.Lost,
-                $"never joined{MemberCircumstances.Circumstances([learner])}"
-            ),
-            { StatefulSet.Terminating: true } => new Progress(
-                $"StatefulSet {context.Name(learner.Index)} to be gone before it is recreated"
-            ),
-            { StatefulSet: null } or { Boot: null } when !entry.Started => new Act(
-                new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? ImmutableArray<MemberEntry>.Empty)
-            ),
-            _ when MemberHealth.Hindrance(learner) is { } reason => NewcomerCannotStart(context, learner, reason),
-            _ when !MemberHealth.IsUp(learner) || !entry.Started => new Progress(
-                $"{context.Name(learner.Index)} to start as a learner{MemberCircumstances.Trouble(learner)}"
-            ),
-            _ when HasCaughtUp(context, learner) => Gated(context, new EtcdStep.PromoteLearner(learner.Index, entry.Id)),
-            _ => new Progress($"{context.Name(learner.Index)} to catch up with the leader"),
-        };
-
-    /// <summary>
-    /// Another one would not be started either, so it is waited for. It makes way for what cannot wait: while it is listed no other
-    /// member is replaced. And it makes way where git has changed its mind about it.
-    /// </summary>
-    private static Decision<EtcdStep> NewcomerCannotStart(EtcdPlanningContext context, MemberLive learner, string reason) =>
-        context.Voters.Any(m => MemberHealth.IsWiped(m) || MemberHealth.IsSilentForLong(m))
-        || IsMadeFromFormer(context, learner)
-        || IsSurplus(context)
-        || IsNewerWaiting(context)
-        || RollingRules.IsDueBeforeGrowth(context)
-        // No member is defragmented while there is a learner.
-        || MaintenanceRules.IsRoomToBeHad(context)
-            ? GiveUpJoining(context, learner, RemovalReason.Lost, $"does not run ({reason}), makes way")
-            : new Blocked(
-                MemberHealth.NodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
-                $"{context.Name(learner.Index)} is to join and does not run: {reason}",
-                $"Fix what Kubernetes names (image, registry, storage, quota, room on the nodes; see the events of "
-                    + $"{MemberCircumstances.Evented(context, learner)}), and it resumes automatically; "
-                    + "or commit what can be started: the newcomer then makes way"
-            );
-
-    /// <summary>
-    /// Git has changed since it was made. One that runs the former release until the accepted one was tried would be made the same again.
-    /// </summary>
-    private static bool IsMadeFromFormer(EtcdPlanningContext context, MemberLive learner) =>
-        context.IsOutdated(learner)
-        && learner.StatefulSet?.DesiredHash
-            != context.Hashes.Desired(context.Accepted.Starting(context.Live, learner.Index), learner.Index);
-
-    /// <summary>There are enough voters without it, and none that it is to take the place of.</summary>
-    private static bool IsSurplus(EtcdPlanningContext context) =>
-        context.Voters.Length >= context.Size && !context.Voters.Any(context.IsOutdated);
-
-    /// <summary>What git says by now can be accepted only once nothing is in flight.</summary>
-    private static bool IsNewerWaiting(EtcdPlanningContext context) =>
-        AcceptanceRules.AcceptDesired(context with { Live = context.Live with { Record = context.Record with { Intent = null } } })
-            is Act { Step: EtcdStep.WriteRecord { Record.Accepted: var accepted } }
-        && accepted == context.Desired.Source;
-
-    // etcd's own bar is nine tenths of the leader's log. Asking earlier is harmless but would be refused.
-    private static bool HasCaughtUp(EtcdPlanningContext context, MemberLive learner) =>
-        MemberHealth.Status(learner) is { } own
-        && (context.Leader is { } leader ? MemberHealth.Status(leader) : context.ForeignLeader?.Status) is { } leading
-        && own.RaftIndex >= leading.RaftIndex / 10.0 * 9;
-
-    private static Decision<EtcdStep> GiveUpJoining(
-        EtcdPlanningContext context,
-        MemberLive learner,
-        RemovalReason reason,
-        string because
-    ) =>
-        Write(
-            context,
-            context.Record with
-            {
-                Intent = new EtcdIntent.Remove(learner.Index, learner.Entry?.Id ?? 0, reason),
-                FailedJoins = Math.Min(context.Record.FailedJoins + 1, EtcdRecord.MaxFailedJoins),
-            },
-            $"{context.Name(learner.Index)} {because} and is removed"
-        );
-
     public static Decision<EtcdStep>? RemovalInFlight(EtcdPlanningContext context)
     {
         if (context.Intent is not EtcdIntent.Remove remove)

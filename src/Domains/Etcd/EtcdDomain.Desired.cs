@@ -1,0 +1,89 @@
+using System.Security.Cryptography;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Domains.Etcd;
+
+public sealed partial class EtcdDomain
+{
+    internal static EtcdDesired DesiredOf(OwnerId owner, EtcdClusterDocument document, DocumentSource source) =>
+        new(
+            document.Key,
+            owner,
+            source.Repository,
+            new(source.Commit, document.Location.Path, document.Location.Line, document.BlobId, document.Spec),
+            NewIncarnation()
+        )
+        {
+            WrittenFor = document.WrittenFor,
+            RepositoryMode = source.Mode,
+            Reviewed = source.Reviewed,
+            Tombstone = document.Tombstone,
+            Approvals = document.Approvals,
+            RestartBefore = document.RestartBefore,
+            RepositoryApprovals = source.Approvals,
+            KnownUid = source.Known?.Uid,
+            KnownNextIndex = source.Known?.NextMember is { } next ? new EtcdNames(document.Key).IndexOfMember(next) : null,
+            StatusUnread = source.StatusUnread,
+            Import = document.Spec.ImportFrom is { } import
+                ? new(import, url => document.Policy.MayCall(url, isMerged: !source.IsProposal))
+                : null,
+        };
+
+    /// <inheritdoc/>
+    protected override EtcdDesired DesiredOf(ClusterDocument document, DocumentSource source, EtcdDesired? before)
+    {
+        var desired = DesiredOf(Services.Owner, (EtcdClusterDocument)document, source).After(before) with
+        {
+            OperatorNamespace = Services.Namespace,
+        };
+        if (source.IsProposal && before is not null)
+        {
+            // The cluster is observed as what is merged has it.
+            desired = desired with
+            {
+                Import = before.Import,
+            };
+        }
+
+        return
+            source.IsDraft
+            && _observer.RecordOf(document.Key, Services.Owner)?.Accepted is { } accepted
+            && accepted.Spec == desired.Source.Spec
+            ? desired with
+            {
+                Source = accepted,
+            }
+            : desired;
+    }
+
+    /// <inheritdoc/>
+    protected override EtcdDesired? Accepted(ClusterKey cluster, DocumentSource source)
+    {
+        if (_observer.RecordOf(cluster, Services.Owner) is not { } record)
+        {
+            return null;
+        }
+
+        // What is not known must not wake anybody.
+        var wasSuspended = source.StatusUnread is not null || source.Known is { IsSuspended: true };
+        var desired = EtcdDesired.FromRecord(cluster, Services.Owner, source.Repository, record, wasSuspended, NewIncarnation());
+        if (desired is null)
+        {
+            return null;
+        }
+
+        return desired with
+        {
+            RepositoryMode = source.Mode,
+            RepositoryApprovals = source.Approvals,
+            KnownUid = source.Known?.Uid,
+            OperatorNamespace = Services.Namespace,
+        };
+    }
+
+    private static string NewIncarnation() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
+}

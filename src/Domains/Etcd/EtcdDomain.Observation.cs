@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Domains.Etcd;
+
+public sealed partial class EtcdDomain
+{
+    /// <inheritdoc/>
+    protected override async Task<EtcdLive> ObserveAsync(EtcdDesired desired, CancellationToken cancellationToken)
+    {
+        EnsureSecrets(desired, desired.Spec.Tls is not null);
+        var seen = await _observer.ObserveAsync(
+            desired.Cluster,
+            Services.Owner,
+            cancellationToken,
+            desired.Spec.Grace,
+            desired.Import,
+            mayBegin: desired.Tombstone is null
+        );
+        EnsureSecrets(desired, seen.Members.Any(member => member.Pod is { ServesTls: true }));
+        seen = WithRestarts(desired, HistoryChoice.Apply(desired, seen));
+        return await WithNamespaceAsync(desired, WithDrifts(desired, seen), cancellationToken);
+    }
+
+    /// <summary>Marks the members of which people have asked for a restart.</summary>
+    private EtcdLive WithRestarts(EtcdDesired desired, EtcdLive live) =>
+        live with
+        {
+            Members =
+            [
+                .. live.Members.Select(member =>
+                    member.Pod is { } pod
+                        ? member with
+                        {
+                            Pod = pod with { IsRestartDue = Services.Restarts.IsDue(live.Cluster, desired.RestartBefore, pod.Made) },
+                        }
+                        : member
+                ),
+            ],
+        };
+
+    /// <summary>Members with TLS answer nobody who has no certificate: that is no silence of theirs.</summary>
+    private void EnsureSecrets(EtcdDesired desired, bool hasTls)
+    {
+        if (hasTls && Services.SecretsDenied is { } why)
+        {
+            throw new SecretsDeniedException(desired.Cluster, "its certificates are", why);
+        }
+    }
+
+    /// <summary>Whether a cluster can be founded at all is asked while it is to be.</summary>
+    private async Task<EtcdLive> WithNamespaceAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken) =>
+        live is { Record: null, RecordFault: null, Members.IsEmpty: true } && !desired.Spec.Suspend
+            ? live with
+            {
+                NamespaceMissing = await _records.IsNamespaceMissingAsync(desired.Cluster, Services.Owner, cancellationToken),
+            }
+            : live;
+
+    /// <summary>What the cluster's own loop saw last costs no call, but for one that is still to be founded.</summary>
+    protected override async Task<EtcdLive> ObserveForPlanAsync(EtcdDesired desired, EtcdLive? seen, CancellationToken cancellationToken) =>
+        seen is null
+            ? await ObserveAsync(desired, cancellationToken)
+            : await WithNamespaceAsync(desired, WithDrifts(desired, WithRestarts(desired, seen)), cancellationToken);
+
+    /// <inheritdoc/>
+    protected override ImmutableArray<DriftFact> DriftsOf(EtcdLive live) => live.Drifts;
+
+    /// <inheritdoc/>
+    protected override EtcdLive WithDrifts(EtcdLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
+
+    private EtcdLive WithDrifts(EtcdDesired desired, EtcdLive live) =>
+        live with
+        {
+            Drifts = _detection.Look(desired, live),
+            KeptElsewhere = _observer.FindKeptElsewhere(live, Services.Owner, desired.Spec.Restore),
+        };
+}

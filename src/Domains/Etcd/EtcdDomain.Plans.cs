@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Domains.Etcd.Faults;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Plans;
+
+namespace GitOpsOperator.Domains.Etcd;
+
+public sealed partial class EtcdDomain
+{
+    /// <inheritdoc/>
+    protected override PlanForecast Plan(EtcdDesired desired, EtcdLive live)
+    {
+        var hashes = EtcdHashes.Rendered.Remembering();
+        return _faults.Check(desired, live, EtcdForecast.Unfold(desired, live, hashes), hashes);
+    }
+
+    /// <inheritdoc/>
+    protected override async Task<ImmutableArray<PlanForecast>> PlanAfterAsync(
+        Loss loss,
+        EtcdDesired desired,
+        EtcdLive live,
+        CancellationToken cancellationToken
+    )
+    {
+        if (loss == Loss.Member)
+        {
+            return LossForecast.Unfold(desired, live, places: null, EtcdHashes.Rendered.Remembering());
+        }
+
+        var places = new Dictionary<int, string>();
+        foreach (var member in live.Members.Where(member => member.Pod?.Node is not null))
+        {
+            var node = member.Pod!.Node!;
+            places[member.Index] = loss == Loss.Node ? $"node {node}" : $"zone {await ZoneAsync(node, cancellationToken)}";
+        }
+
+        return LossForecast.Unfold(desired, live, places, EtcdHashes.Rendered.Remembering());
+    }
+
+    private async Task<string> ZoneAsync(string node, CancellationToken cancellationToken) =>
+        await _nodes.ReadZoneAsync(node, cancellationToken)
+        ?? throw new CommandException(
+            $"It is not known in which zone node {node} is. Give it the label {NodeStates.ZoneLabel}, and this account the right to get "
+                + "nodes"
+        );
+}

@@ -1,0 +1,128 @@
+using Etcdserverpb;
+using GitOpsOperator.Domains.Etcd.Spec;
+using Google.Protobuf;
+
+namespace GitOpsOperator.Domains.Etcd.Live.Access;
+
+public sealed partial class EtcdEndpoint
+{
+    /// <inheritdoc/>
+    public async Task<DataHash> HashAsync(CancellationToken cancellationToken)
+    {
+        var hash = await CallAsync(
+            "HashKV",
+            token => new Maintenance.MaintenanceClient(_channel).HashKVAsync(new(), Options(token)),
+            cancellationToken,
+            LongDeadline
+        );
+        return new(hash.Header.Revision, hash.CompactRevision, hash.Hash);
+    }
+
+    /// <inheritdoc/>
+    public async Task<bool> HasHistoryAsync(CancellationToken cancellationToken)
+    {
+        var newest = (await StatusAsync(cancellationToken)).Revision;
+        try
+        {
+            await CallAsync(
+                "Range",
+                token =>
+                    new KV.KVClient(_channel).RangeAsync(
+                        new()
+                        {
+                            Key = ByteString.CopyFromUtf8("health"),
+                            CountOnly = true,
+                            Serializable = true,
+                            Revision = newest - 1,
+                        },
+                        Options(token)
+                    ),
+                cancellationToken
+            );
+            return newest > 1;
+        }
+        catch (EtcdCallException e) when (e.Failure == EtcdFailure.Compacted)
+        {
+            return false;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task CompactAsync(CancellationToken cancellationToken)
+    {
+        var newest = (await StatusAsync(cancellationToken)).Revision;
+        try
+        {
+            await CallAsync(
+                "Compact",
+                token => new KV.KVClient(_channel).CompactAsync(new() { Revision = newest, Physical = true }, Options(token)),
+                cancellationToken,
+                LongDeadline
+            );
+        }
+        catch (EtcdCallException e) when (e.Failure == EtcdFailure.Compacted)
+        {
+            // Somebody else has done it.
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task DefragmentAsync(CancellationToken cancellationToken) =>
+        CallAsync(
+            "Defragment",
+            token => new Maintenance.MaintenanceClient(_channel).DefragmentAsync(new(), Options(token)),
+            cancellationToken,
+            LongDeadline
+        );
+
+    /// <inheritdoc/>
+    public Task DisarmAsync(MemberAlarm alarm, CancellationToken cancellationToken) =>
+        CallAsync(
+            "Alarm",
+            token =>
+                new Maintenance.MaintenanceClient(_channel).AlarmAsync(
+                    new()
+                    {
+                        Action = AlarmRequest.Types.AlarmAction.Deactivate,
+                        MemberID = alarm.MemberId,
+                        Alarm = Enum.Parse<AlarmType>(alarm.Name, ignoreCase: true),
+                    },
+                    Options(token)
+                ),
+            cancellationToken
+        );
+
+    /// <inheritdoc/>
+    /// <remarks>What the first call refuses has certainly had no effect.</remarks>
+    public async Task EnableDowngradeAsync(EtcdVersion to, CancellationToken cancellationToken)
+    {
+        var minor = to.FirstOfMinor.ToString();
+        await DowngradeAsync(DowngradeRequest.Types.DowngradeAction.Validate, minor, cancellationToken);
+        await DowngradeAsync(DowngradeRequest.Types.DowngradeAction.Enable, minor, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public async Task CancelDowngradeAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await DowngradeAsync(DowngradeRequest.Types.DowngradeAction.Cancel, "", cancellationToken);
+        }
+        catch (EtcdCallException e) when (e.Detail.EndsWith("no inflight downgrade job", StringComparison.Ordinal))
+        {
+            // All members run the older release by now, or somebody else has cancelled it.
+        }
+    }
+
+    private Task<DowngradeResponse> DowngradeAsync(
+        DowngradeRequest.Types.DowngradeAction action,
+        string version,
+        CancellationToken cancellationToken
+    ) =>
+        CallAsync(
+            "Downgrade",
+            token =>
+                new Maintenance.MaintenanceClient(_channel).DowngradeAsync(new() { Action = action, Version = version }, Options(token)),
+            cancellationToken
+        );
+}

@@ -1,0 +1,87 @@
+using Etcdserverpb;
+
+namespace GitOpsOperator.Domains.Etcd.Live.Access;
+
+public sealed partial class EtcdEndpoint
+{
+    /// <inheritdoc/>
+    /// <remarks>
+    /// etcd 3.4 answers MemberList from what the member happens to have applied, so a linearizable read goes
+    /// first: once it has returned, every earlier change has been applied there.
+    /// </remarks>
+    public async Task<MembershipLive> MembershipAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await ReadLinearizablyAsync(cancellationToken);
+        }
+        catch (EtcdCallException e) when (e.Failure == EtcdFailure.NeedsUser)
+        {
+            // Whose it is is asked after the read went through quorum. Releases before 3.4.42, 3.5.28 and 3.6.9 give the list to anybody.
+        }
+
+        return await ListAsync(isLinearizable: true, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    public Task<MembershipLive> OwnListAsync(CancellationToken cancellationToken) => ListAsync(isLinearizable: false, cancellationToken);
+
+    private async Task<MembershipLive> ListAsync(bool isLinearizable, CancellationToken cancellationToken)
+    {
+        var list = await CallAsync(
+            "MemberList",
+            token => new Cluster.ClusterClient(_channel).MemberListAsync(new() { Linearizable = isLinearizable }, Options(token)),
+            cancellationToken
+        );
+        return new(list.Header.ClusterId, [.. list.Members.Select(Entry)]);
+    }
+
+    /// <inheritdoc/>
+    public async Task<MemberEntry> AddLearnerAsync(string peerUrl, CancellationToken cancellationToken)
+    {
+        var added = await CallAsync(
+            "MemberAdd",
+            token => new Cluster.ClusterClient(_channel).MemberAddAsync(new() { PeerURLs = { peerUrl }, IsLearner = true }, Options(token)),
+            cancellationToken
+        );
+        return Entry(added.Member);
+    }
+
+    /// <inheritdoc/>
+    public Task UpdateAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken) =>
+        CallAsync(
+            "MemberUpdate",
+            token => new Cluster.ClusterClient(_channel).MemberUpdateAsync(new() { ID = memberId, PeerURLs = { peerUrl } }, Options(token)),
+            cancellationToken
+        );
+
+    /// <inheritdoc/>
+    public Task PromoteAsync(ulong memberId, CancellationToken cancellationToken) =>
+        CallAsync(
+            "MemberPromote",
+            token => new Cluster.ClusterClient(_channel).MemberPromoteAsync(new() { ID = memberId }, Options(token)),
+            cancellationToken
+        );
+
+    /// <inheritdoc/>
+    public Task RemoveAsync(ulong memberId, CancellationToken cancellationToken) =>
+        CallAsync(
+            "MemberRemove",
+            token => new Cluster.ClusterClient(_channel).MemberRemoveAsync(new() { ID = memberId }, Options(token)),
+            cancellationToken
+        );
+
+    /// <inheritdoc/>
+    public Task MoveLeaderAsync(ulong toMemberId, CancellationToken cancellationToken) =>
+        CallAsync(
+            "MoveLeader",
+            token => new Maintenance.MaintenanceClient(_channel).MoveLeaderAsync(new() { TargetID = toMemberId }, Options(token)),
+            cancellationToken
+        );
+
+    private static MemberEntry Entry(Member member) =>
+        new(member.ID, member.Name, string.Join(',', member.PeerURLs.Order(StringComparer.Ordinal)), member.IsLearner)
+        {
+            ClientUrls = string.Join(',', member.ClientURLs),
+        };
+}

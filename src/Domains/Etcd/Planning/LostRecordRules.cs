@@ -1,0 +1,220 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Specs;
+using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
+
+namespace GitOpsOperator.Domains.Etcd.Planning;
+
+/// <summary>The record is gone, and members or their volumes are left. It is written anew from what etcd and the objects say.</summary>
+internal static class LostRecordRules
+{
+    private const string BringRecordBack =
+        "Put the record back, or delete those StatefulSets, ConfigMaps and claims if their data is no longer needed. Where a quorum of the "
+        + "members answers, the record is written anew";
+
+    /// <summary>How far a change had come is read from etcd's list and the objects in any case.</summary>
+    public static Decision<EtcdStep>? RecordLost(EtcdPlanningContext context)
+    {
+        if (
+            context.Live is not { Record: null, RecordGone: null or { Whole: null }, Membership: { } membership }
+            || Left(context) is not { Length: > 0 } left
+        )
+        {
+            return null;
+        }
+
+        string[] tokens = [.. left.Select(m => m.Boot?.Token).OfType<string>().Distinct()];
+        if (tokens is not [var incarnation])
+        {
+            return null;
+        }
+
+        if (!context.Live.Settled)
+        {
+            return new Progress("the members to be steady, before the record that is gone is written anew");
+        }
+
+        if (context.Live.RecordGone is null && context.Desired.StatusUnread is { } unread)
+        {
+            return new Progress($"the status branch, which says which members have been there: {unread}");
+        }
+
+        if (Doubt(context, left, membership) is { } doubt && !context.Desired.Approvals.Contains(RebuildDigest(context, incarnation, left)))
+        {
+            return new Blocked(
+                EtcdBlockers.RecordLost,
+                $"the record, ConfigMap {context.Names.Record}, is gone, and {doubt}; nothing is changed until it is back",
+                $"Put it back. Or have it written anew, as etcd's list says and with git's document as what is in force: put the "
+                    + $"annotation {new Cure.Approve(RebuildDigest(context, incarnation, left))} on the document in "
+                    + $"{context.Desired.Source.Path}; members that are not listed then lose their volumes as soon as a quorum confirms it"
+            );
+        }
+
+        if (RunningSpec.ClientsOf(left) == TlsMode.Required && context.Desired.Spec.Tls is null or { Clients: TlsMode.Disabled })
+        {
+            return new Blocked(
+                EtcdBlockers.RecordLost,
+                $"the record, ConfigMap {context.Names.Record}, is gone, and {context.NamesOf(left)} take encrypted connections alone, "
+                    + $"while {context.Desired.Source.Path} asks for plain text, which would cut off all clients; nothing is changed",
+                "Put it back; or give spec.tls as the members have it, and the record is written anew"
+            );
+        }
+
+        if (context.Live.Auth is null && context.Voters.Any(MaySayWhetherAuthIsOn))
+        {
+            return SafetyRules.AuthenticationEnabled(context)
+                ?? (Decision<EtcdStep>)new Progress("etcd to say whether its authentication is on, before the record is written anew");
+        }
+
+        return Write(
+            context,
+            new EtcdRecord
+            {
+                OwnerId = context.Desired.Owner.Value,
+                Incarnation = incarnation,
+                ClusterId = membership.ClusterId,
+                NextIndex = NextIndex(context, incarnation, left),
+                Voters = context.Voters.Length,
+                Accepted = context.Desired.Source.InPart(RunningSpec.Read(context, left)),
+                Unreached = context.Desired.Mode == DriftMode.Report,
+
+                // Whoever has switched it on: what git says of it holds from now on.
+                HasAuth = context.Live.Auth is { IsOn: true },
+            },
+            $"the record was gone; {context.NamesOf(left)} are members of cluster {membership.ClusterId:x}, as etcd lists them"
+        );
+    }
+
+    private static bool MaySayWhetherAuthIsOn(MemberLive member) =>
+        MemberHealth.VersionOf(member) is { } version && EtcdReleases.Find(version) is { FirstWithAuth: not null };
+
+    public static Decision<EtcdStep>? LeftoversWithoutRecord(EtcdPlanningContext context)
+    {
+        var left = context.Live.Record is null ? Left(context) : [];
+        if (left.Length == 0)
+        {
+            return null;
+        }
+
+        if (context.Live.RecordGone?.Whole is { } last)
+        {
+            return Write(context, last, "the record was gone, and nothing can have changed that since it was last seen");
+        }
+
+        var digest = StartDigest(context, left);
+        if (context.Desired.Approvals.Contains(digest) && KeepsVolumes(context))
+        {
+            return Start(context, left);
+        }
+
+        return new Refused(
+            EtcdBlockers.LeftoversWithoutRecord,
+            $"there is no record, ConfigMap {context.Names.Record}, but objects of {context.NamesOf(left)} exist: data of an earlier "
+                + "cluster of this name, or of this cluster, may be on their volumes",
+            AreStopped(context, left) ? WithStart(context, digest) : $"{BringRecordBack}"
+        );
+    }
+
+    /// <summary>Whether nobody starts a member any more: the cluster slept, or was deleted with its volumes kept.</summary>
+    private static bool AreStopped(EtcdPlanningContext context, MemberLive[] left) =>
+        context.Desired is { Tombstone: null, Spec.Hibernate: false }
+        && KeepsVolumes(context)
+        && Array.TrueForAll(left, m => m is { StatefulSet: null, Claim: not null });
+
+    /// <summary>Members that are made from git's document start with their volumes.</summary>
+    private static bool KeepsVolumes(EtcdPlanningContext context) => context.Desired.Spec.Storage is EtcdStorage.Persistent;
+
+    private static Remedy WithStart(EtcdPlanningContext context, string digest)
+    {
+        const string Start = "Nothing starts them now: to have all of them started with what their volumes hold, and with the version in";
+        return $"{BringRecordBack}. {Start} {context.Desired.Source.Path}, put the annotation {new Cure.Approve(digest)} on that document";
+    }
+
+    /// <summary>Starts members that no record speaks of. No client is sent to them before a quorum has told what they are.</summary>
+    private static Decision<EtcdStep> Start(EtcdPlanningContext context, MemberLive[] left)
+    {
+        if (context.Live.Shared.PeerServiceHash is null)
+        {
+            return new Act(new EtcdStep.ApplyShared(context.MinAvailable));
+        }
+
+        var incarnation =
+            left.Select(m => m.Boot?.Token).FirstOrDefault(token => token is not null)
+            ?? context.Live.RecordGone?.Incarnation
+            ?? context.Desired.KnownUid
+            ?? context.Desired.NewIncarnation;
+        return left.FirstOrDefault(m => m.StatefulSet is null) is { } next
+            ? new Act(new EtcdStep.RestoreMember(next.Index, VoterRole: false) { Incarnation = incarnation })
+            : new Progress($"a quorum of {context.NamesOf(left)} to answer, so that the record can be written anew");
+    }
+
+    private static string StartDigest(EtcdPlanningContext context, MemberLive[] left) =>
+        ApprovalDigest.Compute(
+            context.Desired.Cluster,
+            left.Select(m => m.Claim?.Uid ?? "ephemeral"),
+            left.Select(m => new DataEffect($"start {context.Name(m.Index)} with what its volume holds", "record lost", "")),
+            used: 0
+        );
+
+    /// <summary>
+    /// Beyond all that are there, and all that were: of a member that has left nothing may remain but a process on a node that is lost.
+    /// Whoever may write the status branch may write anything, so a number near the end of what a record may hold is none.
+    /// </summary>
+    private static int NextIndex(EtcdPlanningContext context, string incarnation, MemberLive[] left) =>
+        new[]
+        {
+            left.Max(m => m.Index) + 1,
+            context.Live.RecordGone is { } gone && gone.Incarnation == incarnation ? gone.NextIndex : 0,
+            context.Desired.KnownNextIndex is { } known and < EtcdRecordJson.MaxIndex / 2 && context.Desired.KnownUid == incarnation
+                ? known
+                : 0,
+        }.Max();
+
+    private static MemberLive[] Left(EtcdPlanningContext context) =>
+        [.. context.Live.Members.Where(m => MemberHealth.HasObjects(m) || m.Entry is not null)];
+
+    /// <summary>What keeps it from being certain that the list is that of all the members; null where it is.</summary>
+    private static string? Doubt(EtcdPlanningContext context, MemberLive[] left, MembershipLive membership)
+    {
+        if (left.Where(m => m.Entry is null).ToArray() is { Length: > 0 } unlisted)
+        {
+            return $"etcd does not list {context.NamesOf(unlisted)}";
+        }
+
+        if (context.Live.OtherLists.Length > 0)
+        {
+            return "the members do not list the same";
+        }
+
+        if (context.Live.UnknownEntries.Length > 0)
+        {
+            return "etcd lists members at addresses of no object";
+        }
+
+        if (
+            left.Where(m => m is not { StatefulSet: not null, Boot.Token: not null, Endpoint: EndpointLive.Reachable }).ToArray() is
+            { Length: > 0 } silent
+        )
+        {
+            return $"{context.NamesOf(silent)} does not answer or has lost objects";
+        }
+
+        return left.Any(m => MemberHealth.Status(m)!.ClusterId != membership.ClusterId) ? "members answer for different clusters" : null;
+    }
+
+    private static string RebuildDigest(EtcdPlanningContext context, string incarnation, MemberLive[] left) =>
+        ApprovalDigest.Compute(
+            context.Desired.Cluster,
+            [incarnation, .. left.Select(m => m.Claim?.Uid ?? "ephemeral")],
+            left.Select(m => new DataEffect(
+                $"write the record of {context.Name(m.Index)} anew",
+                m.Entry is null ? "not listed" : "listed",
+                ""
+            )),
+            used: 0
+        );
+}
