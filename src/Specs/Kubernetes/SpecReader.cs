@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -28,18 +29,48 @@ public sealed class SpecReader(
 
     public SpecNode Read(YamlMapping spec, string type)
     {
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer))
-        {
-            Structure(json, spec, type, "spec");
-        }
-
-        using var document = JsonDocument.Parse(buffer.WrittenMemory);
+        using var document = JsonDocument.Parse(Write(json => Structure(json, spec, type, "spec")).WrittenMemory);
         return new(document.RootElement.Clone());
     }
 
-    /// <summary>Writes one value of a type of the table, checked; null for what was wrong and has its finding.</summary>
-    public void Write(Utf8JsonWriter json, YamlNode node, FieldType type, string path) => Value(json, node, type, path);
+    /// <summary>Returns the fields that a type lists as a JSON object, in its order. The caller reads the mapping's others.</summary>
+    public string ReadListed(Fields fields, string type)
+    {
+        var listed = table.GetFields(type);
+        fields.Ignore(listed.Select(field => field.Name));
+        return WriteText(json =>
+        {
+            json.WriteStartObject();
+            foreach (var field in listed.Where(field => fields.Has(field.Name)))
+            {
+                json.WritePropertyName(field.Name);
+                Value(json, fields.Mapping[field.Name]!, field.Type, fields.PathOf(field.Name));
+            }
+
+            json.WriteEndObject();
+        });
+    }
+
+    /// <summary>Returns one field of a type as JSON; null where it is absent. The caller reads the mapping's other fields.</summary>
+    public string? ReadField(Fields fields, string type, string name)
+    {
+        var field = table.GetFields(type).Single(field => field.Name == name);
+        fields.Ignore([name]);
+        return fields.Has(name) ? WriteText(json => Value(json, fields.Mapping[name]!, field.Type, fields.PathOf(name))) : null;
+    }
+
+    private static string WriteText(Action<Utf8JsonWriter> write) => Encoding.UTF8.GetString(Write(write).WrittenSpan);
+
+    private static ArrayBufferWriter<byte> Write(Action<Utf8JsonWriter> write)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(buffer))
+        {
+            write(json);
+        }
+
+        return buffer;
+    }
 
     private void Structure(Utf8JsonWriter json, YamlMapping mapping, string type, string path)
     {

@@ -81,6 +81,23 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
         return null;
     }
 
+    /// <summary>Reads a duration within bounds; null where it is absent or has a finding.</summary>
+    public TimeSpan? DurationFrom(TimeSpan least, TimeSpan most, string name, string allowed, Rule rule)
+    {
+        if (Text(name, allowed) is not { } text)
+        {
+            return null;
+        }
+
+        if (Duration.TryParse(text, out var duration) && duration >= least && duration <= most)
+        {
+            return duration;
+        }
+
+        Error(name, $"{Shown.Quoted(text)} is no such duration; {allowed}", rule);
+        return null;
+    }
+
     public bool? Boolean(string name)
     {
         const string Allowed = "write true or false, without quotes";
@@ -98,6 +115,11 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
 
     public string? Text(string name, string allowed) => Scalar(name, allowed) is { } scalar ? TextOf(scalar, PathOf(name), allowed) : null;
 
+    /// <summary>Reads a text and checks it. One that is not valid is reported, and returned all the same.</summary>
+    /// <param name="fault">What the finding says after the text, such as <c>is no name of a Secret</c>.</param>
+    public string? Text(string name, string allowed, Predicate<string> isValid, string fault, Rule rule) =>
+        Check(name, Text(name, allowed), isValid, $"{fault}; {allowed}", rule);
+
     /// <summary>Text that has to be there: null is a finding, whatever the reason.</summary>
     public string? RequiredText(string name, string allowed)
     {
@@ -109,6 +131,9 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
 
         return text;
     }
+
+    public string? RequiredText(string name, string allowed, Predicate<string> isValid, string fault, Rule rule) =>
+        Check(name, RequiredText(name, allowed), isValid, $"{fault}; {allowed}", rule);
 
     /// <summary>As written, where numbers are as good as text: versions and quantities, which their own syntax checks.</summary>
     public string? NumberOrText(string name, string allowed)
@@ -125,6 +150,17 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
 
         WrongType(scalar, PathOf(name), allowed);
         return null;
+    }
+
+    public string? NumberOrText(string name, string allowed, Predicate<string> isValid, string fault, Rule rule) =>
+        Check(name, NumberOrText(name, allowed), isValid, $"{fault}; {allowed}", rule);
+
+    /// <summary>Reads the name of a member of an enumeration, spelt as in the code; null where it is absent or has a finding.</summary>
+    public T? Choice<T>(string name, string allowed, string fault, Rule rule)
+        where T : struct, Enum
+    {
+        var names = Enum.GetNames<T>();
+        return Text(name, allowed, names.Contains, fault, rule) is { } text && names.Contains(text) ? Enum.Parse<T>(text) : null;
     }
 
     /// <summary>Null where it is absent, has no value, or is something else (which is a finding).</summary>
@@ -202,6 +238,16 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
                 );
             }
         }
+    }
+
+    private string? Check(string name, string? text, Predicate<string> isValid, string message, Rule rule)
+    {
+        if (text is not null && !isValid(text))
+        {
+            Error(name, $"{Shown.Quoted(text)} {message}", rule);
+        }
+
+        return text;
     }
 
     private SourceLocation ValueLocation(string name) => mapping[name]?.Location ?? Location;

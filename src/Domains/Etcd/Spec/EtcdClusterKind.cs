@@ -27,6 +27,8 @@ public sealed class EtcdClusterKind : DocumentKind
 
     internal const string DeletePolicy = "Delete";
 
+    private static readonly string[] ServiceTypes = ["ClusterIP", "NodePort", "LoadBalancer"];
+
     private static readonly TimeSpan ShortestGrace = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan LongestGrace = TimeSpan.FromDays(1);
@@ -66,7 +68,7 @@ public sealed class EtcdClusterKind : DocumentKind
         var maintenance = ReadMaintenance(spec);
         var restore = EtcdRestoreReader.Read(spec, storage);
         var import = EtcdImportReader.Read(spec);
-        var grace = ReadGrace(spec);
+        var grace = spec.DurationFrom(ShortestGrace, LongestGrace, "grace", GraceAllowed, EtcdRules.Grace);
         var suspend = spec.Boolean("suspend");
         var hibernate = spec.Boolean("hibernate") ?? false;
         if (hibernate && storage is EtcdStorage.Ephemeral)
@@ -180,15 +182,10 @@ public sealed class EtcdClusterKind : DocumentKind
             return null;
         }
 
-        var type = service.Text("type", ServiceTypeAllowed);
-        if (type is not (null or "ClusterIP" or "NodePort" or "LoadBalancer"))
-        {
-            service.Error("type", $"{Shown.Quoted(type)} is no type for it; {ServiceTypeAllowed}", EtcdRules.ClientService);
-        }
-
+        var type = service.Text("type", ServiceTypeAllowed, ServiceTypes.Contains, "is no type for it", EtcdRules.ClientService);
         var read = new EtcdClientService(
             type ?? EtcdClientService.DefaultType,
-            EtcdPodSettingsReader.Metadata(service, "annotations", isLabel: false)
+            EtcdPodSettingsReader.ReadMetadata(service, "EtcdClientService", "annotations", isLabel: false)
         );
         service.Close(EtcdWordsOfOthers.Here);
         return read == EtcdClientService.Default ? null : read;
@@ -201,7 +198,7 @@ public sealed class EtcdClusterKind : DocumentKind
             return null;
         }
 
-        var clients = EtcdPodSettingsReader.NetworkPeers(policy, "clients");
+        var clients = EtcdFields.CreateReader(policy).ReadField(policy, "EtcdNetworkPolicy", "clients");
         policy.Close(EtcdWordsOfOthers.Here);
         return clients;
     }
@@ -218,60 +215,26 @@ public sealed class EtcdClusterKind : DocumentKind
         return schedule;
     }
 
-    private static TimeSpan? ReadGrace(Fields spec)
-    {
-        if (spec.Text("grace", GraceAllowed) is not { } text)
+    private static DriftMode? ReadMode(Fields spec) =>
+        spec.Text("mode", ModeAllowed, text => text is "correct" or "report", "is no mode", EtcdRules.Mode) switch
         {
-            return null;
-        }
+            "correct" => DriftMode.Correct,
+            "report" => DriftMode.Report,
+            _ => null,
+        };
 
-        if (!Duration.TryParse(text, out var grace) || grace < ShortestGrace || grace > LongestGrace)
-        {
-            spec.Error("grace", $"{Shown.Quoted(text)} is no such duration; {GraceAllowed}", EtcdRules.Grace);
-            return null;
-        }
-
-        return grace;
-    }
-
-    private static DriftMode? ReadMode(Fields spec)
-    {
-        switch (spec.Text("mode", ModeAllowed))
-        {
-            case null:
-                return null;
-            case "correct":
-                return DriftMode.Correct;
-            case "report":
-                return DriftMode.Report;
-            case { } other:
-                spec.Error("mode", $"{Shown.Quoted(other)} is no mode; {ModeAllowed}", EtcdRules.Mode);
-                return null;
-        }
-    }
-
-    private static RolloutPolicy ReadRolloutPolicy(Fields spec)
-    {
-        switch (spec.Text("rolloutPolicy", RolloutAllowed))
-        {
-            case null or nameof(RolloutPolicy.OnChange):
-                return RolloutPolicy.OnChange;
-            case nameof(RolloutPolicy.Always):
-                return RolloutPolicy.Always;
-            case { } other:
-                spec.Error("rolloutPolicy", $"{Shown.Quoted(other)} is no policy; {RolloutAllowed}", EtcdRules.RolloutPolicy);
-                return RolloutPolicy.OnChange;
-        }
-    }
+    private static RolloutPolicy ReadRolloutPolicy(Fields spec) =>
+        spec.Choice<RolloutPolicy>("rolloutPolicy", RolloutAllowed, "is no policy", EtcdRules.RolloutPolicy) ?? RolloutPolicy.OnChange;
 
     private static bool ReadDeletionPolicy(Fields spec, Metadata? metadata)
     {
-        var policy = spec.Text("deletionPolicy", DeletionAllowed);
-        if (policy is not (null or "Retain" or DeletePolicy))
-        {
-            spec.Error("deletionPolicy", $"{Shown.Quoted(policy)} is no policy; {DeletionAllowed}", EtcdRules.DeletionPolicy);
-        }
-
+        var policy = spec.Text(
+            "deletionPolicy",
+            DeletionAllowed,
+            text => text is "Retain" or DeletePolicy,
+            "is no policy",
+            EtcdRules.DeletionPolicy
+        );
         if (policy != DeletePolicy && metadata?.Annotations.ContainsKey(ClusterDocument.TombstoneAnnotation) == true)
         {
             spec.Warn(

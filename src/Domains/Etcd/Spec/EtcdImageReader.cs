@@ -103,16 +103,14 @@ internal static partial class EtcdImageReader
         return (repository, details == EtcdImage.Own ? null : details);
     }
 
-    private static string? Matching(Fields fields, string name, string allowed, Regex pattern)
-    {
-        var text = fields.NumberOrText(name, allowed);
-        if (text is not null && (text.Length > LongestImagePart || !pattern.IsMatch(text)))
-        {
-            fields.Error(name, $"{Shown.Quoted(text)} is none; {allowed}", EtcdRules.ImageRepository);
-        }
-
-        return text;
-    }
+    private static string? Matching(Fields fields, string name, string allowed, Regex pattern) =>
+        fields.NumberOrText(
+            name,
+            allowed,
+            text => text.Length <= LongestImagePart && pattern.IsMatch(text),
+            "is none",
+            EtcdRules.ImageRepository
+        );
 
     [GeneratedRegex(
         @"\A(?:(?:localhost|[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*)(?::[0-9]{1,5})?/)?"

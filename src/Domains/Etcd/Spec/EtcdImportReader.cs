@@ -1,5 +1,4 @@
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -18,18 +17,14 @@ internal static class EtcdImportReader
             return null;
         }
 
-        var endpoint = import.RequiredText("endpoint", EndpointAllowed);
-        if (endpoint is not null && !EtcdObjectStoreReader.IsServer(endpoint))
-        {
-            import.Error("endpoint", $"{Shown.Quoted(endpoint)} is no address of an etcd; {EndpointAllowed}", EtcdRules.Import);
-        }
-
-        var secret = import.Text("clientSecret", SecretAllowed);
-        if (secret is not null && !MetadataStyle.Object.IsName(secret))
-        {
-            import.Error("clientSecret", $"{Shown.Quoted(secret)} is no name of a Secret; {SecretAllowed}", EtcdRules.Import);
-        }
-
+        var endpoint = import.RequiredText(
+            "endpoint",
+            EndpointAllowed,
+            EtcdObjectStoreReader.IsServer,
+            "is no address of an etcd",
+            EtcdRules.Import
+        );
+        var secret = import.Text("clientSecret", SecretAllowed, MetadataStyle.Object.IsName, "is no name of a Secret", EtcdRules.Import);
         if (spec.Has("restore"))
         {
             spec.Error("importFrom", "contradicts restore: a cluster begins with one of them; remove the other", EtcdRules.Import);

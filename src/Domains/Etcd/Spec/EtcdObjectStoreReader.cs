@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -26,16 +25,11 @@ internal static partial class EtcdObjectStoreReader
             return null;
         }
 
-        var bucket = store.RequiredText("bucket", BucketAllowed);
-        Check("bucket", bucket, Bucket().IsMatch, BucketAllowed);
-        var prefix = store.Text("prefix", PrefixAllowed);
-        Check("prefix", prefix, text => text.Length <= Longest && Prefix().IsMatch(text), PrefixAllowed);
-        var region = store.Text("region", RegionAllowed);
-        Check("region", region, text => text.Length <= Longest && Region().IsMatch(text), RegionAllowed);
-        var endpoint = store.Text("endpoint", EndpointAllowed);
-        Check("endpoint", endpoint, IsServer, EndpointAllowed);
-        var secret = store.Text("credentialsSecret", SecretAllowed);
-        Check("credentialsSecret", secret, MetadataStyle.Object.IsName, SecretAllowed);
+        var bucket = store.RequiredText("bucket", BucketAllowed, Bucket().IsMatch, "is none", EtcdRules.ObjectStore);
+        var prefix = store.Text("prefix", PrefixAllowed, IsPrefix, "is none", EtcdRules.ObjectStore);
+        var region = store.Text("region", RegionAllowed, IsRegion, "is none", EtcdRules.ObjectStore);
+        var endpoint = store.Text("endpoint", EndpointAllowed, IsServer, "is none", EtcdRules.ObjectStore);
+        var secret = store.Text("credentialsSecret", SecretAllowed, MetadataStyle.Object.IsName, "is none", EtcdRules.ObjectStore);
         var authorities = store.Text("caBundle", AuthoritiesAllowed);
         if (authorities is not null && TrustBundle.Read(authorities).Count == 0)
         {
@@ -56,15 +50,11 @@ internal static partial class EtcdObjectStoreReader
             Secret = secret,
             Authorities = authorities,
         };
-
-        void Check(string name, string? text, Predicate<string> isRight, string allowed)
-        {
-            if (text is not null && !isRight(text))
-            {
-                store.Error(name, $"{Shown.Quoted(text)} is none; {allowed}", EtcdRules.ObjectStore);
-            }
-        }
     }
+
+    private static bool IsPrefix(string text) => text.Length <= Longest && Prefix().IsMatch(text);
+
+    private static bool IsRegion(string text) => text.Length <= Longest && Region().IsMatch(text);
 
     /// <summary>The URL of a server, and of nothing below it.</summary>
     internal static bool IsServer(string text) =>

@@ -1,8 +1,4 @@
-using System.Buffers;
 using System.Collections.Immutable;
-using System.Text;
-using System.Text.Json;
-using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using k8s.Models;
@@ -12,19 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// <summary>Reads the fields of <see cref="EtcdPodSettings"/>, each checked field by field against Kubernetes' own.</summary>
 internal static class EtcdPodSettingsReader
 {
-    private const string Labels = "podLabels";
-
-    private static readonly FieldType AnyText = new FieldType.Text([]);
-
-    private static readonly ImmutableArray<(string Name, FieldType Type)> SpecFields =
-    [
-        ("nodeSelector", new FieldType.MapOf(AnyText)),
-        ("affinity", new FieldType.Structure("Affinity")),
-        ("tolerations", new FieldType.ListOf(new FieldType.Structure("Toleration"))),
-        ("topologySpreadConstraints", new FieldType.ListOf(new FieldType.Structure("TopologySpreadConstraint"))),
-        ("priorityClassName", AnyText),
-        ("imagePullSecrets", new FieldType.ListOf(new FieldType.Structure("ImagePullSecret"))),
-    ];
+    private const string PodMetadata = "EtcdPodMetadata";
 
     /// <summary>What this operator sets itself, beside all that is below its own domain.</summary>
     private static readonly ImmutableArray<string> OwnLabels =
@@ -36,61 +20,29 @@ internal static class EtcdPodSettingsReader
 
     public static EtcdPodSettings Read(Fields spec)
     {
-        spec.Ignore(SpecFields.Select(field => field.Name).Append(Labels).Append("podAnnotations"));
         var (template, images) = PodTemplateReader.Read(spec);
-        var settings = Json(spec, SpecFields);
+        var settings = EtcdFields.CreateReader(spec).ReadListed(spec, "EtcdPodSettings");
         KubernetesValue.Check<V1PodSpec>(spec, settings);
-
-        return new(settings, Metadata(spec, Labels, isLabel: true), Metadata(spec, "podAnnotations", isLabel: false))
-        {
-            Template = template,
-            FurtherImages = images,
-        };
+        var labels = ReadMetadata(spec, PodMetadata, "podLabels", isLabel: true);
+        var annotations = ReadMetadata(spec, PodMetadata, "podAnnotations", isLabel: false);
+        return new(settings, labels, annotations) { Template = template, FurtherImages = images };
     }
 
-    private static string Json(Fields spec, ImmutableArray<(string Name, FieldType Type)> fields)
+    /// <summary>Returns a mapping of labels or annotations as JSON, checked as Kubernetes checks it.</summary>
+    /// <param name="type">The type in <c>fields.txt</c> that has the field.</param>
+    public static string ReadMetadata(Fields spec, string type, string name, bool isLabel)
     {
-        var reader = new SpecReader(spec.Findings, FieldTable.Kubernetes);
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer))
+        if (spec.Mapping[name] is YamlMapping mapping)
         {
-            json.WriteStartObject();
-            foreach (var (name, type) in fields.Where(field => spec.Has(field.Name)))
-            {
-                json.WritePropertyName(name);
-                reader.Write(json, spec.Mapping[name]!, type, spec.PathOf(name));
-            }
-
-            json.WriteEndObject();
+            CheckMetadata(spec, name, mapping, isLabel);
         }
 
-        return Encoding.UTF8.GetString(buffer.WrittenSpan);
+        var json = EtcdFields.CreateReader(spec).ReadField(spec, type, name);
+        return spec.Mapping[name] is YamlMapping ? json! : EtcdPodSettings.Nothing;
     }
 
-    /// <summary>A list of whom a NetworkPolicy lets in, as JSON; null where it is not there.</summary>
-    public static string? NetworkPeers(Fields fields, string name)
+    private static void CheckMetadata(Fields spec, string name, YamlMapping mapping, bool isLabel)
     {
-        fields.Ignore([name]);
-        if (!fields.Has(name))
-        {
-            return null;
-        }
-
-        var json = Json(fields, [(name, new FieldType.ListOf(new FieldType.Structure("NetworkPolicyPeer")))]);
-        using var peers = JsonDocument.Parse(json);
-        return peers.RootElement.GetProperty(name).GetRawText();
-    }
-
-    /// <summary>A mapping of labels or annotations as JSON, checked as Kubernetes checks it.</summary>
-    public static string Metadata(Fields spec, string name, bool isLabel)
-    {
-        spec.Ignore([name]);
-        if (spec.Mapping[name] is not YamlMapping mapping)
-        {
-            _ = Json(spec, [(name, new FieldType.MapOf(AnyText))]);
-            return EtcdPodSettings.Nothing;
-        }
-
         var fields = new Fields(mapping, spec.PathOf(name), spec.Findings);
         foreach (var (key, value) in mapping.Entries)
         {
@@ -108,8 +60,5 @@ internal static class EtcdPodSettingsReader
                 MetadataReader.CheckPair(fields, key, text.Text, isLabel);
             }
         }
-
-        using var read = JsonDocument.Parse(Json(spec, [(name, new FieldType.MapOf(AnyText))]));
-        return read.RootElement.GetProperty(name).GetRawText();
     }
 }

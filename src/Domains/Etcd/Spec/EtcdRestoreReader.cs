@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -35,13 +34,14 @@ internal static partial class EtcdRestoreReader
 
     private static OtherEtcd? ReadEtcd(Fields restore)
     {
-        var endpoint = restore.Text("endpoint", EndpointAllowed);
-        var secret = restore.Text("clientSecret", SecretAllowed);
-        if (secret is not null && !MetadataStyle.Object.IsName(secret))
-        {
-            restore.Error("clientSecret", $"{Shown.Quoted(secret)} is no name of a Secret; {SecretAllowed}", EtcdRules.Restore);
-        }
-
+        var endpoint = restore.Text(
+            "endpoint",
+            EndpointAllowed,
+            EtcdObjectStoreReader.IsServer,
+            "is no address of an etcd",
+            EtcdRules.Restore
+        );
+        var secret = restore.Text("clientSecret", SecretAllowed, MetadataStyle.Object.IsName, "is no name of a Secret", EtcdRules.Restore);
         if (endpoint is null)
         {
             if (secret is not null)
@@ -50,11 +50,6 @@ internal static partial class EtcdRestoreReader
             }
 
             return null;
-        }
-
-        if (!EtcdObjectStoreReader.IsServer(endpoint))
-        {
-            restore.Error("endpoint", $"{Shown.Quoted(endpoint)} is no address of an etcd; {EndpointAllowed}", EtcdRules.Restore);
         }
 
         restore.Ignore(OfSnapshots);
@@ -68,18 +63,9 @@ internal static partial class EtcdRestoreReader
 
     private static EtcdRestore? ReadSnapshot(Fields restore)
     {
-        var file = restore.RequiredText("file", FileAllowed);
-        if (file is not null && !(restore.Has("s3") ? ObjectName() : FileName()).IsMatch(file))
-        {
-            restore.Error("file", $"{Shown.Quoted(file)} is no name of a file; {FileAllowed}", EtcdRules.Restore);
-        }
-
-        var claim = restore.Text("claim", ClaimAllowed);
-        if (claim is not null && !MetadataStyle.Object.IsName(claim))
-        {
-            restore.Error("claim", $"{Shown.Quoted(claim)} is no name of a claim; {ClaimAllowed}", EtcdRules.Restore);
-        }
-
+        var pattern = restore.Has("s3") ? ObjectName() : FileName();
+        var file = restore.RequiredText("file", FileAllowed, pattern.IsMatch, "is no name of a file", EtcdRules.Restore);
+        var claim = restore.Text("claim", ClaimAllowed, MetadataStyle.Object.IsName, "is no name of a claim", EtcdRules.Restore);
         var store = EtcdObjectStoreReader.Read(restore);
         if (store is not null && claim is not null)
         {

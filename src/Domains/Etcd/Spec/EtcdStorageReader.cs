@@ -1,5 +1,4 @@
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -24,12 +23,13 @@ internal static class EtcdStorageReader
         }
 
         var size = ResourcesReader.ReadQuantity(storage, "size", ofBytes: true, zeroAllowed: false);
-        var storageClass = storage.Text("storageClassName", ClassAllowed);
-        if (storageClass is not null && !MetadataStyle.Object.IsName(storageClass))
-        {
-            storage.Error("storageClassName", $"{Shown.Quoted(storageClass)} is no name; {ClassAllowed}", EtcdRules.StorageClass);
-        }
-
+        var storageClass = storage.Text(
+            "storageClassName",
+            ClassAllowed,
+            MetadataStyle.Object.IsName,
+            "is no name",
+            EtcdRules.StorageClass
+        );
         var ephemeral = storage.Boolean("ephemeral");
         storage.Close(EtcdWordsOfOthers.Here);
         if (ephemeral == true)

@@ -51,10 +51,16 @@ internal static class EtcdTlsReader
             Clients = ReadMode(tls, "client"),
             Issuer = ReadIssuer(tls),
             Certificates = ReadCertificates(tls, metadata),
-            Duration = ReadDuration(tls, "duration", DurationAllowed, ShortestLife) ?? EtcdTls.DefaultDuration,
+            Duration = tls.DurationFrom(ShortestLife, LongestLife, "duration", DurationAllowed, EtcdRules.Tls) ?? EtcdTls.DefaultDuration,
             SubjectAltNames = ReadNames(tls),
-            Rotate = ReadRotation(tls),
-            Overlap = ReadDuration(tls, "overlap", OverlapAllowed, TimeSpan.Zero),
+            Rotate = tls.NumberOrText(
+                "rotate",
+                RotationAllowed,
+                text => text.Length is > 0 and <= LongestName,
+                "is not taken",
+                EtcdRules.Tls
+            ),
+            Overlap = tls.DurationFrom(TimeSpan.Zero, LongestLife, "overlap", OverlapAllowed, EtcdRules.Tls),
             ClusterDomain = ReadDomain(tls, metadata) ?? EtcdTls.DefaultClusterDomain,
         };
         if (read is { Issuer: not null, Rotate: not null })
@@ -85,20 +91,9 @@ internal static class EtcdTlsReader
             return TlsMode.Required;
         }
 
-        var text = fields.Text("mode", ModeAllowed);
+        var mode = fields.Choice<TlsMode>("mode", ModeAllowed, "is no mode", EtcdRules.Tls);
         fields.Close(EtcdWordsOfOthers.Here);
-        switch (text)
-        {
-            case null or nameof(TlsMode.Required):
-                return TlsMode.Required;
-            case nameof(TlsMode.Allowed):
-                return TlsMode.Allowed;
-            case nameof(TlsMode.Disabled):
-                return TlsMode.Disabled;
-            default:
-                fields.Error("mode", $"{Shown.Quoted(text)} is no mode; {ModeAllowed}", EtcdRules.Tls);
-                return TlsMode.Required;
-        }
+        return mode ?? TlsMode.Required;
     }
 
     private static string? ReadIssuer(Fields tls)
@@ -146,43 +141,8 @@ internal static class EtcdTlsReader
     private static bool IsWritten(string secret, string cluster) =>
         secret.StartsWith(cluster, StringComparison.Ordinal) && EtcdSecretSuffixes.IsOfCertificate(secret[cluster.Length..]);
 
-    private static string? ReadSecret(Fields fields, string name, string allowed)
-    {
-        var secret = fields.RequiredText(name, allowed);
-        if (secret is not null && !MetadataStyle.Object.IsName(secret))
-        {
-            fields.Error(name, $"{Shown.Quoted(secret)} is no name of a Secret; {allowed}", EtcdRules.Tls);
-        }
-
-        return secret;
-    }
-
-    private static string? ReadRotation(Fields tls)
-    {
-        var text = tls.NumberOrText("rotate", RotationAllowed);
-        if (text is { Length: 0 or > LongestName })
-        {
-            tls.Error("rotate", $"{Shown.Quoted(text)} is not taken; {RotationAllowed}", EtcdRules.Tls);
-        }
-
-        return text;
-    }
-
-    private static TimeSpan? ReadDuration(Fields tls, string name, string allowed, TimeSpan shortest)
-    {
-        if (tls.Text(name, allowed) is not { } text)
-        {
-            return null;
-        }
-
-        if (Duration.TryParse(text, out var duration) && duration >= shortest && duration <= LongestLife)
-        {
-            return duration;
-        }
-
-        tls.Error(name, $"{Shown.Quoted(text)} is no such duration; {allowed}", EtcdRules.Tls);
-        return null;
-    }
+    private static string? ReadSecret(Fields fields, string name, string allowed) =>
+        fields.RequiredText(name, allowed, MetadataStyle.Object.IsName, "is no name of a Secret", EtcdRules.Tls);
 
     private static string? ReadNames(Fields tls)
     {

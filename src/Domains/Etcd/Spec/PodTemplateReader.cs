@@ -1,9 +1,5 @@
-using System.Buffers;
 using System.Collections.Immutable;
-using System.Text;
-using System.Text.Json;
 using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using k8s.Models;
@@ -40,7 +36,6 @@ internal static class PodTemplateReader
             return (null, []);
         }
 
-        var path = template.PathOf("spec");
         if (template.Nested("spec", Allowed) is not { } pod)
         {
             template.Close(EtcdWordsOfOthers.Here);
@@ -48,15 +43,8 @@ internal static class PodTemplateReader
         }
 
         template.Close(EtcdWordsOfOthers.Here);
-        var reader = new SpecReader(spec.Findings, FieldTable.Kubernetes, isPatch: true);
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer))
-        {
-            reader.Write(json, pod.Mapping, new FieldType.Structure("PodTemplateSpec"), path);
-        }
-
+        var read = EtcdFields.CreateReader(template, isPatch: true).ReadField(template, "EtcdPodTemplate", "spec")!;
         Check(pod);
-        var read = Encoding.UTF8.GetString(buffer.WrittenSpan);
         KubernetesValue.Check<V1PodSpec>(pod, read);
         return (read, [.. Images(pod, "containers"), .. Images(pod, "initContainers")]);
     }
