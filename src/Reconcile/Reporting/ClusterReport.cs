@@ -126,6 +126,23 @@ public sealed record ClusterReport
         }
     }
 
+    /// <summary><see cref="Doing"/> for a row of a table, which also counts <see cref="LeftOut"/>.</summary>
+    public string DoingInTable
+    {
+        get
+        {
+            if (LeftOut.IsEmpty)
+            {
+                return Doing;
+            }
+
+            return Doing.Length == 0 ? DescribeLeftOut(LeftOut.Length) : $"{Doing}; {DescribeLeftOut(LeftOut.Length)}";
+        }
+    }
+
+    /// <summary>Describes a number of documents in <see cref="LeftOut"/>.</summary>
+    public static string DescribeLeftOut(int count) => $"{count} {(count == 1 ? "part" : "parts")} refused or left out";
+
     /// <summary>Returns whether two reports are equal, apart from the members' figures, which differ at each observation.</summary>
     public bool SaysTheSameAs(ClusterReport? other) =>
         other is not null

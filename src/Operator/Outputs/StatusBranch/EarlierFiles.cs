@@ -15,8 +15,11 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
     /// <summary>The files of a cluster without their folder and ending, as <see cref="StatusFiles.FileOf"/> names them.</summary>
     private readonly SortedDictionary<ClusterKey, string> _places = PlacesIn(files);
 
-    private readonly string[] _statusRows = RowsOf(files, "status/README.md");
+    private readonly string[] _statusRows = RowsOf(files, StatusFiles.SummaryPath);
     private readonly string[] _driftRows = RowsOf(files, "drift/README.md");
+
+    /// <summary>The file for people. Null if there is none.</summary>
+    public string? Summary => files.GetValueOrDefault(StatusFiles.SummaryPath);
 
     /// <summary>Returns the clusters that are still written as they were, in order.</summary>
     /// <param name="isUnseen">Whether this process knows nothing of a cluster yet.</param>

@@ -26,7 +26,7 @@ internal static class PartFiles
     {
         var atWork = report.Parts.Count(part => part.IsAtWork);
         var text = new StringBuilder($"# Parts of {Escape(report.Cluster.ToString())}\n\n")
-            .Append($"{atWork} of {report.Parts.Length} are at work.\n\n")
+            .Append($"{atWork} of {report.Parts.Length} are at work as their documents say.\n\n")
             .Append("| part | state | document |\n|---|---|---|\n");
         foreach (var part in report.Parts.OrderBy(part => part.IsAtWork).ThenBy(part => part.Name, StringComparer.Ordinal).Take(MaxRows))
         {

@@ -110,29 +110,21 @@ internal sealed partial class StatusBranchWriter
     private async Task WriteInTurnAsync(CancellationToken cancellationToken)
     {
         var repository = _state.Repositories[_repository];
-        if (
-            !_state.Leadership.IsLeader
-            || repository.Applied is not { } revision
-            || await FirstSeenAsync(cancellationToken) is not { } seen
-        )
+        var hasNothingToSay = repository is { Applied: null, Report.Error: null };
+        if (!_state.Leadership.IsLeader || hasNothingToSay || await FirstSeenAsync(cancellationToken) is not { } seen)
         {
+            return;
+        }
+
+        if (repository.Applied is not { } revision)
+        {
+            await WriteBannerAsync(repository.Report.Error!, cancellationToken);
             return;
         }
 
         // Written now, a cluster that is lost would lose its uid, and then be taken for a new one.
         if (repository.AwaitsStatuses)
         {
-            return;
-        }
-
-        string? kubernetes;
-        try
-        {
-            kubernetes = await _identify(cancellationToken);
-        }
-        catch (IOException error)
-        {
-            ReportError(error.Message);
             return;
         }
 
@@ -148,22 +140,68 @@ internal sealed partial class StatusBranchWriter
                     )
                     .Select(cluster => cluster.Report),
             ];
-        var result = await _branch.WriteAsync(
-            new()
-            {
-                Files = files,
-                SourceCommit = revision.Revision,
-                Time = _time.GetUtcNow(),
-                Subject = StatusFiles.Subject(changed, _reported.GetValueOrDefault),
-                Owned = ["status", "drift"],
-                KubernetesCluster = kubernetes,
-            },
-            cancellationToken
-        );
+        var commit = new StatusCommit
+        {
+            Files = files,
+            SourceCommit = revision.Revision,
+            Time = _time.GetUtcNow(),
+            Subject = StatusFiles.Subject(changed, _reported.GetValueOrDefault),
+            Owned = ["status", "drift"],
+        };
+        if (!await TryPushAsync(commit, cancellationToken))
+        {
+            return;
+        }
+
+        _written = files;
+        foreach (var report in changed)
+        {
+            _reported[report.Cluster] = report;
+        }
+    }
+
+    /// <summary>
+    /// Adds to the summary why no revision could be read since the start. No other file is touched: the reports of this process lack what
+    /// only the branch knows.
+    /// </summary>
+    private async Task WriteBannerAsync(string error, CancellationToken cancellationToken)
+    {
+        if (_tree.EarlierSummary is not { } summary)
+        {
+            // Nothing claims that all is well. And a forge makes the first branch of an empty repository its default one.
+            ClearError();
+            return;
+        }
+
+        var commit = new StatusCommit
+        {
+            Files = ImmutableSortedDictionary<string, string>.Empty.Add(StatusFiles.SummaryPath, StatusFiles.WithBanner(summary, error)),
+            SourceCommit = null,
+            Time = _time.GetUtcNow(),
+            Subject = "status: the repository cannot be followed",
+        };
+        await TryPushAsync(commit, cancellationToken);
+    }
+
+    /// <summary>Writes a commit as that of this Kubernetes cluster. Reports the error and returns false if that fails.</summary>
+    private async Task<bool> TryPushAsync(StatusCommit commit, CancellationToken cancellationToken)
+    {
+        string? kubernetes;
+        try
+        {
+            kubernetes = await _identify(cancellationToken);
+        }
+        catch (IOException error)
+        {
+            ReportError(error.Message);
+            return false;
+        }
+
+        var result = await _branch.WriteAsync(commit with { KubernetesCluster = kubernetes }, cancellationToken);
         if (result is StatusWriteResult.Failed failed)
         {
             ReportError(failed.Error.ToString());
-            return;
+            return false;
         }
 
         if (result is StatusWriteResult.Written { Replaced: { } replaced })
@@ -171,13 +209,8 @@ internal sealed partial class StatusBranchWriter
             LogReplaced(_repository, _branch.Name, replaced);
         }
 
-        _error = null;
-        _state.NotWritten.TryRemove(_repository, out _);
-        _written = files;
-        foreach (var report in changed)
-        {
-            _reported[report.Cluster] = report;
-        }
+        ClearError();
+        return true;
     }
 
     /// <summary>Reads at first what an earlier process has written.</summary>
@@ -219,6 +252,12 @@ internal sealed partial class StatusBranchWriter
             _state.NotWritten[_repository] = _error = error;
             LogNotWritten(_repository, error);
         }
+    }
+
+    private void ClearError()
+    {
+        _error = null;
+        _state.NotWritten.TryRemove(_repository, out _);
     }
 
     private bool IsNew(ImmutableSortedDictionary<string, string> files, string path) =>

@@ -16,6 +16,13 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 /// <summary>Turns reports into the files of the status branch. The same reports give the same bytes.</summary>
 public static class StatusFiles
 {
+    public const string SummaryPath = "status/README.md";
+
+    private const string Banner = "**The repository cannot be followed:** ";
+
+    /// <summary>A forge shows no longer lists. The file of each cluster has its own.</summary>
+    private const int MaxLeftOut = 1000;
+
     internal static readonly ISerializer Yaml = new SerializerBuilder()
         .WithNamingConvention(CamelCaseNamingConvention.Instance)
         .WithQuotingNecessaryStrings()
@@ -52,7 +59,7 @@ public static class StatusFiles
     /// <summary>A cluster's line of the summary.</summary>
     public static string Row(ClusterReport report, string file) =>
         $"| [{report.Cluster}]({file}.yaml) | {report.Phase} | {DriftTime.Shown(report.Since)} "
-        + $"| {Escape(report.Summary)} | {Escape(report.Desired)} | {Escape(report.Doing)} |\n";
+        + $"| {Escape(report.Summary)} | {Escape(report.Desired)} | {Escape(report.DoingInTable)} |\n";
 
     /// <summary>
     /// Returns the path of a cluster's files without their folder and ending. People and scripts point at them, so etcd clusters have no
@@ -92,7 +99,8 @@ public static class StatusFiles
         };
 
     /// <summary>The file for people: every cluster's row, and what is to be said of the repository.</summary>
-    public static string Summary(IReadOnlyCollection<string> rows, RepositoryReport repository)
+    /// <param name="leftOut">The parts that clusters go on without, each with its cluster and its fault.</param>
+    public static string Summary(IReadOnlyCollection<string> rows, RepositoryReport repository, IEnumerable<string> leftOut)
     {
         var text = new StringBuilder(
             "# Status\n\nWritten by GitOps Operator; nothing is read back from here but uid, nextMember, revision, phase, times and "
@@ -100,7 +108,7 @@ public static class StatusFiles
         );
         if (repository.Error is { } error)
         {
-            text.Append("**The repository cannot be followed:** ").Append(Escape(error)).Append("\n\n");
+            text.Append(Banner).Append(Escape(error)).Append("\n\n");
         }
 
         if (repository.Rollout is { } rollout)
@@ -118,16 +126,27 @@ public static class StatusFiles
             text.Append("| cluster | phase | since | current | desired | doing |\n|---|---|---|---|---|---|\n").AppendJoin("", rows);
         }
 
-        var findings = repository.Findings;
-        if (findings.Length > 0)
+        List<string> findings = [.. repository.Findings.Select(finding => finding.ToString()), .. leftOut.Take(MaxLeftOut)];
+        if (findings.Count > 0)
         {
             text.Append("\n## Findings\n\n");
             foreach (var finding in findings)
             {
-                text.Append("- ").Append(Escape(finding.ToString())).Append('\n');
+                text.Append("- ").Append(Escape(finding)).Append('\n');
             }
         }
 
         return text.ToString();
+    }
+
+    /// <summary>Returns a summary that was written earlier, with why the repository cannot be followed now before its table.</summary>
+    public static string WithBanner(string summary, string error)
+    {
+        const int TitleAndIntroduction = 2;
+        const string Outdated = "**What follows may be out of date:** it was written before the operator was last started.";
+        var paragraphs = summary.Split("\n\n").ToList();
+        paragraphs.RemoveAll(paragraph => paragraph == Outdated || paragraph.StartsWith(Banner, StringComparison.Ordinal));
+        paragraphs.InsertRange(Math.Min(TitleAndIntroduction, paragraphs.Count), [Banner + Escape(error), Outdated]);
+        return string.Join("\n\n", paragraphs);
     }
 }

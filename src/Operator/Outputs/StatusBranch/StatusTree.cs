@@ -20,6 +20,9 @@ internal sealed class StatusTree(string repository, KnownClusters known, Func<Cl
     /// <summary>Every cluster as it was last rendered, in order.</summary>
     public IReadOnlyCollection<RenderedCluster> Clusters => _rendered.Values;
 
+    /// <summary>The summary that an earlier process has written. Null if the branch has none.</summary>
+    public string? EarlierSummary => _earlier.Summary;
+
     /// <summary>Keeps what an earlier process has written for as long as this one knows nothing of the cluster.</summary>
     public void Continue(EarlierFiles earlier) => _earlier = earlier;
 
@@ -71,7 +74,11 @@ internal sealed class StatusTree(string repository, KnownClusters known, Func<Cl
             files[path] = content;
         }
 
-        files["status/README.md"] = StatusFiles.Summary([.. clusters.Select(cluster => cluster.StatusRow)], report);
+        files[StatusFiles.SummaryPath] = StatusFiles.Summary(
+            [.. clusters.Select(cluster => cluster.StatusRow)],
+            report,
+            clusters.SelectMany(cluster => cluster.Report.LeftOut.Select(fault => $"{cluster.Report.Cluster}: {fault}"))
+        );
         files["drift/README.md"] = DriftFiles.Summary([.. clusters.Select(cluster => cluster.DriftRow).OfType<string>()]);
         return files.ToImmutable();
     }

@@ -10,8 +10,8 @@ public sealed record StatusCommit
     /// <summary>Content by path, with forward slashes.</summary>
     public required ImmutableSortedDictionary<string, string> Files { get; init; }
 
-    /// <summary>The revision of the watched branch that the status is about.</summary>
-    public required string SourceCommit { get; init; }
+    /// <summary>The revision of the watched branch that the status is about. Null while none can be read.</summary>
+    public required string? SourceCommit { get; init; }
 
     /// <summary>When it was written: the same for each attempt, so that all of them make the same commit.</summary>
     public required DateTimeOffset Time { get; init; }
@@ -78,7 +78,7 @@ public sealed record StatusCommit
             }
         }
 
-        if (!RefSelector.IsCommit(SourceCommit))
+        if (SourceCommit is not null && !RefSelector.IsCommit(SourceCommit))
         {
             throw new ArgumentException(
                 $"The source commit '{Redaction.Printable(SourceCommit)}' is not a commit's 40 hexadecimal digits."

@@ -93,13 +93,11 @@ internal static class StatusCommitBuilder
             message.Append(status.Body.ReplaceLineEndings("\n").Trim('\n')).Append("\n\n");
         }
 
-        return message
-            .Append("Source-Commit: ")
-            .Append(status.SourceCommit)
-            .Append('\n')
-            .Append("Report-Digest: ")
-            .Append(status.ReportDigest)
-            .Append('\n')
-            .ToString();
+        if (status.SourceCommit is { } source)
+        {
+            message.Append("Source-Commit: ").Append(source).Append('\n');
+        }
+
+        return message.Append("Report-Digest: ").Append(status.ReportDigest).Append('\n').ToString();
     }
 }

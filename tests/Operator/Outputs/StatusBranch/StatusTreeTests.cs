@@ -78,6 +78,33 @@ public sealed class StatusTreeTests
         Assert.Contains("1/1 healthy", tree.Files(new(Repository, null, null, []))["status/README.md"], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_summary_names_what_a_converged_cluster_goes_on_without()
+    {
+        Written(Prometheus);
+        var report = _state.Clusters.Find(Repository, Prometheus)!;
+        _state.Clusters.Report(Repository, report with { LeftOut = ["rules.yaml:1: PrometheusRule a/b is left out: bad expression"] });
+        _tree.Update([Prometheus], FirstSeen.In([]));
+
+        Assert.Contains("| 1 part refused or left out |\n", Summary(), StringComparison.Ordinal);
+        Assert.EndsWith(
+            "## Findings\n\n- prometheus/shop/main: rules.yaml:1: PrometheusRule a/b is left out: bad expression\n",
+            Summary(),
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public void A_banner_replaces_the_one_before()
+    {
+        Written(Etcd);
+
+        Assert.Equal(
+            StatusFiles.WithBanner(Summary(), "second"),
+            StatusFiles.WithBanner(StatusFiles.WithBanner(Summary(), "first"), "second")
+        );
+    }
+
     /// <summary>Has news of a cluster, and returns the files of all.</summary>
     private ImmutableSortedDictionary<string, string> Written(ClusterKey cluster)
     {

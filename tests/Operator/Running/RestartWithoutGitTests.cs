@@ -1,0 +1,148 @@
+using GitOpsOperator.Domains.Alertmanager;
+using GitOpsOperator.Domains.Prometheus;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.TestKit;
+using k8s;
+using k8s.Models;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace GitOpsOperator.Operator.Tests.Running;
+
+/// <summary>A whole operator is started anew, and can read no revision of its repository.</summary>
+[Trait("starts", "processes")]
+public sealed class RestartWithoutGitTests
+{
+    private const string Summary = "status/README.md";
+    private const string Banner = "**The repository cannot be followed:**";
+
+    /// <summary>Without replicas they converge on an API server that runs no pods.</summary>
+    private const string Monitoring = """
+        apiVersion: monitoring.coreos.com/v1
+        kind: Prometheus
+        metadata: {name: main}
+        spec: {replicas: 0, ruleSelector: {}}
+        ---
+        apiVersion: monitoring.coreos.com/v1
+        kind: Alertmanager
+        metadata: {name: main}
+        spec: {replicas: 0, alertmanagerConfigSelector: {}}
+        """;
+
+    private const string Parts = """
+        apiVersion: monitoring.coreos.com/v1
+        kind: PrometheusRule
+        metadata: {name: watchdog}
+        spec: {groups: [{name: a, rules: [{alert: Watchdog, expr: vector(1)}]}]}
+        ---
+        apiVersion: monitoring.coreos.com/v1alpha1
+        kind: AlertmanagerConfig
+        metadata: {name: pager}
+        spec: {route: {receiver: web}, receivers: [{name: web, webhookConfigs: [{url: "http://pager.example"}]}]}
+        """;
+
+    private static readonly string[] Services = ["alertmanager-operated", "prometheus-operated"];
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Prometheus_and_Alertmanager_are_looked_after_and_keep_their_rules_and_receivers()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        world.Commit("orders.yaml", _ => "");
+        world.Commit("parts.yaml", _ => Parts);
+        world.Commit("main.yaml", _ => Monitoring);
+        var host = await world.StartOperatorAsync("first", configure: EnableMonitoring);
+        await UntilAsync(() => Reports().Count(report => report is { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: true }) == 2);
+        await world.StopOperatorAsync(host);
+        var before = await ListVersionsAsync(client);
+        Assert.Contains(before, item => item.Contains("rulefiles", StringComparison.Ordinal));
+        Directory.Move(world.RepositoryUrl, $"{world.RepositoryUrl}-gone");
+        foreach (var service in Services)
+        {
+            await client.CoreV1.DeleteNamespacedServiceAsync(service, "default", cancellationToken: Token);
+        }
+
+        host = await world.StartOperatorAsync("second", configure: EnableMonitoring);
+
+        await UntilAsync(() => Reports().Count(report => report.Blocker?.Rule == "document-unread" && report.Revision == world.Head) == 2);
+        foreach (var report in Reports())
+        {
+            await host.Services.GetRequiredService<ClusterSupervisor>().LookAgainAsync(report.Cluster);
+        }
+
+        var services = await client.CoreV1.ListNamespacedServiceAsync("default", cancellationToken: Token);
+        Assert.Empty(Services.Except(services.Items.Select(service => service.Name())));
+        Assert.Equal(before, await ListVersionsAsync(client));
+
+        IEnumerable<ClusterReport> Reports() => OperatorWorld.State(host).Clusters.All;
+
+        Task UntilAsync(Func<bool> holds) =>
+            OperatorWorld.UntilAsync(
+                () => Task.FromResult(holds()),
+                () =>
+                    string.Join(
+                        '\n',
+                        Reports().Select(report => $"{report.Cluster} {report.Phase} {report.Doing} {string.Concat(report.Findings)}")
+                    )
+            );
+    }
+
+    [Fact]
+    public async Task The_status_branch_says_that_the_ref_is_missing_and_keeps_the_files_of_clusters()
+    {
+        const string Orders = "status/default/orders.yaml";
+        await using var world = await OperatorWorld.StartAsync();
+        var host = await world.StartOperatorAsync("first", writeBack: true);
+        await UntilAsync(Orders, text => text.Contains("\nuid: ", StringComparison.Ordinal));
+        await world.StopOperatorAsync(host);
+        var before = world.StatusFile(Orders);
+
+        host = await world.StartOperatorAsync(
+            "second",
+            writeBack: true,
+            configure: configuration => configuration.Repositories[0].Ref = "refs/heads/master"
+        );
+
+        await UntilAsync(Summary, text => text.Contains(Banner, StringComparison.Ordinal));
+        Assert.Matches(@"(?s)refs/heads/master.*\| \[etcd/orders\]", world.StatusFile(Summary));
+        Assert.Equal(before, world.StatusFile(Orders));
+
+        await world.StopOperatorAsync(host);
+        await world.StartOperatorAsync("third", writeBack: true);
+        await UntilAsync(Summary, text => !text.Contains("**", StringComparison.Ordinal));
+
+        Task UntilAsync(string file, Func<string, bool> holds) =>
+            OperatorWorld.UntilAsync(
+                () => Task.FromResult(world.StatusFile(file) is { } text && holds(text)),
+                () => $"{world.StatusFile(file)}"
+            );
+    }
+
+    private static void EnableMonitoring(OperatorConfiguration configuration)
+    {
+        var options = configuration.Modules.Select(module => module.Options?.Values).ToList();
+        var prometheus = options.OfType<PrometheusOptions>().Single();
+        prometheus.Enabled = true;
+        prometheus.Promtool = Promtool.Versions;
+        var alertmanager = options.OfType<AlertmanagerOptions>().Single();
+        alertmanager.Enabled = true;
+        alertmanager.Amtool = Path.Combine(Binaries.Folder, "alertmanager");
+    }
+
+    /// <summary>Lists the StatefulSets and what their pods would read, each with its version.</summary>
+    private static async Task<string[]> ListVersionsAsync(Kubernetes client)
+    {
+        var selector = $"{ObjectLabels.Cluster}=main";
+        IKubernetesObject<V1ObjectMeta>[] objects =
+        [
+            .. (await client.CoreV1.ListNamespacedConfigMapAsync("default", labelSelector: selector, cancellationToken: Token)).Items,
+            .. (await client.CoreV1.ListNamespacedSecretAsync("default", labelSelector: selector, cancellationToken: Token)).Items,
+            .. (await client.AppsV1.ListNamespacedStatefulSetAsync("default", labelSelector: selector, cancellationToken: Token)).Items,
+        ];
+        return [.. objects.Select(item => $"{item.Name()} {item.ResourceVersion()}").Order(StringComparer.Ordinal)];
+    }
+}
