@@ -21,7 +21,8 @@ internal static class DisabledDomains
             FindingSeverity.Warning,
             document.Location,
             "",
-            $"the operator leaves this document alone: {module.Options?.Section}.enabled is false in its configuration",
+            $"{module.Options?.Section}.enabled is false or missing in the configuration: the operator leaves this document alone, "
+                + "unless a component of its installation enables the domain",
             Rule.Id,
             document.Key
         );

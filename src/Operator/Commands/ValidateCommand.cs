@@ -26,7 +26,7 @@ internal static class ValidateCommand
         alsoRead.AcceptOnlyFromAmong([.. groups]);
         var config = new Option<string?>("--config", "-c")
         {
-            Description = "Configuration of an operator: what it would leave alone is a finding. Default: every kind is read",
+            Description = "Configuration of an operator: what it does not allow is an error, what it would leave alone a warning",
         };
         var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
@@ -87,14 +87,15 @@ internal static class ValidateCommand
             ? new OperatorConfiguration(factory())
             : ConfigurationReader.Read(config, Environment.GetEnvironmentVariable, _ => { }, factory);
         var modules = configuration.Modules;
-        var kinds = Modules.KindsOf([.. modules.Where(module => config is null || module.IsEnabled)]);
+
+        // Also those of domains that the file does not enable: the operator's environment may.
+        var kinds = Modules.KindsOf(modules);
         var place = config is null ? null : FolderPlace.Find(path, configuration.Repositories, [], []);
         (read, var outside) = FolderDocuments.Divide(read, place, [.. kinds]);
         var state = read.Interpret([.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);
         var checks = await checkAsync(state);
         var findings = state.Findings.AddRange(checks.SelectMany(check => check.Findings));
         findings = config is null ? findings : [.. findings, .. outside, .. DisabledDomains.Find(read.Files, modules)];
-        var errors = findings.Count(finding => finding.Severity == FindingSeverity.Error);
         if (isJson)
         {
             var clusters = ResultJson.Texts(state.Documents.Select(document => document.Key.ToString()));
@@ -116,10 +117,7 @@ internal static class ValidateCommand
                 await output.WriteLineAsync(unread.AsMemory(), cancellationToken);
             }
 
-            await output.WriteLineAsync(
-                $"{ReviewMessages.Count(state.Documents.Length, "cluster")} in {ReviewMessages.Count(read.Files.Length, "file")}: "
-                    + $"{ReviewMessages.Count(errors, "error")}, {ReviewMessages.Count(findings.Length - errors, "warning")}"
-            );
+            await output.WriteLineAsync(Summarize(state, read.Files.Length, findings, kinds).AsMemory(), cancellationToken);
         }
 
         if (findings.IsEmpty && state.Documents.Length + state.Parts.Length == 0)
@@ -135,5 +133,18 @@ internal static class ValidateCommand
         }
 
         return ExitRule.CodeFor(findings);
+    }
+
+    private static string Summarize(DesiredState state, int files, ImmutableArray<Finding> findings, ImmutableArray<DocumentKind> kinds)
+    {
+        var errors = findings.Where(finding => finding.Severity == FindingSeverity.Error).ToList();
+        var invalid = errors
+            .Select(error => error.Subject)
+            .OfType<ClusterKey>()
+            .Except(state.Documents.Select(document => document.Key))
+            .Count(key => kinds.Any(kind => kind.DefinesCluster && kind.Domain == key.Domain));
+        return $"{ReviewMessages.Count(state.Documents.Length, "cluster")} in {ReviewMessages.Count(files, "file")}: "
+            + $"{ReviewMessages.Count(errors.Count, "error")}, {ReviewMessages.Count(findings.Length - errors.Count, "warning")}"
+            + (invalid == 0 ? "" : $"; not counted: {ReviewMessages.Count(invalid, "invalid cluster")}");
     }
 }

@@ -92,6 +92,27 @@ public sealed class CommandLineTests : IDisposable
         Assert.Contains("prometheus.enabled is false", (string?)finding["message"], StringComparison.Ordinal);
     }
 
+    /// <summary>The components of deploy/ enable domains by the operator's environment, which a command does not see.</summary>
+    [Theory]
+    [InlineData("metadata: {name: main, namespace: monitoring}\nspec: {}", "[namespace-not-allowed]")]
+    [InlineData("metadata: {name: main, namespace: shop}\nspec: {replicas: many}", "[wrong-type]")]
+    public async Task Documents_are_judged_also_where_the_configuration_does_not_enable_their_domain(string document, string error)
+    {
+        await File.WriteAllTextAsync(
+            Path.Combine(_folder.FullName, "main.yaml"),
+            $"apiVersion: monitoring.coreos.com/v1\nkind: Alertmanager\n{document}\n",
+            Token
+        );
+        var config = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder.FullName, ".hidden")).FullName, "config");
+        await File.WriteAllTextAsync(config, "repositories: [{name: a, url: /tmp/a, allow: {namespaces: [shop]}}]\n", Token);
+
+        var (code, output, _) = await RunAsync(["validate", _folder.FullName, "--config", config]);
+
+        Assert.Equal(4, code);
+        Assert.Contains(error, output, StringComparison.Ordinal);
+        Assert.EndsWith("; not counted: 1 invalid cluster\n", output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("etcd/orders", null, "etcd/orders")]
     [InlineData("etcd/shop/orders", null, "etcd/shop/orders|etcd/shop:orders")]
