@@ -55,10 +55,32 @@ internal sealed partial class Reviewer(
             ],
             Held = held?.Reason,
             Waves = waves.Describe([.. Changed(proposal).Select(change => (change.Document!, change.Former))]),
+            NotChecked = withoutLiveState is null ? DescribeOtherShards(proposal) : [],
             ErrorsBefore = proposal.ErrorsBefore,
             Blocker = proposal.Blocker,
             WithoutLiveState = withoutLiveState,
         };
+    }
+
+    /// <summary>Says what the reviewing shard cannot know or promise of the clusters that other shards change.</summary>
+    private ImmutableArray<string> DescribeOtherShards(Proposal proposal)
+    {
+        const int MaxNames = 3;
+        var others = proposal
+            .Changes.Where(change => change.Document is not null && clusters.IsOfAnotherShard(change.Cluster))
+            .Select(change => change.Cluster)
+            .ToList();
+        if (others.Count == 0)
+        {
+            return [];
+        }
+
+        var names = string.Join(", ", others.Take(MaxNames)) + (others.Count > MaxNames ? $" and {others.Count - MaxNames} more" : "");
+        return
+        [
+            "whether a cluster of another shard belongs to another repository, "
+                + $"or its plan has become worse by the time of the merge: {names}",
+        ];
     }
 
     /// <summary>More changes than may be made at once, as the merge would meet it; null where they are not.</summary>

@@ -34,6 +34,9 @@ public sealed record Review
     /// <summary>The order in which clusters follow the merge, as sentences without a full stop. Empty if all follow at once.</summary>
     public ImmutableArray<string> Waves { get; init; } = [];
 
+    /// <summary>What the review could not check, as sentences without a full stop.</summary>
+    public ImmutableArray<string> NotChecked { get; init; } = [];
+
     /// <summary>When the live state was observed. Null if it was not.</summary>
     public DateTimeOffset? AsOf { get; init; }
 

@@ -28,6 +28,11 @@ public static class ReviewMarkdown
             text.Append($"\nLive state is not shown: {Escape(why)}.\n");
         }
 
+        foreach (var gap in review.NotChecked)
+        {
+            text.Append($"\nNot checked: {Escape(gap, 500)}.\n");
+        }
+
         if (review.Blocker is { } blocker)
         {
             WriteBlocker(text, blocker);

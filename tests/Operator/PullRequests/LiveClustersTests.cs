@@ -7,8 +7,10 @@ using GitOpsOperator.Operator.Tests.Repositories;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Operator.Tests.PullRequests;
 
@@ -69,6 +71,45 @@ public sealed class LiveClustersTests
         state.Clusters.Desire(cluster);
 
         Assert.Null(clusters.Report(cluster));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public async Task A_review_says_what_it_cannot_check_of_a_cluster_of_another_shard(int index)
+    {
+        const string Url = "https://git.example/a.git";
+        var shard = new Shard(index, 2);
+        var state = new OperatorState(LeadershipState.Unconditional(TimeProvider.System), new([new("platform", Url)]));
+        await using var supervisor = new ClusterSupervisor([], new(), state.Clusters, shard);
+        var document = Assert.Single(
+            new DocumentReader([new EtcdClusterKind()]).Read([new("orders.yaml", "blob", Encoding.UTF8.GetBytes(Orders))]).Documents
+        );
+        var reviewer = new Reviewer(
+            Url,
+            DriftMode.Correct,
+            new([], TimeProvider.System),
+            new(0),
+            new([], 0),
+            new LiveClusters([new RecordingDomain()], supervisor, state, "platform"),
+            NullLogger<Reviewer>.Instance
+        );
+        var proposal = new Proposal(
+            "c0ffee04",
+            "c0ffee05",
+            1,
+            [new(document.Key, "orders.yaml", DocumentChange.Added, [], document)],
+            [],
+            0,
+            null
+        );
+
+        var comment = ReviewMarkdown.Write(await reviewer.ReviewAsync(proposal, null, TestContext.Current.CancellationToken), 10_000);
+
+        Assert.Equal(
+            !shard.Has(document.Key),
+            comment.Contains("Not checked: whether a cluster of another shard", StringComparison.Ordinal)
+        );
     }
 
     private const string Orders = """
