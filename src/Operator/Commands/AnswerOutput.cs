@@ -14,10 +14,15 @@ internal static class AnswerOutput
                 all.Findings,
                 ("clusters", new JsonArray([.. all.Answers.Select(answer => JsonNode.Parse(answer.Json))])),
                 ("commits", ResultJson.Texts(all.Commits)),
-                ("notCompared", ResultJson.Texts(all.Unknown))
+                ("notCompared", ResultJson.Texts(all.Unknown)),
+                ("notChecked", ResultJson.Texts(all.NotChecked))
             ),
             "json-list" => $"[{string.Join(",\n", all.Answers.Select(answer => answer.Json))}]",
-            "markdown" => string.Join(separator, all.Answers.Select(answer => answer.Markdown)),
-            _ => string.Join(separator, all.Answers.Select(color)),
+            "markdown" => WithCaveat(string.Join(separator, all.Answers.Select(answer => answer.Markdown)), all),
+            _ => WithCaveat(string.Join(separator, all.Answers.Select(color)), all),
         };
+
+    /// <summary>Standard output may be all that somebody reads, such as in a comment that a CI job posts.</summary>
+    private static string WithCaveat(string text, ClusterAnswers all) =>
+        text.Length > 0 && all.Caveat is { } caveat ? $"{text.TrimEnd('\n')}\n\n{caveat}" : text;
 }

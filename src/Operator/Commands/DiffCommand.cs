@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.CommandLine;
 using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Commands.Running;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
@@ -45,7 +43,7 @@ internal static class DiffCommand
             {
                 using var running = options.Find(parsed);
                 var known = options.HasFile(parsed)
-                    ? await LookAsync(await options.ReadAsync(parsed, running, cancellationToken), cancellationToken)
+                    ? await LiveDiff.CompareAsync(await options.ReadAsync(parsed, running, cancellationToken), cancellationToken)
                     : await OperatorAnswers.AskAsync(running, AnswerRoutes.Drift, cancellationToken);
                 await known.PrintAsync();
                 var colors = color.Read(parsed);
@@ -60,33 +58,5 @@ internal static class DiffCommand
             }
         );
         return command;
-    }
-
-    /// <summary>Compares what the configured repositories say with what is live, from here.</summary>
-    private static async Task<ClusterAnswers> LookAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
-    {
-        using var loggers = OperatorLogging.ForReading();
-        await using var look = await LiveLook.BeginAsync(configuration, loggers, cancellationToken);
-        var (documents, findings) = await look.ReadRepositoriesAsync(cancellationToken);
-        var answers = new List<CommandAnswer>();
-        var unknown = ImmutableArray.CreateBuilder<string>();
-        foreach (var (document, source) in documents.OrderBy(found => found.Cluster))
-        {
-            try
-            {
-                var drifts = await look.Domains[document.Key.Domain].DriftsAsync(document, source, cancellationToken);
-                answers.Add(AnswerRoutes.DriftOf(document.Key, drifts));
-            }
-            catch (SecretsDeniedException denied)
-            {
-                unknown.Add(denied.Message);
-            }
-        }
-
-        return new(answers, findings)
-        {
-            Commits = look.Commits,
-            Unknown = documents.IsEmpty && findings.IsEmpty ? [LiveLook.NothingDefined] : unknown.ToImmutable(),
-        };
     }
 }

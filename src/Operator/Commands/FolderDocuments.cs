@@ -21,6 +21,9 @@ internal sealed record FolderDocuments(
         "A document is in a folder of the repository that the operator does not read (repositories[].path in its configuration)."
     );
 
+    /// <summary>Where the folder belongs. Null if that is no repository that is followed.</summary>
+    public FolderPlace? Place { get; init; }
+
     /// <summary>Names the clusters that the folder defines, whoever manages them.</summary>
     public static ImmutableArray<ClusterKey> ClustersIn(LocalDocuments read, ImmutableArray<IDomainModule> modules) =>
         [.. read.Interpret(new(Modules.KindsOf(modules))).Documents.Select(document => document.Key)];
@@ -46,7 +49,10 @@ internal sealed record FolderDocuments(
             [.. state.Documents.Select(document => new SourcedDocument(document, source with { Mode = ModeOf(document) }))],
             [.. state.Findings, .. outside, .. DisabledDomains.Find(followed.Files, configuration.Modules)],
             place is null ? [] : [.. FindGone(place, state, known)]
-        );
+        )
+        {
+            Place = place,
+        };
 
         DriftMode ModeOf(ClusterDocument document) => place?.FindRepository(document.Location.Path)?.Mode ?? source.Mode;
     }

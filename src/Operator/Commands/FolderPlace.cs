@@ -17,6 +17,9 @@ internal sealed class FolderPlace
     private FolderPlace(string path, bool isFile, ImmutableArray<RepositoryConfiguration> repositories) =>
         (_path, _isFile, _repositories) = (path, isFile, repositories);
 
+    /// <summary>The entries of the configuration that follow the repository.</summary>
+    public ImmutableArray<RepositoryConfiguration> Repositories => _repositories;
+
     /// <summary>What operators read of the repository, for messages.</summary>
     public string Followed => string.Join(" and ", _repositories.Select(repository => $"{repository.Path}/").Distinct());
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
@@ -25,32 +26,47 @@ internal static class FolderPlan
         var answers = new List<CommandAnswer>();
         var findings = new List<Finding>();
         var unknown = new List<string>();
+        var notChecked = new List<string?>();
         var isEmpty = true;
         var operators = await options.FindAsync(parsed, FolderDocuments.ClustersIn(read, modules), cancellationToken);
         foreach (var (running, clusters) in operators)
         {
             using var asked = running;
             var configuration = await options.ReadAsync(parsed, running, cancellationToken);
-            var folder = FolderDocuments.Interpret(read, path, configuration, await running.ReadClustersAsync(cancellationToken));
+            var known = await running.ReadClustersAsync(cancellationToken);
+            var folder = FolderDocuments.Interpret(read, path, configuration, known);
             answers.AddRange(folder.Gone.Select(Unmanaged));
             findings.AddRange(
                 operators.Count == 1
                     ? folder.Findings
                     : folder.Findings.Where(finding => finding.Subject is not { } cluster || clusters.Contains(cluster))
             );
-            var documents = folder.Documents.RemoveAll(document => operators.Count > 1 && !clusters.Contains(document.Cluster));
-            isEmpty &= documents.IsEmpty && folder.Gone.IsEmpty;
-            if (documents.IsEmpty)
+            folder = folder with
+            {
+                Documents = folder.Documents.RemoveAll(document => operators.Count > 1 && !clusters.Contains(document.Cluster)),
+            };
+            if (folder.Documents.IsEmpty && folder.Gone.IsEmpty)
             {
                 continue;
             }
+
+            isEmpty = false;
+            var scopes = new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope));
 
             // Only the folder is looked at.
             configuration.Repositories = [];
             using var loggers = OperatorLogging.ForReading();
             await using var look = await LiveLook.BeginAsync(configuration, loggers, cancellationToken);
+            var admission = new FolderAdmission(scopes, new(configuration.Limits.ClustersChangedAtOnce), look.Domains);
+            var ofOthers = admission.FindOfOthers(folder, known);
+            folder = folder with
+            {
+                Documents = folder.Documents.RemoveAll(document => ofOthers.Any(error => error.Subject == document.Cluster)),
+            };
+            findings.AddRange([.. ofOthers, .. admission.FindTooMany(folder, path)]);
+            notChecked.Add(admission.WhyNotChecked(folder, path));
             var (plans, unplanned) = await new LivePlans(look, loss).PlanAsync(
-                documents,
+                folder.Documents,
                 ImmutableDictionary<ClusterKey, ClusterReport>.Empty,
                 cancellationToken
             );
@@ -63,7 +79,7 @@ internal static class FolderPlan
             unknown.Add($"{path} has no document that defines a cluster, so that nothing was planned");
         }
 
-        return new(answers, [.. findings.Distinct()]) { Unknown = [.. unknown] };
+        return new(answers, [.. findings.Distinct()]) { Unknown = [.. unknown], NotChecked = [.. notChecked.OfType<string>().Distinct()] };
     }
 
     private static CommandAnswer Unmanaged(ClusterKey cluster) =>

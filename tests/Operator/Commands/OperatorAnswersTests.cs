@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.State;
@@ -188,6 +189,10 @@ public sealed class OperatorAnswersTests
         Assert.Equal(named, planned.Unknown.Concat(planned.Waiting));
         Assert.Equal(named, compared.Unknown.Concat(compared.Waiting));
         Assert.Equal((plan, diff), (planned.Code, compared.Code));
+
+        // Whoever reads only standard output is not left with "No changes".
+        var lastLine = AnswerOutput.Write(planned, "text", "\n\n", answer => answer.Text).TrimEnd().Split('\n')[^1];
+        Assert.False(plan is ExitCode.Error or ExitCode.Blocked && lastLine.StartsWith("No changes", StringComparison.Ordinal), lastLine);
     }
 
     private PlanView NothingToDo(ClusterKey cluster)

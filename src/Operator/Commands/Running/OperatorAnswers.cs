@@ -164,9 +164,7 @@ internal static partial class OperatorAnswers
 
     /// <summary>Returns why a cluster will not become what git says without another commit. Null if nothing says so.</summary>
     private static string? WhyRefused(ClusterReport? report) =>
-        report is { Phase: ClusterPhase.Refused, Blocker: { } blocker }
-            ? $"what git says is refused [{blocker.Rule}]: {blocker.Reason}. {blocker.Remediation}"
-            : null;
+        report is { Phase: ClusterPhase.Refused, Blocker: { } blocker } ? LiveDiff.DescribeRefusal(blocker) : null;
 
     /// <summary>Returns why an answer does not tell how the cluster compares with git now. Null if it does.</summary>
     private static string? WhyUnknown(ClusterReport? report, bool isPending, CommandAnswer? answer)

@@ -1,0 +1,98 @@
+using GitOpsOperator.Operator.Outputs.Http;
+using GitOpsOperator.Operator.Tests.Running;
+using k8s;
+using k8s.Models;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace GitOpsOperator.Operator.Tests.Commands;
+
+/// <summary>Commands that look at the clusters themselves find what the operator would have against a commit.</summary>
+[Trait("starts", "processes")]
+public sealed class OwnLookTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Plan_of_a_folder_knows_the_limit_for_bulk_changes_and_says_where_it_does_not()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        world.Commit("stock.yaml", _ => world.Document.Replace("orders", "stock", StringComparison.Ordinal));
+        var host = await StartAsync(world, clusters: 2);
+        var config = WriteConfiguration(world, world.RepositoryUrl);
+        foreach (var file in Directory.GetFiles(world.Repository, "*.yaml"))
+        {
+            await File.WriteAllTextAsync(file, File.ReadAllText(file).Replace("size: 3", "size: 5", StringComparison.Ordinal), Token);
+        }
+
+        var (code, text) = await RunAsync(host, "plan", world.Repository, "--config", config);
+
+        Assert.Contains("2 clusters are changed at once, more than 1", text, StringComparison.Ordinal);
+        Assert.Contains("\n\nNot in order: 1 error in the documents.\n", text, StringComparison.Ordinal);
+        Assert.Equal(4, code);
+
+        (_, text) = await RunAsync(host, "plan", world.Write("elsewhere.yaml", world.Document), "--config", config);
+        Assert.Contains("Not checked: the limit for bulk changes", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Plan_of_a_folder_refuses_a_cluster_of_another_repository()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var host = await StartAsync(world, clusters: 1);
+        var shop = Path.Combine(world.Folder, "shop");
+        LibGit2Sharp.Repository.Init(shop);
+        world.Write("shop/copied.yaml", world.Document);
+
+        var (code, text) = await RunAsync(host, "plan", shop, "--config", WriteConfiguration(world, world.RepositoryUrl, shop));
+
+        Assert.Contains("etcd/orders belongs to the repository 'platform'", text, StringComparison.Ordinal);
+        Assert.Equal(4, code);
+    }
+
+    [Fact]
+    public async Task Diff_with_a_configuration_names_the_rule_that_refuses_a_document()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var host = await StartAsync(world, clusters: 1);
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var foreign = new V1Service
+        {
+            Metadata = new() { Name = "stock-client" },
+            Spec = new() { Ports = [new() { Port = 80 }] },
+        };
+        await client.CoreV1.CreateNamespacedServiceAsync(foreign, "default", cancellationToken: Token);
+        world.Commit("stock.yaml", _ => world.Document.Replace("orders", "stock", StringComparison.Ordinal));
+
+        var (code, text) = await RunAsync(host, "diff", "--config", WriteConfiguration(world, world.RepositoryUrl));
+
+        Assert.True(code == 4, text);
+        Assert.Contains("etcd/stock: what git says is refused [foreign-objects]", text, StringComparison.Ordinal);
+    }
+
+    private static async Task<IHost> StartAsync(OperatorWorld world, int clusters)
+    {
+        using var client = new Kubernetes(world.Api.ClientConfiguration());
+        var host = await world.StartOperatorAsync("operator");
+        await OperatorWorld.UntilAsync(
+            async () => (await client.AppsV1.ListNamespacedStatefulSetAsync("default", cancellationToken: Token)).Items.Count == clusters,
+            "each cluster has its first member"
+        );
+        return host;
+    }
+
+    private static string WriteConfiguration(OperatorWorld world, params string[] urls) =>
+        world.Write(
+            "config.yaml",
+            $"kubeconfig: {world.Kubeconfig}\nlimits: {{clustersChangedAtOnce: 1}}\nrepositories:\n"
+                + string.Concat(urls.Select(url => $"- {{name: {Path.GetFileNameWithoutExtension(url)}, url: {url}, writeBack: false}}\n"))
+        );
+
+    private static Task<(int Code, string Text)> RunAsync(IHost host, params string[] arguments) =>
+        Programs.RunAsync(
+            Path.Combine(AppContext.BaseDirectory, "gitops-operator"),
+            [.. arguments, "--operator", "default/default", "--server", $"{host.Services.GetRequiredService<HttpEndpoint>().Address}"],
+            "",
+            Token
+        );
+}
