@@ -142,9 +142,10 @@ internal static class ExplainCommand
         {
             var one = await running.FindAsync(cluster, cancellationToken);
             var status = await one.ReadAsync(cancellationToken);
-            if (status.Reports.FirstOrDefault(report => report.Cluster == cluster) is { } report)
+            if (status.Clusters?.Find(written => written.Read()?.Cluster == cluster) is { } report)
             {
-                return $"{StatusText.Format(report, status.At, colors)}\n{await one.ExplainAsync(cluster, cancellationToken)}";
+                var explanation = await one.ExplainAsync(cluster, cancellationToken);
+                return $"{StatusText.Format(status, report, colors)}\n{WithoutFindings($"{explanation}", report.Findings ?? [])}";
             }
 
             // Says which clusters the operator knows.
@@ -155,6 +156,13 @@ internal static class ExplainCommand
             await Console.Error.WriteLineAsync($"{unanswered.Message}. What follows is one look from here");
             return null;
         }
+    }
+
+    /// <summary>Leaves out the warnings of an explanation that the status above it has as findings.</summary>
+    internal static string WithoutFindings(string explanation, IEnumerable<string> findings)
+    {
+        var shown = findings.Select(finding => $"! {finding}".TrimEnd('.')).ToHashSet();
+        return string.Join('\n', explanation.Split('\n').Where(line => !shown.Contains(line.TrimStart().TrimEnd('.'))));
     }
 
     private static async Task<string?> ExplainAsync(

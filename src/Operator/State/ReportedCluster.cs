@@ -37,7 +37,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
             );
             all.AddRange(
                 findings
-                    .Where(found => state.Clusters.Find(found.Key) is null && !notLookedAt.Contains(found.Key))
+                    .Where(found => state.Clusters.Find(found.Key) is null && state.Clusters.RepositoryOf(found.Key) is null)
                     .Where(found => found.Any(finding => finding.Severity == FindingSeverity.Error) && !IsPart(found.Key))
                     .Select(found => new ReportedCluster(repository.Name, repository.Links, NeverAccepted(found.Key, [.. found])))
             );

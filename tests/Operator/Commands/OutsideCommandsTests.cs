@@ -78,7 +78,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         var (code, text) = await RunAsync(world, "plan", folder);
 
         Assert.Equal(1, code);
-        Assert.Contains("No operator default/default has run in this cluster", text, StringComparison.Ordinal);
+        Assert.Contains("No operator default/default was found in this cluster", text, StringComparison.Ordinal);
         Assert.Contains(
             "Assumed instead: etcd.tls: true, etcd.networkPolicies: true, prometheus.enabled: true, alertmanager.enabled: true\n",
             text,

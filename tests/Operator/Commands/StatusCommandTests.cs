@@ -50,7 +50,7 @@ public sealed class StatusCommandTests(ITestOutputHelper output)
         );
         Assert.Equal(2, code);
         Assert.StartsWith(
-            "No operator gitops-operator-system/default has run in this cluster: there is no Lease "
+            "No operator gitops-operator-system/default was found in this cluster: there is no Lease "
                 + "gitops-operator-system/gitops-operator-default.",
             text,
             StringComparison.Ordinal

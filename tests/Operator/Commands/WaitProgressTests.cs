@@ -204,14 +204,15 @@ public sealed class WaitProgressTests
             ],
         };
 
+        var progress = WaitProgress.FromStatus(status, Orders, "abcdef0");
+
+        Assert.Equal(status.Clusters[0].LeftOut, progress.LeftOut);
         Assert.Equal(
-            new WaitProgress(
-                IsFinal: true,
-                ExitCode.Blocked,
-                "etcd/orders: Converged: 2/2 ready; rules.yaml:1: PrometheusRule a/b is left out: bad expression",
-                "Correct it in git"
-            ),
-            WaitProgress.FromStatus(status, Orders, "abcdef0")
+            new WaitProgress(IsFinal: true, ExitCode.Blocked, "etcd/orders: 1 part refused or left out; 2/2 ready", "Correct it in git"),
+            progress with
+            {
+                LeftOut = [],
+            }
         );
     }
 

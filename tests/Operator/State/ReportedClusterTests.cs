@@ -23,6 +23,22 @@ public sealed class ReportedClusterTests
         Assert.Equal([$"{errors[0]}"], report.Findings);
     }
 
+    [Fact]
+    public void A_refused_document_gives_no_second_row_to_the_cluster_of_another_repository()
+    {
+        var main = new ClusterKey("alertmanager", "monitoring", "main");
+        var state = new OperatorState(
+            LeadershipState.Unconditional(TimeProvider.System),
+            new([new("shop", "https://git.example/a.git"), new("platform", "https://git.example/b.git")])
+        );
+        state.Repositories.Set(state.Repositories["shop"] with { Report = new("shop", "c0ffee05", null, [Error(main)]) });
+
+        // It is not looked at yet, as after a restart.
+        state.Clusters.Manage("platform", main);
+
+        Assert.Equal("platform", Assert.Single(ReportedCluster.All(state)).Repository);
+    }
+
     private static Finding Error(ClusterKey subject) =>
         new(FindingSeverity.Error, new($"{subject.Name}.yaml", 4, 1), "spek", "unknown field", "unknown-field", subject);
 }

@@ -51,7 +51,7 @@ internal sealed class OperatorLease(
 
         var others = await ListOthersAsync(cancellationToken);
         throw new NoOperatorException(
-            $"No operator {named} has run in this cluster: there is no Lease {@namespace}/{names[0]}{others}. Name another by --operator "
+            $"No operator {named} was found in this cluster: there is no Lease {@namespace}/{names[0]}{others}. Name another by --operator "
                 + "NAMESPACE/ID, or say by --server where one runs that is in no pod"
         );
     }

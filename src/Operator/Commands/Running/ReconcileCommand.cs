@@ -4,6 +4,7 @@ using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Requests;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 
@@ -100,9 +101,15 @@ internal static class ReconcileCommand
     {
         var asked = (status.Repositories ?? []).FindAll(one => names.Contains(one.Name!));
         var clusters = ClustersOf(status, names).FindAll(one => !ClusterKey.TryParse(target, out var key) || one.Cluster == $"{key}");
+        var faults = new List<string>();
         foreach (var repository in asked)
         {
-            Console.WriteLine(Line(repository));
+            var leftOut = StatusFindings.ListLeftOut(status, repository, clusters);
+            Console.WriteLine(Line(repository, leftOut.Count));
+            faults.AddRange(
+                StatusFindings.ListFindings(status, repository).Where(finding => finding.Contains(": error: ", StringComparison.Ordinal))
+            );
+            faults.AddRange(leftOut);
         }
 
         if (ClusterKey.TryParse(target, out _) && clusters is [var written] && written.Read() is { Doing: var doing } report)
@@ -113,12 +120,6 @@ internal static class ReconcileCommand
         }
 
         var pending = clusters.FindAll(one => one.Pending == true);
-        var faults = asked
-            .SelectMany(repository => repository.Findings ?? [])
-            .Where(finding => finding.Contains(": error: ", StringComparison.Ordinal))
-            .Concat(clusters.SelectMany(one => one.LeftOut ?? []))
-            .Distinct()
-            .ToList();
         string[] notes =
         [
             .. faults,
@@ -140,11 +141,12 @@ internal static class ReconcileCommand
     private static List<WrittenReport> ClustersOf(WrittenStatus status, List<string> repositories) =>
         (status.Clusters ?? []).FindAll(cluster => cluster.Repository is not { } name || repositories.Contains(name));
 
-    private static string Line(WrittenRepository repository) =>
-        MarkdownText.Printable(
-            repository.Error is { } error
-                ? $"repository {repository.Name}: {error}"
-                : $"repository {repository.Name}: at {repository.Revision}, "
-                    + ReviewMessages.Count((repository.Findings ?? []).Count, "finding")
+    private static string Line(WrittenRepository repository, int leftOut)
+    {
+        var findings = ReviewMessages.Count((repository.Findings ?? []).Count, "finding");
+        var parts = leftOut == 0 ? "" : $", {ClusterReport.DescribeLeftOut(leftOut)}";
+        return MarkdownText.Printable(
+            $"repository {repository.Name}: {repository.Error ?? $"at {repository.Revision}, {findings}{parts}"}"
         );
+    }
 }

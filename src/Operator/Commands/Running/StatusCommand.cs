@@ -32,7 +32,7 @@ internal static class StatusCommand
             members, backups, drift and the latest events. The operator itself is asked, so page, git and Events say the same.
             """,
             OperatorCommand.Exit(ExitCode.Success, "shown"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not read every repository yet")
+            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not read every repository yet or cannot follow one")
         )
         {
             output,
@@ -71,7 +71,7 @@ internal static class StatusCommand
             {
                 "json" => JsonSerializer.Serialize(status, Indented),
                 "yaml" => StatusFiles.Yaml.Serialize(status),
-                _ => StatusText.Format(status, [.. status.Reports], status.At, colors),
+                _ => StatusText.Format(status, colors),
             };
         }
 
@@ -80,19 +80,18 @@ internal static class StatusCommand
         {
             "json" => JsonSerializer.Serialize(found, Indented),
             "yaml" => StatusFiles.Yaml.Serialize(found),
-            _ => StatusText.Format(found.Read()!, status.At, colors),
+            _ => StatusText.Format(status, found, colors),
         };
     }
 
-    /// <summary>Names the repositories whose clusters may be missing, since the operator has not read them since it was started.</summary>
-    private static async Task<ExitCode> CheckReadAsync(WrittenStatus status)
+    /// <summary>Names the repositories whose clusters may be missing, since their newest commit was not read.</summary>
+    internal static async Task<ExitCode> CheckReadAsync(WrittenStatus status)
     {
-        var unread = (status.Repositories ?? []).FindAll(repository => repository.Polled is null);
+        var unread = (status.Repositories ?? []).FindAll(repository => repository.Polled is null || repository.Error is not null);
         foreach (var repository in unread)
         {
-            await Console.Error.WriteLineAsync(
-                $"repository {repository.Name}: the operator has not read it yet, so that clusters of it may be missing"
-            );
+            var why = repository.Error is null ? "has not read it yet" : "cannot follow it now";
+            await Console.Error.WriteLineAsync($"repository {repository.Name}: the operator {why}, so that clusters of it may be missing");
         }
 
         return unread.Count == 0 ? ExitCode.Success : ExitCode.Progressing;

@@ -1,6 +1,7 @@
 using System.Text;
 using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 
@@ -13,13 +14,16 @@ internal static class StatusText
 
     private static readonly TextCell Warning = new("Warning", TextColor.Yellow);
 
+    /// <summary>The conditions that tell what is kept of a cluster's data, each with the name of its row.</summary>
+    private static readonly Dictionary<string, string> KeptData = new()
+    {
+        ["SnapshotKept"] = "snapshots",
+        ["VolumesRetained"] = "old volumes",
+        ["FormerVolumesKept"] = "old volumes",
+    };
+
     /// <summary>A line a cluster, those first that somebody should look at; and what is wrong with repositories and the operator.</summary>
-    public static string Format(
-        WrittenStatus status,
-        IReadOnlyCollection<ClusterReport> clusters,
-        DateTimeOffset now,
-        TerminalColors colors
-    )
+    public static string Format(WrittenStatus status, TerminalColors colors)
     {
         var text = new StringBuilder();
         if (status.Operator?.Stopped is { } stopped)
@@ -27,30 +31,7 @@ internal static class StatusText
             text.Append($"{colors.Write("STOPPED", TextColor.Red)}: {Shown(stopped)}\n\n");
         }
 
-        text.Append(
-            clusters.Count == 0
-                ? "No clusters.\n"
-                : TextTable.Format(
-                    [
-                        ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", "DOING"],
-                        .. clusters
-                            .Order(ReportOrder.ByTrouble)
-                            .Select(report =>
-                                (TextCell[])
-                                    [
-                                        report.Cluster.ToString(),
-                                        new(report.Phase.ToString(), StateColor.ForPhase(report.Phase)),
-                                        AgeText.Since(report.Since, now),
-                                        report.Summary,
-                                        report.Desired,
-                                        $"{report.Drifts.Count(drift => drift.IsOpen)}",
-                                        report.Doing,
-                                    ]
-                            ),
-                    ],
-                    colors
-                )
-        );
+        text.Append(status.Clusters is { Count: > 0 } ? FormatTable(status, colors) : "No clusters.\n");
         foreach (var repository in status.Repositories ?? [])
         {
             foreach (var error in ((string?[])[repository.Error, repository.StatusError]).OfType<string>())
@@ -64,7 +45,8 @@ internal static class StatusText
                 text.Append(rollout.Stopped is { } why ? $"STOPPED: {Shown(why)}\n" : "");
             }
 
-            foreach (var finding in repository.Findings ?? [])
+            var leftOut = StatusFindings.ListLeftOut(status, repository, status.Clusters ?? []);
+            foreach (var finding in StatusFindings.ListFindings(status, repository).Concat(leftOut))
             {
                 text.Append($"\n{Shown(finding)}");
             }
@@ -74,12 +56,15 @@ internal static class StatusText
     }
 
     /// <summary>All of one cluster on a page.</summary>
-    public static string Format(ClusterReport report, DateTimeOffset now, TerminalColors colors)
+    public static string Format(WrittenStatus status, WrittenReport cluster, TerminalColors colors)
     {
+        var report = cluster.Read()!;
+        var now = status.At;
         var text = new StringBuilder($"{report.Cluster}: {ColoredText.Format(report.Phase, colors)}");
         text.Append(report.Since is { } since ? $" for {AgeText.Format(now - since)}\n" : "\n");
         Row("current", report.Summary);
         Row("desired", report.Path is null ? report.Desired : $"{report.Desired}, {report.Path} at {Short(report.Revision)}");
+        Row("repository", DescribeRepository(status.Repositories?.Find(repository => repository.Name == cluster.Repository)));
         Row("doing", report.Doing is { Length: > 0 } doing && report.Blocker is null ? doing + For(report.StepSince) : null);
         if (report.Blocker is { } blocker)
         {
@@ -99,6 +84,11 @@ internal static class StatusText
         }
 
         Row("backup", report.Backup?.Text(now));
+        foreach (var condition in report.Conditions.Where(condition => KeptData.ContainsKey(condition.Type)))
+        {
+            Row(KeptData[condition.Type], condition.Message);
+        }
+
         foreach (var drift in report.Drifts.Where(drift => drift.IsOpen))
         {
             Row("drift", $"{drift.Fact.Target} {drift.Fact.Path}: {drift.Fact.Live ?? "absent"}, git says {drift.Fact.Git ?? "nothing"}");
@@ -166,6 +156,55 @@ internal static class StatusText
                 text.Append($"  {name, -13} {Shown(value)}\n");
             }
         }
+    }
+
+    private static string FormatTable(WrittenStatus status, TerminalColors colors)
+    {
+        var hasSeveral = StatusFindings.HasSeveralRepositories(status);
+        var rows = status
+            .Clusters!.Select(cluster => (Report: cluster.Read()!, cluster.Repository))
+            .Where(cluster => cluster.Report is not null)
+            .OrderBy(cluster => cluster.Report, ReportOrder.ByTrouble)
+            .Select(cluster => Cells(cluster.Report, cluster.Repository ?? ""));
+        return TextTable.Format(
+            [
+                ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", .. IfSeveral("REPOSITORY"), "DOING"],
+                .. rows,
+            ],
+            colors
+        );
+
+        TextCell[] IfSeveral(string repository) => hasSeveral ? [repository] : [];
+
+        TextCell[] Cells(ClusterReport report, string repository) =>
+            [
+                report.Cluster.ToString(),
+                new(report.Phase.ToString(), StateColor.ForPhase(report.Phase)),
+                AgeText.Since(report.Since, status.At),
+                report.Summary,
+                report.Desired,
+                $"{report.Drifts.Count(drift => drift.IsOpen)}",
+                .. IfSeveral(repository),
+                DescribeDoing(report),
+            ];
+    }
+
+    /// <summary>The error of a repository is printed once, below the table.</summary>
+    private static string DescribeDoing(ClusterReport report) =>
+        report.Blocker?.Rule == ReconcileBlockers.DocumentUnread.Id
+            ? $"{ReconcileBlockers.DocumentUnread.Id}: its repository cannot be read, see below"
+            : report.DoingInTable;
+
+    /// <summary>Names the commit that is followed, which may be newer than the last one that changed the cluster's own document.</summary>
+    private static string? DescribeRepository(WrittenRepository? repository)
+    {
+        if (repository is null)
+        {
+            return null;
+        }
+
+        var followed = repository.Revision is null ? repository.Name : $"{repository.Name} at {Short(repository.Revision)}";
+        return repository.Error is { } error ? $"{followed}, cannot be followed now: {error}" : followed;
     }
 
     private static string Short(string? revision) => revision is { Length: > ShortCommit } ? revision[..ShortCommit] : revision ?? "";

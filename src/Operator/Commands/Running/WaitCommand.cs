@@ -104,6 +104,11 @@ internal static class WaitCommand
             }
         );
         Console.WriteLine($"{text} ({(progress.IsFinal ? "after" : "still so after")} {line.Elapsed})");
+        foreach (var fault in progress.LeftOut)
+        {
+            Console.WriteLine($"  {MarkdownText.Printable(fault)}");
+        }
+
         if (progress.Remediation is { } remediation)
         {
             Console.WriteLine(MarkdownText.Printable(remediation));

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
@@ -21,6 +22,9 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         ReconcileBlockers.NeedsApproval,
         AdmissionBlockers.TooManyChanged,
     ];
+
+    /// <summary>The parts that the cluster goes on without, each with its fault.</summary>
+    public ImmutableArray<string> LeftOut { get; init; } = [];
 
     /// <summary>Before the operator has said anything.</summary>
     public static WaitProgress Unanswered { get; } = new(false, ExitCode.Progressing, "the operator does not answer yet");
@@ -103,11 +107,15 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     {
         var doing = report.Doing;
         var text = $"{report.Cluster}: {report.Phase}: {(doing.Length > 0 ? doing : report.Summary)}";
+        if (report is { Phase: ClusterPhase.Converged, LeftOut.IsEmpty: false })
+        {
+            var without = $"{report.Cluster}: {ClusterReport.DescribeLeftOut(report.LeftOut.Length)}; {report.Summary}";
+            return new(true, ExitCode.Blocked, without, "Correct it in git") { LeftOut = report.LeftOut };
+        }
+
         if (report.Phase == ClusterPhase.Converged)
         {
-            return report.LeftOut.IsEmpty
-                ? new(true, ExitCode.Success, text + FaultOf(report))
-                : new(true, ExitCode.Blocked, $"{text}; {string.Join("; ", report.LeftOut)}", "Correct it in git");
+            return new(true, ExitCode.Success, text + FaultOf(report));
         }
 
         var needsCommit = report.Blocker is { } blocker && EndedByCommit.Contains(blocker.Kind);

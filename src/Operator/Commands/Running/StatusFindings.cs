@@ -1,0 +1,35 @@
+using GitOpsOperator.Operator.Outputs.Reports;
+
+namespace GitOpsOperator.Operator.Commands.Running;
+
+/// <summary>The faults of documents as commands list them: with the name of their repository if the operator has several.</summary>
+internal static class StatusFindings
+{
+    public static bool HasSeveralRepositories(WrittenStatus status) => status.Repositories is { Count: > 1 };
+
+    /// <summary>Returns the findings in the documents of a repository.</summary>
+    public static IEnumerable<string> ListFindings(WrittenStatus status, WrittenRepository repository) =>
+        (repository.Findings ?? []).Select(finding => Prefix(status, repository) + finding);
+
+    /// <summary>Returns the parts that the clusters of a repository go on without, each once.</summary>
+    public static List<string> ListLeftOut(WrittenStatus status, WrittenRepository repository, IEnumerable<WrittenReport> clusters)
+    {
+        if (repository is { Polled: null, Error: not null })
+        {
+            // Every part is kept as it was, and the repository's error is the one reason.
+            return [];
+        }
+
+        return
+        [
+            .. clusters
+                .Where(cluster => (cluster.Repository ?? repository.Name) == repository.Name)
+                .SelectMany(cluster => cluster.LeftOut ?? [])
+                .Distinct()
+                .Select(fault => Prefix(status, repository) + fault),
+        ];
+    }
+
+    private static string Prefix(WrittenStatus status, WrittenRepository repository) =>
+        HasSeveralRepositories(status) ? $"{repository.Name}: " : "";
+}
