@@ -54,7 +54,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             .ToList();
         var selected = judged.Where(entry => entry.Verdict.IsSelected).Select(entry => entry.Item).ToArray();
         var unread = UnreadObjects.Recover(document, candidates.Objects, live?.Confirmed);
-        var input = SelectedObjects.InputOf(prometheus, selected, live?.Version) with
+        var input = SelectedObjects.InputOf(prometheus, selected, live?.VersionInForce) with
         {
             Kept = unread.Monitors,
             OwnValues = former?.Values,

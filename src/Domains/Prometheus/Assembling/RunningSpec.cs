@@ -21,7 +21,8 @@ internal static class RunningSpec
         }
 
         var changed = new JsonObject();
-        if (PrometheusVersion.TryParse(spec["version"].Text, out var version) && version != runs)
+        var desired = PrometheusVersion.TryParse(spec["version"].Text, out var version) ? version : live.VersionInForce;
+        if (desired != runs)
         {
             changed["version"] = $"v{runs}";
         }
@@ -53,6 +54,6 @@ internal static class RunningSpec
             .Select(replica => replica.Process()?.Retention)
             .Append(live.Kept?.Retention)
             .OfType<Retention>()
-            .Where(kept => Retention.Desired(spec).IsShorterThan(kept))
+            .Where(kept => kept != Retention.None && Retention.Desired(spec).IsShorterThan(kept))
             .MaxBy(kept => (kept.Time ?? TimeSpan.MaxValue, kept.Bytes ?? long.MaxValue));
 }

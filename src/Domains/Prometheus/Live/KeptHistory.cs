@@ -10,11 +10,11 @@ public sealed record KeptHistory(PrometheusVersion Version, Retention Retention)
 {
     public const string Annotation = "gitops-operator.dev/kept-history";
 
-    /// <summary>Null where it says nothing that is understood.</summary>
+    /// <summary>Returns null where it says nothing that is understood. Agents have a version and no retention.</summary>
     public static KeptHistory? Read(string? annotation) =>
         annotation?.Split(' ', 2) is [var version, var retention]
         && PrometheusVersion.TryParse(version, out var by)
-        && Retention.OfRuntime(retention) is { } kept
+        && (retention.Length == 0 ? Retention.None : Retention.OfRuntime(retention)) is { } kept
             ? new(by, kept)
             : null;
 

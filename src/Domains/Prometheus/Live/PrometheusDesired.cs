@@ -21,11 +21,11 @@ public sealed record PrometheusDesired(
     /// <summary>The last commit that changed each file of monitors and rules, by path.</summary>
     public ImmutableDictionary<string, string> PartCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The version that runs, which counts if the document says none. Null if none runs.</summary>
+    /// <summary>The release last in force, which counts if the document names none. Null if there is none.</summary>
     public PrometheusVersion? Running { get; init; }
 
-    /// <summary>Returns the same for the version that runs, with pods that have a place for all files.</summary>
-    public PrometheusDesired For(PrometheusLive live) => WithRoomFor(live) with { Running = live.Version };
+    /// <summary>Returns the same for the release last in force, with pods that have a place for all files.</summary>
+    public PrometheusDesired For(PrometheusLive live) => WithRoomFor(live) with { Running = live.VersionInForce };
 
     /// <summary>Returns the same with pods that have a place for all files of a live state, on as many nodes as there are.</summary>
     public PrometheusDesired WithRoomFor(PrometheusLive live) =>

@@ -7,11 +7,11 @@ public static class PrometheusLimits
     public const int RuleMapBytes = 512 << 10;
 
     /// <summary>
-    /// Bytes up to which files stay in their ConfigMap when they grow. Kubernetes takes 1 MiB, keys and metadata included.
+    /// Bytes up to which files stay in their ConfigMap when they grow. Kubernetes takes 1 MiB of values.
     /// </summary>
     public const int MaxRuleMapBytes = 1000 << 10;
 
-    /// <summary>Bytes of a configuration: Kubernetes takes 1 MiB in a Secret, keys and metadata included.</summary>
+    /// <summary>Bytes of a configuration: Kubernetes takes 1 MiB of values in a Secret.</summary>
     public const int ConfigurationBytes = 1000 << 10;
 
     /// <summary>

@@ -50,6 +50,12 @@ public sealed record PrometheusLive : ServersLive
         ?? Kept?.Version;
 
     /// <summary>
+    /// The release for a document that names none: the one that was last wholly in force. The sets may be of a release that a reverted
+    /// commit asked for. Null for a new Prometheus.
+    /// </summary>
+    public PrometheusVersion? VersionInForce => Kept?.Version ?? Version;
+
+    /// <summary>
     /// The release that files are made for while no pod of the newest template can start. Null as soon as one starts: then files are for
     /// that one, and the others keep what they have.
     /// </summary>

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Configuration;
+using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
@@ -39,5 +40,29 @@ public sealed class PrometheusDefaultVersionTests
             Shards = [.. live.Shards.Select(shard => shard with { Set = null, Replicas = [] })],
         };
         Assert.Equal(version, $"v{PrometheusRendering.VersionOf(Desired(NoVersion).For(gone))}");
+    }
+
+    [Theory]
+    [InlineData("v3.5.9", false)]
+    [InlineData("v3.17.0", false)]
+    [InlineData("v3.17.0", true)]
+    public async Task A_commit_that_adds_a_version_is_reverted_while_its_first_pod_is_missing(string version, bool isAgent)
+    {
+        var before = isAgent ? Agents(NoVersion) : Desired(NoVersion);
+        var changed = isAgent ? Agents($"version: {version}") : Desired($"version: {version}");
+        var reached = await RunningAsync(before);
+        var live = await (reached with { Kept = KeptHistory.Read(reached.Kept!.Write()) }).SeenByAsync(changed);
+        while (PrometheusPlanner.Next(changed, live) is Decision<ServerStep>.Act act)
+        {
+            live = new PrometheusModel(changed, Hashes).Apply(live, act.Step);
+        }
+
+        var (end, _) = Walk(before.For(live), await live.SeenByAsync(before));
+
+        Assert.Equal(version, $"v{live.Shard(0)!.Set!.Version}");
+        Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(before.For(end), end));
+        Assert.Equal("3.5.3", end.Shard(0)!.Set!.Version);
+        Assert.All(end.Shard(0)!.Replicas, replica => Assert.Equal("3.5.3", replica.Server!.Version));
+        Assert.Equal(reached.Confirmed!.Digest, end.Confirmed!.Digest);
     }
 }
