@@ -10,7 +10,6 @@ using GitOpsOperator.Domains.Alertmanager.Reporting;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
@@ -20,13 +19,14 @@ using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Servers;
 using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager;
 
 /// <summary>Alertmanager: what watches, observes, decides on and changes it, put together.</summary>
-public sealed class AlertmanagerDomain : ClusterDomain<AlertmanagerDesired, AlertmanagerLive, ServerStep>
+public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, AlertmanagerLive>
 {
     private readonly ClusterObjects _objects;
     private readonly AlertmanagerEndpoints _endpoints;
@@ -108,24 +108,15 @@ public sealed class AlertmanagerDomain : ClusterDomain<AlertmanagerDesired, Aler
             Reviewed = source.Reviewed,
         };
 
-    /// <summary>Returns the accepted document with the AlertmanagerConfigs that were last at work.</summary>
-    protected override AlertmanagerDesired? Accepted(ClusterKey cluster, DocumentSource source)
-    {
-        var secret = View.Secrets?.Find(cluster.Namespace, new AlertmanagerNames(cluster).Confirmed);
-        return FollowedDocument.Read(secret, cluster, Services.Owner) is { } accepted
-            ? new(
-                cluster,
-                Services.Owner,
-                source.Repository,
-                accepted.Commit,
-                DocumentOf(cluster, accepted) with
-                {
-                    Policy = source.Policy,
-                },
-                source.Mode
-            )
-            : null;
-    }
+    /// <inheritdoc/>
+    protected override string GetConfirmedName(ClusterKey cluster) => new AlertmanagerNames(cluster).Confirmed;
+
+    /// <inheritdoc/>
+    protected override ClusterDocument Recall(ClusterKey cluster, FollowedDocument followed) => DocumentOf(cluster, followed);
+
+    /// <inheritdoc/>
+    protected override ClusterDocument ReplaceParts(AlertmanagerDesired accepted, RevisionParts parts) =>
+        accepted.Document.WithParts(parts);
 
     internal static AlertmanagerDocument DocumentOf(ClusterKey cluster, FollowedDocument followed) =>
         new(
@@ -158,16 +149,6 @@ public sealed class AlertmanagerDomain : ClusterDomain<AlertmanagerDesired, Aler
     }
 
     /// <inheritdoc/>
-    protected override ImmutableArray<DriftFact> DriftsOf(AlertmanagerLive live) => live.Drifts;
-
-    /// <inheritdoc/>
-    protected override AlertmanagerLive WithDrifts(AlertmanagerLive live, ImmutableArray<DriftFact> drifts) =>
-        live with
-        {
-            Drifts = drifts,
-        };
-
-    /// <inheritdoc/>
     protected override (Decision<ServerStep> Decision, string Rule) Decide(AlertmanagerDesired desired, AlertmanagerLive live) =>
         AlertmanagerPlanner.Decide(desired.For(live), live);
 
@@ -183,16 +164,6 @@ public sealed class AlertmanagerDomain : ClusterDomain<AlertmanagerDesired, Aler
         var context = new AlertmanagerComparison(desired, live, AlertmanagerHashes.Rendered);
         return _executor.ExecuteAsync(context, new AlertmanagerObjects(context), step, cancellationToken);
     }
-
-    /// <summary>Nobody takes alerts.</summary>
-    protected override bool IsUrgent(AlertmanagerLive live) =>
-        live.Set is { Replicas: > 0 } && live.Replicas.All(replica => ServerComparison.StateOf(replica) == Availability.Down);
-
-    /// <inheritdoc/>
-    protected override IEnumerable<string> Silent(AlertmanagerLive live) =>
-        live
-            .Replicas.Where(member => member is { Running: true, Terminating: false, Server: null, Address: not null })
-            .Select(member => new AlertmanagerNames(live.Cluster).Pod(member.Ordinal));
 
     /// <inheritdoc/>
     protected override ClusterReport Report(

@@ -11,7 +11,6 @@ using GitOpsOperator.Domains.Prometheus.Reporting;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
@@ -20,6 +19,7 @@ using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Servers;
 using GitOpsOperator.Specs;
 using k8s.Models;
 using Microsoft.Extensions.Logging;
@@ -27,7 +27,7 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Domains.Prometheus;
 
 /// <summary>Prometheus, as servers or as agents: what watches, observes, decides on and changes it, put together.</summary>
-public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, PrometheusLive, ServerStep>
+public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, PrometheusLive>
 {
     private readonly PrometheusMode _mode;
     private readonly ClusterObjects _objects;
@@ -136,24 +136,14 @@ public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, Promethe
             PartCommits = source.PartCommits,
         };
 
-    /// <summary>Returns the accepted document with the monitors and rules that were last at work.</summary>
-    protected override PrometheusDesired? Accepted(ClusterKey cluster, DocumentSource source)
-    {
-        var secret = View.Secrets?.Find(cluster.Namespace, new PrometheusNames(cluster).Confirmed);
-        return FollowedDocument.Read(secret, cluster, Services.Owner) is { } accepted
-            ? new(
-                cluster,
-                Services.Owner,
-                source.Repository,
-                accepted.Commit,
-                DocumentOf(cluster, accepted) with
-                {
-                    Policy = source.Policy,
-                },
-                source.Mode
-            )
-            : null;
-    }
+    /// <inheritdoc/>
+    protected override string GetConfirmedName(ClusterKey cluster) => new PrometheusNames(cluster).Confirmed;
+
+    /// <inheritdoc/>
+    protected override ClusterDocument Recall(ClusterKey cluster, FollowedDocument followed) => DocumentOf(cluster, followed);
+
+    /// <inheritdoc/>
+    protected override ClusterDocument ReplaceParts(PrometheusDesired accepted, RevisionParts parts) => accepted.Document.WithParts(parts);
 
     internal static PrometheusDocument DocumentOf(ClusterKey cluster, FollowedDocument followed)
     {
@@ -183,12 +173,6 @@ public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, Promethe
     }
 
     /// <inheritdoc/>
-    protected override ImmutableArray<DriftFact> DriftsOf(PrometheusLive live) => live.Drifts;
-
-    /// <inheritdoc/>
-    protected override PrometheusLive WithDrifts(PrometheusLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
-
-    /// <inheritdoc/>
     protected override (Decision<ServerStep> Decision, string Rule) Decide(PrometheusDesired desired, PrometheusLive live) =>
         PrometheusPlanner.Decide(desired.For(live), live, PrometheusHashes.Rendered);
 
@@ -204,19 +188,6 @@ public sealed class PrometheusDomain : ClusterDomain<PrometheusDesired, Promethe
         var context = new PrometheusComparison(desired.For(live), live, PrometheusHashes.Rendered);
         return _executor.ExecuteAsync(context, new PrometheusObjects(context.Desired, live, View), step, cancellationToken);
     }
-
-    /// <summary>A shard has nobody who scrapes.</summary>
-    protected override bool IsUrgent(PrometheusLive live) =>
-        live.Shards.Any(shard =>
-            shard.Set is { Replicas: > 0 } && shard.Replicas.All(replica => ServerComparison.StateOf(replica) == Availability.Down)
-        );
-
-    /// <inheritdoc/>
-    protected override IEnumerable<string> Silent(PrometheusLive live) =>
-        from shard in live.Shards
-        from replica in shard.Replicas
-        where replica is { Running: true, Terminating: false, Server: null, Address: not null }
-        select replica.PodName ?? new PrometheusNames(live.Cluster).Pod(shard.Index, replica.Ordinal);
 
     /// <inheritdoc/>
     protected override ClusterReport Report(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision, string? note)

@@ -133,12 +133,16 @@ internal sealed class RevisionHandover(
         }
 
         ImmutableArray<string> approvals = [.. said.Documents.SelectMany(document => document.Document.Approvals)];
+
+        // A cluster without a usable document is in no wave and under no limit, so its parts must not pass either.
+        var mayPartsGoOn = tooMany.IsEmpty && rollout is null or { Waves.IsEmpty: true };
         foreach (var (cluster, why) in kept)
         {
             // Keeping a cluster makes it this repository's, which naming it in another team's namespace must not do.
             var source = documents.SourceOf(cluster, revision, approvals) with
             {
                 Held = why,
+                Parts = mayPartsGoOn ? said.Selectable : null,
             };
             if (source.Policy.Reaches(cluster.Namespace) || running.Contains(cluster) || managed.ContainsKey(cluster))
             {

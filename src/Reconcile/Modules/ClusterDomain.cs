@@ -102,6 +102,9 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <param name="source">What is known beside the document.</param>
     protected internal virtual TDesired? Accepted(ClusterKey cluster, DocumentSource source) => null;
 
+    /// <summary>Returns what was last accepted with the parts of a revision in which the cluster's own document is unusable.</summary>
+    protected internal virtual TDesired WithParts(TDesired accepted, RevisionParts parts) => accepted;
+
     /// <summary>Looks at the cluster; changes nothing. The times of what differs are not known yet.</summary>
     protected internal abstract Task<TLive> ObserveAsync(TDesired desired, CancellationToken cancellationToken);
 

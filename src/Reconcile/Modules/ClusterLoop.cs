@@ -120,6 +120,11 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             return false;
         }
 
+        if (source.Parts is { } parts)
+        {
+            desired = _domain.WithParts(desired, parts);
+        }
+
         if (desired != _target?.Desired || _target.Newer != source.Held)
         {
             SetTarget(new(desired, source.Held));

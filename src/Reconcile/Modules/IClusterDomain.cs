@@ -147,6 +147,9 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     /// <summary>Why a newer document in git is not in force yet. Null if this is the newest.</summary>
     public Blocker? Held { get; init; }
 
+    /// <summary>The revision's parts, for a cluster that keeps its accepted document. Null if its parts stay as they are, too.</summary>
+    public RevisionParts? Parts { get; init; }
+
     /// <summary>A note for readers of the plan, as a sentence without a full stop. Null if there is none.</summary>
     public string? Note { get; init; }
 

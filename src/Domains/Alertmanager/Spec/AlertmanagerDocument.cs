@@ -44,15 +44,7 @@ public sealed record AlertmanagerDocument(
         PossibleSelection.Join(
             base.Fields,
             Configs
-                .Where(config =>
-                    config.Name == BaseConfig
-                    || PossibleSelection.Includes(
-                        Spec["alertmanagerConfigSelector"],
-                        Spec["alertmanagerConfigNamespaceSelector"],
-                        Key.Namespace,
-                        config
-                    )
-                )
+                .Where(MaySelect)
                 .Select(config => KeyValuePair.Create($"{AlertmanagerConfigKind.KindName} {config.Name}", (ClusterDocument)config))
         );
 
@@ -89,6 +81,21 @@ public sealed record AlertmanagerDocument(
         return this with { Configs = configs, BrokenConfigs = UnreadFiles.AddKept(BrokenConfigs, Configs, configs) };
     }
 
+    /// <summary>Returns the same Alertmanager with the AlertmanagerConfigs of a revision in which its own document is unusable.</summary>
+    public AlertmanagerDocument WithParts(RevisionParts parts)
+    {
+        var all = parts.Documents.OfType<AlertmanagerConfigDocument>().OrderBy(config => config.Key).ToArray();
+        var changed = this with
+        {
+            Configs = [.. all.Where(MaySelect)],
+            BrokenConfigs = [.. parts.Broken.Where(key => key.Domain == AlertmanagerConfigKind.DomainName).Order()],
+
+            // The unusable document may select what this one does not, as after a change of labels. Then nothing is removed.
+            Unread = all.All(MaySelect) ? parts.Unread : UnreadFiles.All,
+        };
+        return (AlertmanagerDocument)changed.After(this with { Configs = [.. Configs.Where(MaySelect)] });
+    }
+
     public bool Equals(AlertmanagerDocument? other) =>
         base.Equals(other)
         && Spec == other.Spec
@@ -98,6 +105,15 @@ public sealed record AlertmanagerDocument(
         && Unread.Equals(other.Unread);
 
     public override int GetHashCode() => HashCode.Combine(base.GetHashCode(), Configs.Length);
+
+    private bool MaySelect(AlertmanagerConfigDocument config) =>
+        config.Name == BaseConfig
+        || PossibleSelection.Includes(
+            Spec["alertmanagerConfigSelector"],
+            Spec["alertmanagerConfigNamespaceSelector"],
+            Key.Namespace,
+            config
+        );
 }
 
 /// <summary>A piece of configuration that Alertmanagers select: receivers, a route, inhibitions and time intervals of one tenant.</summary>

@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Servers.Live;
+using GitOpsOperator.Servers.Steps;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Servers;
+
+/// <summary>A domain whose clusters are groups of processes that load files.</summary>
+/// <typeparam name="TDesired">The desired state of a cluster, made from its document.</typeparam>
+/// <typeparam name="TLive">The live state of a cluster, as observed.</typeparam>
+public abstract class ServerDomain<TDesired, TLive>(DomainServices services, KubernetesView view)
+    : ClusterDomain<TDesired, TLive, ServerStep>(services, view)
+    where TDesired : ServersDesired
+    where TLive : ServersLive
+{
+    /// <summary>Returns the name of the Secret that stores what was last at work.</summary>
+    protected abstract string GetConfirmedName(ClusterKey cluster);
+
+    /// <summary>Returns a stored document, with the parts that were last at work.</summary>
+    protected abstract ClusterDocument Recall(ClusterKey cluster, FollowedDocument followed);
+
+    /// <summary>Returns an accepted document with the parts of a newer revision.</summary>
+    protected abstract ClusterDocument ReplaceParts(TDesired accepted, RevisionParts parts);
+
+    /// <inheritdoc/>
+    protected sealed override TDesired? Accepted(ClusterKey cluster, DocumentSource source)
+    {
+        var secret = View.Secrets?.Find(cluster.Namespace, GetConfirmedName(cluster));
+        if (FollowedDocument.Read(secret, cluster, Services.Owner) is not { } accepted)
+        {
+            return null;
+        }
+
+        var document = Recall(cluster, accepted) with { Policy = source.Policy };
+        return DesiredOf(document, new(source.Repository, accepted.Commit, source.Mode), before: null);
+    }
+
+    /// <inheritdoc/>
+    protected sealed override TDesired WithParts(TDesired accepted, RevisionParts parts)
+    {
+        if (!parts.HasErrorIn(accepted.Source))
+        {
+            return accepted;
+        }
+
+        var source = new DocumentSource(accepted.Repository, accepted.Commit, accepted.RepositoryMode) { Reviewed = accepted.Reviewed };
+        var desired = DesiredOf(ReplaceParts(accepted, parts), source, before: null);
+
+        // Most commits change other clusters, and another object would start a pass.
+        return desired.Source.Equals(accepted.Source) ? accepted : desired;
+    }
+
+    /// <inheritdoc/>
+    protected sealed override ImmutableArray<DriftFact> DriftsOf(TLive live) => live.Drifts;
+
+    /// <inheritdoc/>
+    protected sealed override TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
+
+    /// <summary>Returns whether a shard has no replica that serves.</summary>
+    protected sealed override bool IsUrgent(TLive live) =>
+        live.Shards.Any(shard =>
+            shard.Set is { Replicas: > 0 } && shard.Replicas.All(replica => ServerComparison.StateOf(replica) == Availability.Down)
+        );
+
+    /// <inheritdoc/>
+    protected sealed override IEnumerable<string> Silent(TLive live) =>
+        from shard in live.Shards
+        from replica in shard.Replicas
+        where replica is { Running: true, Terminating: false, Server: null, Address: not null }
+        select replica.PodName ?? live.Names.Pod(shard.Index, replica.Ordinal);
+}
