@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Servers.Drifts;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Drifts;
@@ -20,20 +21,19 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
 
     public ImmutableArray<DriftFact> Look(AlertmanagerDesired desired, AlertmanagerLive live)
     {
-        // Before anything was at work, and where it is not certainly ours, there is nothing that could have drifted.
-        if (live.Confirmed is null || live.Rendered.Files is null || !live.Foreign.IsEmpty || live.OtherOperator is not null)
+        var s = new AlertmanagerComparison(desired, live, AlertmanagerHashes.Rendered);
+        if (!ServerDrift.IsPossible(s))
         {
             return [];
         }
 
-        var s = new AlertmanagerComparison(desired, live, AlertmanagerHashes.Rendered);
         var set = AlertmanagerRendering.StatefulSet(
             desired,
             s.IsSecondReplicaDue ? live.Set!.Replicas : s.ReplicasOf(live.Shard(0) ?? new(0))
         );
         return
         [
-            .. Changes(s),
+            .. ServerDrift.FindDesiredChange(s, "Alertmanager"),
             .. live.ServiceIsOthers
                 ? []
                 : ObjectDrift.Look(AlertmanagerRendering.GoverningService(desired), view.Services, "applied again"),
@@ -49,44 +49,13 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
         ];
     }
 
-    /// <summary>What git has said since it was last seen at work.</summary>
-    private static IEnumerable<DriftFact> Changes(AlertmanagerComparison s)
-    {
-        var was = s.Live.Confirmed!.Digest;
-        var now = s.DesiredFiles!.Digest;
-        var what = was != now ? "configuration" : "spec";
-        if (was != now || !s.IsReached)
-        {
-            yield return new(
-                $"Alertmanager/{s.Desired.Cluster.Name}",
-                what,
-                DriftClass.Intent,
-                was != now ? now : s.DesiredHash,
-                was != now ? was : s.Live.Reached,
-                null,
-                false,
-                "carried out as the plan says"
-            );
-        }
-    }
-
     private IEnumerable<DriftFact> Pod(AlertmanagerComparison s, V1StatefulSet set, int ordinal)
     {
         var name = s.Names.Pod(ordinal);
-        return s.Live.Replicas.FirstOrDefault(member => member.Ordinal == ordinal) switch
-        {
-            null => [ObjectDrift.Missing($"Pod/{name}", RecreatedByController)],
-            { Terminating: true } =>
-            [
-                new($"Pod/{name}", "", DriftClass.Drift, "present", "being deleted", null, Reverts: false, RecreatedByController),
-            ],
-            var member
-                when member.TemplateHash == s.Live.Set!.TemplateHash && view.Pods.Find(s.Desired.Cluster.Namespace, name) is { } pod =>
-                ObjectDrift
-                    .Compare(ObjectDrift.PodOf(set, name), pod)
-                    .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" }),
-            _ => [],
-        };
+        var member = s.Live.Replicas.FirstOrDefault(member => member.Ordinal == ordinal);
+        var isCurrent = member?.TemplateHash == s.Live.Set!.TemplateHash;
+        var pod = isCurrent ? view.Pods.Find(s.Desired.Cluster.Namespace, name) : null;
+        return ServerDrift.ComparePod(set, name, member, pod, RecreatedByController);
     }
 
     /// <summary>The configuration as it lies in Kubernetes, against what it was written with.</summary>
@@ -104,26 +73,7 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
         }
 
         var written = AlertmanagerRendering.Configuration(s.Desired, published);
-        var was = DigestOf(written);
-        var now = DigestOf(live);
-        if (was == now)
-        {
-            return [];
-        }
-
-        return
-        [
-            new(
-                target,
-                "data",
-                DriftClass.Drift,
-                was,
-                now,
-                new FieldOwners(live.Metadata).Other(FieldPath.Root.Below("data")),
-                Reverts: true,
-                "reverted"
-            ),
-        ];
+        return ServerDrift.CompareData(target, DigestOf(written), DigestOf(live), live.Metadata);
     }
 
     /// <summary>What each process says of itself; while something is on its way that is the plan's to tell.</summary>
@@ -136,16 +86,9 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
 
         return s
             .Live.Replicas.Where(member => member.Server is { IsAssumed: false } && !s.RunsPublished(s.Live.Shard(0)!, member))
-            .Select(member => new DriftFact(
-                "alertmanager/members",
-                $"{s.Names.Pod(member.Ordinal)}.configuration",
-                DriftClass.Domain,
-                s.Published,
-                "another one",
-                null,
-                false,
-                "it is told to load what is published"
-            ));
+            .Select(member =>
+                ServerDrift.DescribeUnloaded("alertmanager/members", s.Names.Pod(member.Ordinal), s.Published, "another one")
+            );
     }
 
     private static string DigestOf(V1Secret secret) =>

@@ -7,6 +7,7 @@ using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Servers.Drifts;
 using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
@@ -23,16 +24,15 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
 
     public ImmutableArray<DriftFact> Look(PrometheusDesired desired, PrometheusLive live)
     {
-        // Before anything was at work, and where it is not certainly ours, there is nothing that could have drifted.
-        if (live.Confirmed is null || live.Rendered.Files is null || !live.Foreign.IsEmpty || live.OtherOperator is not null)
+        var situation = new PrometheusComparison(desired, live, PrometheusHashes.Rendered);
+        if (!ServerDrift.IsPossible(situation))
         {
             return [];
         }
 
-        var situation = new PrometheusComparison(desired, live, PrometheusHashes.Rendered);
         return
         [
-            .. DesiredChanges(situation),
+            .. ServerDrift.FindDesiredChange(situation, desired.Kind),
             .. live.ServiceIsOthers
                 ? []
                 : ObjectDrift.Look(
@@ -46,37 +46,6 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
             .. Files(situation),
             .. Processes(situation),
         ];
-    }
-
-    /// <summary>What git has said since it was last seen at work.</summary>
-    private static IEnumerable<DriftFact> DesiredChanges(PrometheusComparison s)
-    {
-        if (s.Live.Confirmed!.Digest != s.DesiredFiles!.Digest)
-        {
-            yield return new(
-                $"{s.Desired.Kind}/{s.Desired.Cluster.Name}",
-                "configuration",
-                DriftClass.Intent,
-                s.DesiredFiles.Digest,
-                s.Live.Confirmed.Digest,
-                null,
-                false,
-                "carried out as the plan says"
-            );
-        }
-        else if (!s.IsReached)
-        {
-            yield return new(
-                $"{s.Desired.Kind}/{s.Desired.Cluster.Name}",
-                "spec",
-                DriftClass.Intent,
-                s.DesiredHash,
-                s.Live.Reached,
-                null,
-                false,
-                "carried out as the plan says"
-            );
-        }
     }
 
     private IEnumerable<DriftFact> Shards(PrometheusComparison s)
@@ -122,24 +91,13 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
         }
     }
 
-    private IEnumerable<DriftFact> PodOf(V1StatefulSet set, string name, ReplicaLive? seen) =>
-        seen switch
-        {
-            { Terminating: true } =>
-            [
-                new($"Pod/{name}", "", DriftClass.Drift, "present", "being deleted", null, Reverts: false, RecreatedByController),
-            ],
-            null => [ObjectDrift.Missing($"Pod/{name}", RecreatedByController)],
-
-            // The spec is the StatefulSet's template as its controller copied it, so it is nobody's addition; the template is compared
-            // itself.
-            _ => view.Pods.Find(set.Metadata.NamespaceProperty, name) is not { } pod
-            || set.Spec.Template.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] != pod.GetAnnotation(ObjectLabels.SpecHashAnnotation)
-                ? []
-                : ObjectDrift
-                    .Compare(ObjectDrift.PodOf(set, name), pod)
-                    .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" }),
-        };
+    private IEnumerable<DriftFact> PodOf(V1StatefulSet set, string name, ReplicaLive? seen)
+    {
+        var pod = view.Pods.Find(set.Metadata.NamespaceProperty, name);
+        var template = set.Spec.Template.Metadata.Annotations[ObjectLabels.SpecHashAnnotation];
+        var isCurrent = pod?.GetAnnotation(ObjectLabels.SpecHashAnnotation) == template;
+        return ServerDrift.ComparePod(set, name, seen, isCurrent ? pod : null, RecreatedByController);
+    }
 
     private IEnumerable<DriftFact> Budgets(PrometheusComparison s) =>
         s
@@ -245,28 +203,10 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
             return [];
         }
 
-        var was = Digest(content(written));
-        var now = Digest(content(live));
-        ImmutableArray<DriftFact> facts =
-        [
-            .. ObjectDrift.Compare(bare(written), bare(live)),
-            .. was == now
-                ? Array.Empty<DriftFact>()
-                :
-                [
-                    new(
-                        target,
-                        "data",
-                        DriftClass.Drift,
-                        was,
-                        now,
-                        new FieldOwners(live.Metadata).Other(FieldPath.Root.Below("data")),
-                        Reverts: true,
-                        "reverted"
-                    ),
-                ],
-        ];
-        return facts.Where(fact => fact is not { Class: DriftClass.Foreign, Path: "data" });
+        return ObjectDrift
+            .Compare(bare(written), bare(live))
+            .Concat(ServerDrift.CompareData(target, Digest(content(written)), Digest(content(live)), live.Metadata))
+            .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "data" });
     }
 
     private static string Digest(IEnumerable<(string Key, string Text)> content) =>
@@ -299,15 +239,11 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
 
             if (s.Published == s.Live.Confirmed!.Digest && replica.Server.Ready && !s.RunsPublished(shard, replica))
             {
-                yield return new(
+                yield return ServerDrift.DescribeUnloaded(
                     "prometheus/replicas",
-                    $"{s.Replica(shard, replica)}.configuration",
-                    DriftClass.Domain,
+                    s.Replica(shard, replica),
                     shard.ConfigurationMark(),
-                    replica.Process()!.ConfigurationMark ?? "one that is not from here",
-                    null,
-                    false,
-                    "it is told to load what is published"
+                    replica.Process()!.ConfigurationMark ?? "one that is not from here"
                 );
             }
         }
