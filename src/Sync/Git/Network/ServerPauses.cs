@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Sync.Git.Network;
 
@@ -51,8 +52,9 @@ internal sealed class ServerPauses(TimeProvider time)
             { Error: SyncErrorKind.Auth } => (Repository(options, login), AfterRefusedLogin),
             _ => (Repository(options, login), First),
         };
-        var length = _pauses.TryGetValue(key, out var before) ? Min(before.Length * 2, Longest) : first;
-        _pauses[key] = new(reply, time.GetTimestamp(), length);
+        _pauses[key] = _pauses.TryGetValue(key, out var before)
+            ? new(reply, time.GetTimestamp(), before.Backoff, before.Failures + 1)
+            : new(reply, time.GetTimestamp(), new(first, Longest), Failures: 1);
     }
 
     private GitNetworkReply? Standing(string key) =>
@@ -66,10 +68,11 @@ internal sealed class ServerPauses(TimeProvider time)
 
     private static TimeSpan Min(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
-    /// <param name="Length">By which the next one is measured.</param>
-    private sealed record Pause(GitNetworkReply Reply, long Since, TimeSpan Length)
+    private sealed record Pause(GitNetworkReply Reply, long Since, Backoff Backoff, int Failures)
     {
         /// <summary>No less than the server has asked for.</summary>
-        public TimeSpan Whole { get; } = Reply.RetryAfter is { } asked && asked > Length ? Min(asked, LongestAskedFor) : Length;
+        public TimeSpan Whole => Reply.RetryAfter is { } asked && asked > Length ? Min(asked, LongestAskedFor) : Length;
+
+        private TimeSpan Length => Backoff.After(Failures);
     }
 }
