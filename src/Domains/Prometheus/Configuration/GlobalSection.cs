@@ -72,7 +72,7 @@ internal static partial class GlobalSection
             labels[ofReplica] = PodNamePlaceholder;
         }
 
-        if (context.Zones is { ExternalLabel: { Length: > 0 } ofZone })
+        if (ZoneShards.GetExternalLabel(spec) is { Length: > 0 } ofZone)
         {
             labels[ofZone] = Sharding.ZonePlaceholder;
         }

@@ -9,8 +9,7 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// </summary>
 /// <param name="Zones">Values of the nodes' label <see cref="NodeLabel"/>.</param>
 /// <param name="PerZone">At least 1.</param>
-/// <param name="ExternalLabel">Under which a shard's zone stands in its samples; empty where it is not to.</param>
-public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone, string ExternalLabel)
+public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
 {
     /// <summary>https://kubernetes.io/docs/reference/labels-annotations-taints/#topologykubernetesiozone</summary>
     public const string NodeLabel = "topology.kubernetes.io/zone";
@@ -22,9 +21,14 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone, stri
     {
         var strategy = spec["shardingStrategy"];
         var zones = ZonesOf(spec);
-        return strategy["mode"].Text == Mode && zones.Length > 0
-            ? new(zones, Math.Max(1, ShardsOf(spec) / zones.Length), strategy["topology"]["externalLabelName"].Text ?? "zone")
-            : null;
+        return strategy["mode"].Text == Mode && zones.Length > 0 ? new(zones, Math.Max(1, ShardsOf(spec) / zones.Length)) : null;
+    }
+
+    /// <summary>Returns the label with a shard's zone in its samples. Empty if there is none. It does not depend on the zones.</summary>
+    public static string GetExternalLabel(SpecNode spec)
+    {
+        var strategy = spec["shardingStrategy"];
+        return strategy["mode"].Text == Mode && strategy["topology"].Exists ? strategy["topology"]["externalLabelName"].Text ?? "zone" : "";
     }
 
     /// <summary>Why some targets would be scraped by no shard, or by several; null where each is by one.</summary>

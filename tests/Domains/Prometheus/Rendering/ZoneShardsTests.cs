@@ -57,6 +57,16 @@ public sealed class ZoneShardsTests
         Assert.Equal("regex: south;1;3\n", ShardConfiguration.TextOf(rules, 3, desired.Spec));
     }
 
+    [Theory]
+    [InlineData("""{"mode": "Topology", "topology": {"values": ["north"]}}""", "zone")]
+    [InlineData("""{"mode": "Topology", "topology": {}}""", "zone")]
+    [InlineData("""{"mode": "Topology", "topology": {"externalLabelName": "site"}}""", "site")]
+    [InlineData("""{"mode": "Topology", "topology": {"externalLabelName": ""}}""", "")]
+    [InlineData("""{"mode": "Topology"}""", "")]
+    [InlineData("""{"mode": "Address", "topology": {"values": ["north"]}}""", "")]
+    public void The_label_of_the_zone_depends_on_the_mode_and_not_on_the_zones(string strategy, string label) =>
+        Assert.Equal(label, ZoneShards.GetExternalLabel(SpecNode.Parse($$"""{"shardingStrategy": {{strategy}} }""")));
+
     private static SpecNode Spec(int zones, int shards)
     {
         var names = string.Join(',', Enumerable.Range(0, zones).Select(zone => $"\"zone-{zone}\""));
