@@ -149,7 +149,9 @@ internal sealed class ConfigurationAssembly(
         }
 
         configs.Note("spec.alertmanagerConfiguration", @base.Notes);
-        if (@base.Missing is { } gone)
+
+        // AlertmanagerConfigs without any Secret are an ordinary setup.
+        if (@base.Missing is { } gone && (@base.HasSecret || configs.Merged.Count == 0))
         {
             configs.Note($"{gone}, so that alerts go to nobody but the receivers of AlertmanagerConfigs");
         }

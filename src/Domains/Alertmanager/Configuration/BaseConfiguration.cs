@@ -14,6 +14,9 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
 {
     private const string NobodyName = "null";
 
+    /// <summary>Whether the Secret exists although the base is <see cref="Missing"/>, as where its key is misspelt.</summary>
+    public bool HasSecret { get; init; }
+
     /// <summary>Alerts are taken and nobody is told, as upstream has it where nothing says where to send them.</summary>
     private const string Nobody = $"""
         route:
@@ -66,6 +69,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
             return OfText(Nobody, ImmutableDictionary<string, string>.Empty) with
             {
                 Missing = missing,
+                HasSecret = entries is not null,
             };
         }
 

@@ -173,6 +173,9 @@ public sealed class MergingTests
         Assert.Contains("receiver: \"null\"", rendered.Files!.Text, StringComparison.Ordinal);
         Assert.Contains("alerts go to nobody", Assert.Single(rendered.Notes), StringComparison.Ordinal);
 
+        var ordinary = await RenderAsync(Desired("alertmanagerConfigSelector: {}", Config("monitoring", "a", Spec)), text: null);
+        Assert.DoesNotContain(ordinary.Notes, note => note.Contains("alerts go to nobody", StringComparison.Ordinal));
+
         var named = await RenderAsync(Desired("configSecret: missing"));
         Assert.Null(named.Files);
         Assert.Equal("spec.configSecret: Secret monitoring/missing is missing", named.Refusal);
