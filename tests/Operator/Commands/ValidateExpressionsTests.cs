@@ -30,7 +30,10 @@ public sealed class ValidateExpressionsTests : IDisposable
         var (code, said) = await ValidateAsync(Promtool.Versions);
 
         Assert.Equal(4, code);
-        Assert.Matches("""rules\.yaml:10:1: error: spec\.groups: promtool refuses it: .*unexpected "=" \[prometheus-refuses\]""", said);
+        Assert.Matches(
+            """rules\.yaml:17:27: error: spec\.groups\[0\]\.rules\[0\]: promtool refuses it: group .*"=" \[prometheus-refuses\]""",
+            said
+        );
         Assert.EndsWith("0 clusters in 1 file: 1 error, 0 warnings\n", said);
     }
 

@@ -41,6 +41,7 @@ public sealed class AlertmanagerKind : DocumentKind
         CheckVersion(spec, read);
         OwnArguments.Check(spec, read);
         FeatureFaults.Check(spec, read);
+        FlagFaults.Check(spec, read);
         ServingFaults.Check(spec, read);
         var containers = read["listenLocal"].Boolean == true ? ["alertmanager", "config-reloader"] : (string[])["alertmanager"];
         new PodFaults(containers, ["mesh-tcp", "mesh-udp"], AlertmanagerRules.WithoutEffect).Check(spec, read);

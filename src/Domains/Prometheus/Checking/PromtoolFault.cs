@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Domains.Prometheus.Checking;
@@ -11,7 +12,23 @@ namespace GitOpsOperator.Domains.Prometheus.Checking;
 public sealed partial record PromtoolFault(string Text, bool IsUnknown = false)
 {
     internal static PromtoolFault Parse(string text, bool isOlder) =>
-        new(text, Discovery().IsMatch(text) || (isOlder && Unknown().IsMatch(text)));
+        new(PlaceOfRule().Replace(text, ""), Discovery().IsMatch(text) || (isOlder && Unknown().IsMatch(text)));
+
+    /// <summary>The rule that it names: the name of its group, and its index there from 0. Null if it names none.</summary>
+    public (string Group, int Index)? Rule =>
+        NamedRule().Match(Text) is { Success: true } named
+            ? (Escaped().Replace(named.Groups[1].Value, "$1"), int.Parse(named.Groups[2].Value, CultureInfo.InvariantCulture) - 1)
+            : null;
+
+    /// <summary>A line of the rendered file, which no author has.</summary>
+    [GeneratedRegex("""the file: (?:[0-9]+:[0-9]+: )*(?=group ")""", RegexOptions.CultureInvariant)]
+    private static partial Regex PlaceOfRule();
+
+    [GeneratedRegex("""^group "((?:[^"\\]|\\.)*)", rule ([0-9]{1,9}),""", RegexOptions.CultureInvariant)]
+    private static partial Regex NamedRule();
+
+    [GeneratedRegex(@"\\(.)", RegexOptions.CultureInvariant)]
+    private static partial Regex Escaped();
 
     /// <summary>As the YAML library and the parser of expressions say it.</summary>
     [GeneratedRegex("not found in type|unknown function", RegexOptions.CultureInvariant)]

@@ -43,7 +43,7 @@ internal sealed class ExpressionCheck : IDocumentCheck
         var unread = 0;
         foreach (var rule in rules)
         {
-            var faults = new HashSet<string>(StringComparer.Ordinal);
+            var faults = new HashSet<PromtoolFault>();
             var isRead = true;
             foreach (var (version, features) in ReadersOf(rule, servers))
             {
@@ -51,21 +51,12 @@ internal sealed class ExpressionCheck : IDocumentCheck
                 if (await promtool.RulesAsync(version, RuleFile.TextOf(rule, version), features, cancellationToken) is { } fault)
                 {
                     isRead &= !fault.IsUnknown;
-                    faults.UnionWith(fault.IsUnknown ? [] : [fault.Text]);
+                    faults.UnionWith(fault.IsUnknown ? [] : [fault]);
                 }
             }
 
             unread += isRead ? 0 : 1;
-            findings.AddRange(
-                faults.Select(fault => new Finding(
-                    FindingSeverity.Error,
-                    rule.Location,
-                    "spec.groups",
-                    $"promtool refuses it: {fault}",
-                    PrometheusRules.RefusedByPrometheus.Id,
-                    rule.Key
-                ))
-            );
+            findings.AddRange(faults.Select(fault => Describe(rule, fault)));
         }
 
         return new(
@@ -75,6 +66,32 @@ internal sealed class ExpressionCheck : IDocumentCheck
                 : $"Expressions of {ReviewMessages.Count(unread, "PrometheusRule")} were not read; --promtool FOLDER names a folder with "
                     + "VERSION/promtool of their Prometheus."
         );
+    }
+
+    /// <summary>Returns the finding at the expression of the rule that promtool names, or else at the document.</summary>
+    internal static Finding Describe(MonitoringDocument document, PromtoolFault fault)
+    {
+        var finding = new Finding(
+            FindingSeverity.Error,
+            document.Location,
+            "spec.groups",
+            $"promtool refuses it: {fault.Text}",
+            PrometheusRules.RefusedByPrometheus.Id,
+            document.Key
+        );
+        if (fault.Rule is not var (name, index))
+        {
+            return finding;
+        }
+
+        var group = document.Spec["groups"].Items.Select(item => item["name"].Text).ToList().IndexOf(name);
+        return document.RulesAt.Find(group, index) is { } place
+            ? finding with
+            {
+                Location = place,
+                Field = $"spec.groups[{group}].rules[{index}]",
+            }
+            : finding;
     }
 
     /// <summary>Versions, each with the features that it runs with; the default where nobody here selects the rule.</summary>

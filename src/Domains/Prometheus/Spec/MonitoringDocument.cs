@@ -25,6 +25,9 @@ public sealed record MonitoringDocument(
     /// <summary>The place that names a scrape class. Null if it names none.</summary>
     public SourceLocation? NamesClassAt { get; init; }
 
+    /// <summary>The places of a PrometheusRule's expressions.</summary>
+    public RulePlaces RulesAt { get; init; } = RulePlaces.None;
+
     /// <summary>It runs something, a server or agents, and is no object that these select.</summary>
     public bool DefinesCluster => Kind == MonitoringKind.Prometheus.Name || Kind == MonitoringKind.PrometheusAgent.Name;
 

@@ -165,6 +165,7 @@ public sealed partial class MonitoringKind : DocumentKind
             CheckVersion(spec, read);
             OwnArguments.Check(spec, read, isAgent: this == PrometheusAgent);
             ZeroLimits.Check(spec);
+            FlagFaults.Check(spec, read);
             ServerTlsFaults.CheckWeb(spec, TlsProgram(read["version"].Text));
             if (ZoneShards.Fault(read) is { } fault)
             {
@@ -205,6 +206,7 @@ public sealed partial class MonitoringKind : DocumentKind
         return new MonitoringDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, Name, read)
         {
             NamesClassAt = spec.Has("scrapeClass") ? spec.LocationOf("scrapeClass") : null,
+            RulesAt = Name == PrometheusRule.Name ? RulePlaces.Read(spec.Mapping) : RulePlaces.None,
         };
     }
 
@@ -339,6 +341,16 @@ public sealed partial class MonitoringKind : DocumentKind
                 spec.Error(
                     "externalLabels",
                     $"{Shown.Quoted(label)} is no name of a label before Prometheus 3; give letters, digits and underscores",
+                    PrometheusRules.RefusedByPrometheus
+                );
+            }
+
+            if (read["enforcedNamespaceLabel"].NonEmptyText is { } enforced && !LabelOf2().IsMatch(enforced))
+            {
+                spec.Warn(
+                    "enforcedNamespaceLabel",
+                    $"{Shown.Quoted(enforced)} is no name of a label before Prometheus 3, so that monitors and rules are left out; give "
+                        + "letters, digits and underscores",
                     PrometheusRules.RefusedByPrometheus
                 );
             }

@@ -93,6 +93,12 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("additionalArgs: [{name: version}]", "spec.additionalArgs[0].name", "writes something and ends")]
     [InlineData("enableFeatures: ['classic-mode,utf8-strict-mode']", "spec.enableFeatures", "remove one of them")]
     [InlineData("portName: mesh-tcp", "spec.portName", "are taken")]
+    [InlineData("externalUrl: alerts.example.org", "spec.externalUrl", "give a URL")]
+    [InlineData("externalUrl: https://alerts example.org", "spec.externalUrl", "give a URL")]
+    [InlineData("additionalPeers: ['[2001:db8::1]:9094', other.example.org]", "spec.additionalPeers", "give a host with its port")]
+    [InlineData("additionalPeers: ['2001:db8::1']", "spec.additionalPeers", "give a host with its port")]
+    [InlineData("clusterAdvertiseAddress: 192.0.2.1", "spec.clusterAdvertiseAddress", "give an IP address with its port")]
+    [InlineData("clusterAdvertiseAddress: alerts.example.org:9094", "spec.clusterAdvertiseAddress", "give an IP address")]
     public void What_Alertmanager_does_not_start_with_is_refused(string spec, string field, string why)
     {
         var finding = Assert.Single(FindingsOf("main", spec));
@@ -119,6 +125,8 @@ public sealed class AlertmanagerDocumentTests
 
     [Theory]
     [InlineData("enableFeatures: ['classic-mode,auto-gomemlimit']")]
+    [InlineData("clusterAdvertiseAddress: $(POD_IP):9094\nexternalUrl: ''")]
+    [InlineData("clusterAdvertiseAddress: ':9094'\nexternalUrl: HTTPS://example.org:8443/a%20b c?d=%")]
     [InlineData("version: v0.32.3\nenableFeatures: [auto-gomaxprocs]")]
     [InlineData("version: v0.99.0\nenableFeatures: [of-tomorrow]\nadditionalArgs: [{name: of.tomorrow}]")]
     [InlineData("additionalArgs: [{name: cluster.peer, value: 'a:1'}, {name: cluster.peer, value: 'b:1'}]")]

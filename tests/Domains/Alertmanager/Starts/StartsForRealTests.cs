@@ -1,7 +1,10 @@
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
+using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Documents;
 using GitOpsOperator.TestKit.Pods;
+using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Starts;
@@ -35,14 +38,64 @@ public sealed class StartsForRealTests
         additionalArgs: [{name: cluster.probe-timeout, value: 1s}]
         """;
 
+    public static TheoryData<string, int> Generated => RunnableDocuments.ListCases(15, Binaries.Newest, Binaries.Old);
+
+    [Theory]
+    [MemberData(nameof(Generated))]
+    public async Task A_generated_document_starts_with_its_receivers(string release, int number)
+    {
+        LongTests.OnlyUnless(release == Binaries.Newest && number < 3);
+        var version = Binaries.Alertmanager(release);
+
+        // The base and the selectors stay, so that the team's receiver has to be there.
+        var usual = $$"""
+            apiVersion: monitoring.coreos.com/v1
+            kind: Alertmanager
+            metadata: {name: main, namespace: monitoring}
+            spec:
+              version: v{{version}}
+              alertmanagerConfigSelector: {}
+              alertmanagerConfigNamespaceSelector: {}
+              alertmanagerConfiguration: null
+            """;
+        var generator = new DocumentGenerator(
+            [AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All],
+            DocumentFields.FromTable(AlertmanagerFields.Table, "AlertmanagerSpec"),
+            usual
+        )
+        {
+            Company = Config("monitoring", "team", Team),
+        };
+        var document = await RunnableDocuments.CreateAsync(
+            generator,
+            usual,
+            number,
+            async candidate =>
+                !candidate.State.Findings.Any(finding => finding.Rule == AlertmanagerRules.RefusedByAlertmanager.Id)
+                && (await RenderAsync(DesiredOf(candidate))).Files is not null
+        );
+
+        await StartAsync(DesiredOf(document), version);
+
+        static AlertmanagerDesired DesiredOf(AcceptedDocument accepted) =>
+            Desired("") with
+            {
+                Document = (AlertmanagerDocument)accepted.Cluster,
+            };
+    }
+
     [Theory]
     [InlineData(Binaries.Newest)]
     [InlineData(Binaries.Old)]
     public async Task A_valid_document_starts_with_its_receivers(string release)
     {
-        var cancellationToken = TestContext.Current.CancellationToken;
         var version = Binaries.Alertmanager(release);
-        var desired = Desired($"version: v{version}\n{Settings}", Config("monitoring", "team", Team));
+        await StartAsync(Desired($"version: v{version}\n{Settings}", Config("monitoring", "team", Team)), version);
+    }
+
+    private static async Task StartAsync(AlertmanagerDesired desired, string version)
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
         var rendered = await RenderAsync(desired, amtool: Path.Combine(Binaries.Folder, "alertmanager"));
         Assert.True(rendered.Files is not null, rendered.Refusal);
         await using var alertmanager = new RenderedContainer(
@@ -61,7 +114,12 @@ public sealed class StartsForRealTests
                     return;
                 }
 
-                answer = await alertmanager.GetAsync(AlertmanagerNames.WebPort, "/api/v2/receivers", cancellationToken);
+                answer = await alertmanager.GetAsync(
+                    AlertmanagerNames.WebPort,
+                    desired.RoutePrefix,
+                    "/api/v2/receivers",
+                    cancellationToken
+                );
                 Assert.Contains("monitoring/team/web", answer, StringComparison.Ordinal);
             },
             () => $"{answer}\n{alertmanager.Log}",

@@ -207,6 +207,8 @@ public sealed class MonitoringDocumentTests
     [InlineData("web: {tlsConfig: {}, httpConfig: {}}")]
     [InlineData("shardRetentionPolicy: {}")]
     [InlineData("reloadStrategy: HTTP")]
+    [InlineData("rules: {alert: {resendDelay: ''}}")]
+    [InlineData("externalUrl: prometheus.example.org:9090")]
     [InlineData(
         "remoteWrite: [{url: \"http://a\", basicAuth: {username: {name: a, key: b, optional: false}, password: {name: a, key: c}}}]"
     )]
@@ -217,7 +219,10 @@ public sealed class MonitoringDocumentTests
     [InlineData("query: {maxConcurrency: 0}", "spec.query.maxConcurrency", "the 20 of Prometheus")]
     [InlineData("web: {maxConnections: 0}", "spec.web.maxConnections", "the 512 of Prometheus")]
     [InlineData("additionalArgs: [{name: query.max-concurrency, value: '0'}]", "spec.additionalArgs[0].value", "give 1 or more")]
-    public void A_limit_that_lets_nothing_through_is_an_error_that_says_what_to_give(string field, string path, string remedy)
+    [InlineData("query: {lookbackDelta: 5 min}", "spec.query.lookbackDelta", "give a duration")]
+    [InlineData("rules: {alert: {forGracePeriod: 1.5h}}", "spec.rules.alert.forGracePeriod", "give a duration")]
+    [InlineData("externalUrl: 192.0.2.1:9090", "spec.externalUrl", "give a URL")]
+    public void A_value_with_which_it_does_not_work_is_an_error_that_says_what_to_give(string field, string path, string remedy)
     {
         var finding = Assert.Single(
             Read($"apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {{name: main}}\nspec:\n  {field}").Findings

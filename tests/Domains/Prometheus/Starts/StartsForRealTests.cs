@@ -2,7 +2,9 @@ using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
+using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Documents;
 using GitOpsOperator.TestKit.Pods;
 using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
@@ -27,6 +29,14 @@ public sealed class StartsForRealTests
         kind: PrometheusRule
         metadata: {name: alive, namespace: monitoring}
         spec: {groups: [{name: alive, interval: 1s, query_offset: 0s, labels: {team: a}, rules: [{record: alive, expr: up == 1}]}]}
+        """;
+
+    /// <summary>A rule that needs no target, since generated limits and shards may rightly leave none.</summary>
+    private const string Rule = """
+        apiVersion: monitoring.coreos.com/v1
+        kind: PrometheusRule
+        metadata: {name: alive, namespace: monitoring}
+        spec: {groups: [{name: alive, interval: 1s, query_offset: 0s, rules: [{record: alive, expr: vector(1)}]}]}
         """;
 
     /// <summary>Each is the lines of a spec; what goes together is together, since each start takes a second.</summary>
@@ -80,12 +90,46 @@ public sealed class StartsForRealTests
         }
     }
 
+    public static TheoryData<string, int> Generated => RunnableDocuments.ListCases(10, Binaries.Newest, Binaries.Newer, Binaries.Old);
+
+    [Theory]
+    [MemberData(nameof(Generated))]
+    public async Task A_generated_document_starts_and_records_a_sample(string release, int number)
+    {
+        LongTests.OnlyUnless(release == Binaries.Newest && number < 2);
+        var version = Binaries.Prometheus(release);
+
+        // Debian's builds have no receiver for OTLP, and the oldest no discovery of Kubernetes, by which Alertmanagers are found.
+        var lacking = release == Binaries.Old ? "enableOTLPReceiver: false, alerting: null" : "enableOTLPReceiver: false";
+        var usual = $$"""
+            apiVersion: monitoring.coreos.com/v1
+            kind: Prometheus
+            metadata: {name: main, namespace: monitoring}
+            spec: {version: v{{version}}, ruleSelector: {}, ruleNamespaceSelector: {}, {{lacking}} }
+            """;
+        var generator = new DocumentGenerator(
+            MonitoringKind.All,
+            DocumentFields.FromTable(MonitoringFields.Table, "PrometheusSpec"),
+            usual
+        );
+        using var promtool = new PromtoolCheck(Path.Combine(Binaries.Folder, "prometheus"));
+        var document = await RunnableDocuments.CreateAsync(
+            generator,
+            usual,
+            number,
+            async candidate =>
+                !candidate.State.Findings.Any(finding => finding.Rule == PrometheusRules.RefusedByPrometheus.Id)
+                && (await RenderAsync((PrometheusDocument)candidate.Cluster, promtool)).Files is not null
+        );
+
+        await StartAsync(Of(("clusters/main.yaml", document.Yaml), ("clusters/rule.yaml", Rule)), version, promtool);
+    }
+
     [Theory]
     [MemberData(nameof(Cases))]
     public async Task A_valid_document_starts_scrapes_and_evaluates(string release, string name)
     {
         LongTests.OnlyUnless(release == Binaries.Newest);
-        var cancellationToken = TestContext.Current.CancellationToken;
         var version = Binaries.Prometheus(release);
         var desired = Of(
             (
@@ -104,7 +148,17 @@ public sealed class StartsForRealTests
             )
         );
         using var promtool = new PromtoolCheck(Path.Combine(Binaries.Folder, "prometheus"));
-        var rendered = await new PrometheusAssembly(promtool, null).RenderAsync(desired.Document, 1, cancellationToken);
+        await StartAsync(desired, version, promtool);
+    }
+
+    private static Task<RenderedFiles> RenderAsync(PrometheusDocument document, PromtoolCheck promtool) =>
+        new PrometheusAssembly(promtool, null).RenderAsync(document, 1, TestContext.Current.CancellationToken);
+
+    /// <summary>Waits until the process is ready and returns a sample of the rule <c>alive</c>.</summary>
+    private static async Task StartAsync(PrometheusDesired desired, string version, PromtoolCheck promtool)
+    {
+        var cancellationToken = TestContext.Current.CancellationToken;
+        var rendered = await RenderAsync(desired.Document, promtool);
         Assert.True(rendered.Files is not null, rendered.Refusal);
         await using var prometheus = new RenderedContainer(
             PrometheusRendering.StatefulSet(desired, 0, 1),
@@ -125,20 +179,16 @@ public sealed class StartsForRealTests
                     return;
                 }
 
-                answer = await prometheus.GetAsync(PrometheusNames.WebPort, "/api/v1/query?query=alive", cancellationToken);
+                answer = await GetAsync("/api/v1/query?query=alive%5B1h%5D");
                 Assert.Contains("\"__name__\":\"alive\"", answer, StringComparison.Ordinal);
             },
             () => $"{answer}\n{prometheus.Log}",
             cancellationToken
         );
         Assert.False(prometheus.HasEnded, prometheus.Log);
+        Assert.DoesNotContain("\"health\":\"err\"", await GetAsync("/api/v1/rules"), StringComparison.Ordinal);
+        Assert.Contains("200 OK", await GetAsync("/-/ready"), StringComparison.Ordinal);
 
-        var rules = await prometheus.GetAsync(PrometheusNames.WebPort, "/api/v1/rules", cancellationToken);
-        Assert.DoesNotContain("\"health\":\"err\"", rules, StringComparison.Ordinal);
-        Assert.Contains(
-            "200 OK",
-            await prometheus.GetAsync(PrometheusNames.WebPort, "/-/ready", cancellationToken),
-            StringComparison.Ordinal
-        );
+        Task<string> GetAsync(string path) => prometheus.GetAsync(PrometheusNames.WebPort, desired.RoutePrefix, path, cancellationToken);
     }
 }

@@ -1,0 +1,28 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Domains.Prometheus.Spec;
+
+/// <summary>Where the expressions of a PrometheusRule are in its file, group by group.</summary>
+public sealed record RulePlaces(ImmutableArray<ImmutableArray<SourceLocation>> Groups)
+{
+    public static readonly RulePlaces None = new([]);
+
+    /// <summary>Returns null if there is no such rule. Both numbers count from 0.</summary>
+    public SourceLocation? Find(int group, int rule) =>
+        group >= 0 && group < Groups.Length && rule >= 0 && rule < Groups[group].Length ? Groups[group][rule] : null;
+
+    public bool Equals(RulePlaces? other) =>
+        other is not null && Groups.SelectMany(group => group).SequenceEqual(other.Groups.SelectMany(group => group));
+
+    public override int GetHashCode() => Groups.Length;
+
+    internal static RulePlaces Read(YamlMapping spec) =>
+        new([.. Items(spec, "groups").Select(group => Items(group, "rules").Select(LocateExpression).ToImmutableArray())]);
+
+    private static SourceLocation LocateExpression(YamlNode rule) => ((rule as YamlMapping)?["expr"] ?? rule).Location;
+
+    private static IEnumerable<YamlNode> Items(YamlNode parent, string field) =>
+        ((parent as YamlMapping)?[field] as YamlSequence)?.Items ?? [];
+}
