@@ -39,16 +39,46 @@ public sealed class AdmissionPolicyTests
         kubectl patch statefulset orders-0 $as --type merge --patch '{"spec": {"template": {"spec": {"hostNetwork": true}}}}' 2>&1 || true
         """;
 
+    /// <summary>The sandbox has other releases of promtool than the component names.</summary>
+    private const string Monitoring = """
+        echo 'components: [prometheus, alertmanager, admission]' >>deploy/kustomization.yaml
+        sed -i -E 's/2\.[0-9]+\.[0-9]+/RELEASE_2/g; s/([v/])3\.[0-9]+\.[0-9]+/\1RELEASE_3/g' deploy/prometheus/promtool.yaml
+        sed -i 's#https://.*/desired-state.git#http://10.128.0.1:3000/clusters.git#' deploy/config.yaml
+        git init --quiet --bare --initial-branch=main git/clusters.git
+        git clone --quiet git/clusters.git work 2>/dev/null
+        cp -r examples/prometheus/clusters work/
+        cat >work/clusters/alertmanager.yaml <<'YAML'
+        apiVersion: monitoring.coreos.com/v1
+        kind: Alertmanager
+        metadata: {name: main, namespace: monitoring}
+        spec: {replicas: 2, alertmanagerConfigSelector: {}}
+        YAML
+        git -C work add .
+        git -C work commit --quiet --message monitoring
+        git -C work push --quiet origin HEAD:main
+
+        gitops-sandbox up --directory sandbox --git git --image gitops-operator=out --kube-assets "$KUBEBUILDER_ASSETS" &
+        until [ -s sandbox/kubeconfig ]; do sleep 1; done
+        export KUBECONFIG="$PWD/sandbox/kubeconfig"
+        kubectl apply --server-side -f examples/prometheus/access.yaml >/dev/null
+        kubectl apply --server-side -k deploy >/dev/null
+        kubectl -n gitops-operator-system rollout status deployment/gitops-operator --timeout 9m
+        kubectl get validatingadmissionpolicybindings --output name
+
+        # This API server reaches no kubelet, so the operator cannot be asked through it.
+        status() { git -C git/clusters.git show "gitops-status/default:status/monitoring/$1-main.yaml" 2>/dev/null; }
+        for kind in prometheus alertmanager; do
+          until status $kind | grep -q 'phase: Converged'; do sleep 1; done
+          echo "$kind: $(status $kind | tr '\n' ' ')"
+        done
+        """;
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
     public async Task An_encrypted_cluster_is_made_under_them_and_what_is_not_the_operators_is_refused()
     {
-        Assert.SkipUnless(
-            Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS") is { Length: > 0 },
-            "KUBEBUILDER_ASSETS names no folder with kube-apiserver; `make test` and `make test-kube` name one where it can be fetched"
-        );
-
+        SkipWithoutApiServer();
         var version = Binaries.Etcd(Binaries.Newer);
         var said = await SandboxShell.RunAsync(Script.Replace("VERSION", version, StringComparison.Ordinal), Token);
 
@@ -56,4 +86,26 @@ public sealed class AdmissionPolicyTests
         Assert.Contains("may write only objects that bear the label gitops-operator.dev/owner", said, StringComparison.Ordinal);
         Assert.Contains("Pods of the operator have no namespace of their node", said, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public async Task The_example_of_Prometheus_and_an_Alertmanager_converge_under_them()
+    {
+        LongTests.Only();
+        SkipWithoutApiServer();
+        var script = Monitoring
+            .Replace("RELEASE_2", Binaries.Prometheus(Binaries.Newer), StringComparison.Ordinal)
+            .Replace("RELEASE_3", Binaries.Prometheus(Binaries.Newest), StringComparison.Ordinal);
+
+        var said = await SandboxShell.RunAsync(script, Token);
+
+        Assert.Contains("validatingadmissionpolicybinding", said, StringComparison.Ordinal);
+        Assert.Matches("(?m)^prometheus: (?=.*phase: Converged).*2/2", said);
+        Assert.Matches("(?m)^alertmanager: (?=.*phase: Converged).*2/2", said);
+    }
+
+    private static void SkipWithoutApiServer() =>
+        Assert.SkipUnless(
+            Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS") is { Length: > 0 },
+            "KUBEBUILDER_ASSETS names no folder with kube-apiserver; `make test` and `make test-kube` name one where it can be fetched"
+        );
 }
