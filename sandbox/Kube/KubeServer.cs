@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
 using GitOpsOperator.Sandbox.Api;
@@ -22,12 +21,18 @@ public sealed class KubeServer : IApiServer
     private readonly string _authorityPem;
     private readonly string _token = RandomNumberGenerator.GetHexString(32, lowercase: true);
     private readonly List<(string Log, BackgroundProgram Program)> _programs = [];
+    private readonly List<ReservedPort> _ports = [];
+    private readonly IPEndPoint _endpoint;
 
-    private KubeServer(KubeOptions options, string url, string authorityPem) =>
-        (_options, Url, _authorityPem) = (options, url, authorityPem);
+    private KubeServer(KubeOptions options, string authorityPem)
+    {
+        _options = options;
+        _authorityPem = authorityPem;
+        _endpoint = options.Endpoint.Port == 0 ? new IPEndPoint(options.Endpoint.Address, FreePort()) : options.Endpoint;
+    }
 
     /// <summary>The API server's address.</summary>
-    public string Url { get; }
+    public string Url => $"https://{_endpoint}";
 
     /// <summary>The program that is missing in a folder of assets; null: it is complete.</summary>
     public static string? Missing(string assets) => Programs.FirstOrDefault(program => !File.Exists(Path.Combine(assets, program)));
@@ -48,12 +53,11 @@ public sealed class KubeServer : IApiServer
             File.SetUnixFileMode(options.Folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         }
 
-        var endpoint = options.Endpoint.Port == 0 ? new IPEndPoint(options.Endpoint.Address, FreePort()) : options.Endpoint;
-        var certificate = Certificates.CreatePem([.. options.CertificateNames, endpoint.Address.ToString()], time);
-        var server = new KubeServer(options, $"https://{endpoint}", certificate.AuthorityPem);
+        var certificate = Certificates.CreatePem([.. options.CertificateNames, options.Endpoint.Address.ToString()], time);
+        var server = new KubeServer(options, certificate.AuthorityPem);
         try
         {
-            await server.StartAsync(endpoint, certificate, time, cancellationToken);
+            await server.StartAsync(certificate, time, cancellationToken);
             return server;
         }
         catch
@@ -82,14 +86,11 @@ public sealed class KubeServer : IApiServer
             await program.KillAsync();
             await program.DisposeAsync();
         }
+
+        _ports.ForEach(port => port.Dispose());
     }
 
-    private async Task StartAsync(
-        IPEndPoint endpoint,
-        ServerCertificate certificate,
-        TimeProvider time,
-        CancellationToken cancellationToken
-    )
+    private async Task StartAsync(ServerCertificate certificate, TimeProvider time, CancellationToken cancellationToken)
     {
         using var key = RSA.Create(2048);
         await File.WriteAllTextAsync(At("service-accounts.pem"), key.ExportPkcs8PrivateKeyPem(), cancellationToken);
@@ -124,9 +125,9 @@ public sealed class KubeServer : IApiServer
             "--etcd-servers",
             clients,
             "--bind-address",
-            $"{endpoint.Address}",
+            $"{_endpoint.Address}",
             "--secure-port",
-            $"{endpoint.Port}",
+            $"{_endpoint.Port}",
             "--tls-cert-file",
             At("server.crt"),
             "--tls-private-key-file",
@@ -230,10 +231,10 @@ public sealed class KubeServer : IApiServer
 
     private string At(string name) => Path.Combine(_options.Folder, name);
 
-    private static int FreePort()
+    private int FreePort()
     {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
+        var port = new ReservedPort();
+        _ports.Add(port);
+        return port.Number;
     }
 }

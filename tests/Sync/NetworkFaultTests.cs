@@ -70,7 +70,7 @@ public sealed class NetworkFaultTests : IDisposable
     public async Task A_remote_that_goes_down_and_comes_back_loses_nothing()
     {
         var first = _repository.Commit("one", ("a.yaml", "a: 1\n"));
-        var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
+        var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root, Port = LoopbackPorts.Free() }, Token);
         using var mirror = Open(new Uri(server.Address, "repo.git").ToString());
         Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token));
 
@@ -89,19 +89,12 @@ public sealed class NetworkFaultTests : IDisposable
     public async Task A_server_that_is_replaced_by_an_older_one_is_followed_on()
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
-        var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
+        var older = _repository.Folder("is-older");
+        var git = _repository.Program($"[ ! -e '{older}' ] || unset GIT_PROTOCOL; exec git \"$@\"");
+        await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root, GitProgram = git }, Token);
         using var mirror = Open(new Uri(server.Address, "repo.git").ToString());
         Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token));
-        await server.DisposeAsync();
-        await using var older = await GitHttpServer.StartAsync(
-            new()
-            {
-                Root = _repository.Root,
-                Port = server.Address.Port,
-                GitProgram = _repository.Program("unset GIT_PROTOCOL; exec git \"$@\""),
-            },
-            Token
-        );
+        File.WriteAllText(older, "");
         var second = _repository.Commit("two", ("a.yaml", "a: 2\n"));
 
         // The first call learns that single refs cannot be asked for.

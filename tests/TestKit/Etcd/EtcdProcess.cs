@@ -20,10 +20,9 @@ public sealed class EtcdProcess : IAsyncDisposable
     {
         _version = version;
         Name = name;
-        int[] ports = LoopbackPorts.Free(3);
-        PeerUrl = $"http://127.0.0.1:{ports[0]}";
-        ClientPort = ports[1];
-        MetricsPort = ports[2];
+        PeerUrl = $"http://127.0.0.1:{LoopbackPorts.Free()}";
+        ClientPort = LoopbackPorts.Free();
+        MetricsPort = LoopbackPorts.Free();
         AdvertisedPeerUrl = advertisedPeerUrl ?? PeerUrl;
     }
 
