@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Certificates;
@@ -8,10 +9,20 @@ namespace GitOpsOperator.Domains.Etcd.Certificates;
 /// <param name="Fault">Why it can sign nothing, as a sentence without a full stop. Null if it can.</param>
 internal sealed record OpenedAuthority(string KeyId, string Pem, DateTimeOffset Begins, DateTimeOffset Expires, string? Fault)
 {
+    /// <summary>Parsing takes milliseconds, and every pass looks at the authority. A changed Secret is another object.</summary>
+    private static readonly ConditionalWeakTable<V1Secret, OpenedAuthority> Parsed = [];
+
     /// <summary>When it is time for another one.</summary>
     public DateTimeOffset Renews => CertificateAuthority.RenewalOf(Begins, Expires);
 
     public static OpenedAuthority Open(V1Secret secret, DateTimeOffset now)
+    {
+        var authority = Parsed.GetValue(secret, Parse);
+        var hasExpired = authority.Fault is null && authority.Expires <= now;
+        return hasExpired ? authority with { Fault = $"the certificate in Secret {secret.Metadata.Name} has expired" } : authority;
+    }
+
+    private static OpenedAuthority Parse(V1Secret secret)
     {
         var (certificate, fault) = CertificateSecret.Open(secret);
         using (certificate)
@@ -31,7 +42,7 @@ internal sealed record OpenedAuthority(string KeyId, string Pem, DateTimeOffset 
                 certificate.ExportCertificatePem(),
                 certificate.NotBefore,
                 certificate.NotAfter,
-                certificate.NotAfter <= now ? $"the certificate in Secret {secret.Metadata.Name} has expired" : null
+                Fault: null
             );
         }
     }

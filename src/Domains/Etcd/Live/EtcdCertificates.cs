@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography.X509Certificates;
 using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Spec;
@@ -121,43 +120,36 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
 
     private CertificateLive Certificate(V1Secret secret, OpenedAuthority? signer = null, string? shown = null)
     {
-        var trust = CertificateSecret.TextOf(secret, CertificateSecret.TrustKey);
-        var (certificate, _) = CertificateSecret.Open(secret);
-        using (certificate)
+        if (StoredCertificate.Read(secret) is not { } certificate)
         {
-            return certificate is null
-                ? new("", "", "", "") { IsDue = true }
-                : new(
-                    certificate.SerialNumber,
-                    TrustBundle.IssuerOf(certificate, trust),
-                    NamesOf(certificate),
-                    string.Join(',', TrustBundle.Read(trust).Select(one => one.KeyId))
-                )
-                {
-                    Expires = certificate.NotAfter,
-                    Renews = CertificateAuthority.RenewalOf(certificate.NotBefore, certificate.NotAfter),
-                    IsDue = IsDue(certificate, signer),
-                    IsTakenUp = shown is not null ? shown == certificate.SerialNumber : now >= WrittenAt(secret) + Projection,
-                };
+            return new("", "", "", "") { IsDue = true };
         }
+
+        return new(certificate.Serial, certificate.Issuer, certificate.Names, certificate.Trusted)
+        {
+            Expires = certificate.Expires,
+            Renews = CertificateAuthority.RenewalOf(certificate.Begins, certificate.Expires),
+            IsDue = IsDue(certificate, signer),
+            IsTakenUp = shown is not null ? shown == certificate.Serial : now >= WrittenAt(secret) + Projection,
+        };
     }
 
     /// <summary>It is time for another one, and that would be valid for longer, or earlier.</summary>
-    private bool IsDue(X509Certificate2 certificate, OpenedAuthority? signer)
+    private bool IsDue(StoredCertificate certificate, OpenedAuthority? signer)
     {
-        if (now >= certificate.NotAfter)
+        if (now >= certificate.Expires)
         {
             return true;
         }
 
-        if (now < certificate.NotBefore)
+        if (now < certificate.Begins)
         {
             // It was made while the operator's clock was ahead.
-            return signer is null || signer.Begins < certificate.NotBefore;
+            return signer is null || signer.Begins < certificate.Begins;
         }
 
-        return now >= CertificateAuthority.RenewalOf(certificate.NotBefore, certificate.NotAfter)
-            && (signer is null || certificate.NotAfter < signer.Expires);
+        return now >= CertificateAuthority.RenewalOf(certificate.Begins, certificate.Expires)
+            && (signer is null || certificate.Expires < signer.Expires);
     }
 
     /// <summary>
@@ -177,10 +169,4 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         && (secret.GetLabel(ObjectLabels.Cluster) ?? names.Cluster.Name) == names.Cluster.Name
             ? secret
             : null;
-
-    /// <summary>Its names as <see cref="LeafRequest.AllNames"/>.</summary>
-    internal static string NamesOf(X509Certificate2 certificate) =>
-        certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault() is { } names
-            ? LeafRequest.Joined(names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString())))
-            : "";
 }

@@ -10,6 +10,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 
@@ -18,7 +19,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 /// <summary>What holds for every valid document, tried with documents that nobody has thought of.</summary>
 public sealed partial class GeneratedDocumentTests
 {
-    private const int Count = 400;
+    private static readonly int Count = LongTests.Chosen ? 4_000 : 150;
 
     /// <summary>Shared, since making a document takes longer than any of these properties.</summary>
     private static readonly DocumentGenerator Generator = EtcdDocuments.Generator();
@@ -91,9 +92,9 @@ public sealed partial class GeneratedDocumentTests
                 using var made = X509Certificate2.CreateFromPem(
                     CertificateAuthority.Issue(Authority, wanted, TimeSpan.FromDays(1), DateTimeOffset.UnixEpoch).Certificate
                 );
-                return EtcdCertificates.NamesOf(made) == wanted.AllNames
+                return StoredCertificate.NamesOf(made) == wanted.AllNames
                     ? null
-                    : $"{wanted.AllNames}\nbecomes\n{EtcdCertificates.NamesOf(made)}";
+                    : $"{wanted.AllNames}\nbecomes\n{StoredCertificate.NamesOf(made)}";
             }
         );
 
