@@ -6,7 +6,6 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 to=$PWD/out/ahead
-rm -rf "$to"
 mkdir -p "$to"
 cat >"$to/compiler.proj" <<'PROJECT'
 <Project Sdk="Microsoft.NET.Sdk">
@@ -33,10 +32,27 @@ references=(-r "$from/*.dll")
 for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
   references+=(-r "$(dotnet --list-runtimes | awk -v name=$framework '$1 == name && $2 ~ /^10\./ { print substr($3, 2, length($3) - 2) "/" $2 }' | tail -n 1)/*.dll")
 done
-# Two at a time: most of a small one is the compiler's own start.
-printf '%s\n' gitops-operator gitops-sandbox GitOpsOperator.{Specs,Sync,Drift,Reconcile,Servers,Domains.{Alertmanager,Etcd,Prometheus}} \
-  KubernetesClient LibGit2Sharp YamlDotNet System.CommandLine Quartz OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client \
-  | xargs -P 2 -I{} "$compiler" "$from/{}.dll" -o "$to/{}.dll" -O "${references[@]}" >/dev/null
+# What was compiled before is kept by the checksum of its source. Two at a time: most of a small one is the compiler's own start.
+assemblies=(gitops-operator gitops-sandbox GitOpsOperator.{Specs,Sync,Drift,Reconcile,Servers,Domains.{Alertmanager,Etcd,Prometheus}}
+  KubernetesClient LibGit2Sharp YamlDotNet System.CommandLine Quartz OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client)
+compile() {
+  local sum
+  ! cmp -s "$from/$1.dll" "$to/$1.dll" || return 0
+  sum="$compiler $(sha256sum <"$from/$1.dll")"
+  [ ! -f "$to/$1.sum" ] || [ "$(cat "$to/$1.sum")" != "$sum" ] || return 0
+  rm -f "$to/$1.sum" "$to/$1.dll"
+  if ! "$compiler" "$from/$1.dll" -o "$to/$1.dll" -O "${references[@]}" >/dev/null; then
+    echo "compile-ahead.sh: $1 was not compiled; the tests take longer" >&2
+    rm -f "$to/$1.dll"
+    return 0
+  fi
+  echo "$sum" >"$to/$1.sum"
+}
+for name in "${assemblies[@]}"; do
+  (($(jobs -rp | wc -l) < 2)) || wait -n
+  compile "$name" &
+done
+wait
 for folder in tests/*/bin/Release/net10.0 tests/Domains/*/bin/Release/net10.0; do
   for assembly in "$to"/*.dll; do
     [ ! -f "$folder/${assembly##*/}" ] || cp "$assembly" "$folder/"

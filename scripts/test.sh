@@ -80,15 +80,16 @@ shopt -s nullglob
 [ $# -gt 0 ] || [ ${#traits[@]} -gt 0 ] || export TEST_WHOLE=1
 
 # Runs one project and leaves its result file, and beside it the exit code.
-# Four tests at once, since many wait. Domains compute: proofs and simulations are worth the runtime's best code. The others start many
-# programs that live for a minute: only what runs very often is compiled a second time there (a quarter less processor time), and code need
-# not be mapped twice so that it can be written or run but never both (a fifteenth of each start).
+# Four tests at once, since many wait. Most start programs that live for a minute: only what runs very often is compiled a second time there
+# (a quarter less processor time), and code need not be mapped twice so that it can be written or run but never both (a fifteenth of each
+# start). Domains compute: their hot code is compiled again at once and without a profile, which saves a third.
 run() {
   local project=${1%%=*} only=() runtime=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=7FFF DOTNET_EnableWriteXorExecute=0)
   [ "$project" = "$1" ] || only=(-class "${1#*=}")
   local name
   name=$(basename "$project" .csproj)
-  [ "${name#Domains.}" = "$name" ] || runtime=("TEST_TIME_LIMIT=${TEST_TIME_LIMIT:-1500}") # four proofs share one core
+  [ "${name#Domains.}" = "$name" ] \
+    || runtime+=(DOTNET_TC_CallCountThreshold=400 DOTNET_TC_CallCountingDelayMs=0 "TEST_TIME_LIMIT=${TEST_TIME_LIMIT:-1500}")
   echo "== $name"
   ((limit < all - SECONDS)) || limit=$((all > SECONDS ? all - SECONDS : 1))
   local pauses=
