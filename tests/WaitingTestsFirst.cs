@@ -13,7 +13,7 @@ namespace GitOpsOperator.Tests;
 internal sealed class WaitingTestsFirst : ITestCollectionOrderer
 {
     /// <summary>Classes with a test of more than a minute.</summary>
-    private static readonly string[] Longest = ["OutsideTests", "AlertmanagerTests", "WavesTests", "PrometheusTests", "FaultsToldTests"];
+    private static readonly string[] Longest = ["DemoTests", "AlertmanagerTests", "ExitRuleTests", "DayTests", "SimulationTests"];
 
     public IReadOnlyCollection<TCollection> OrderTestCollections<TCollection>(IReadOnlyCollection<TCollection> testCollections)
         where TCollection : ITestCollection => [.. testCollections.OrderBy(collection => Place(ClassOf(collection)))];

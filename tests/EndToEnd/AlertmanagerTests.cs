@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.EndToEnd.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.EndToEnd.Tests;
@@ -123,6 +124,7 @@ public sealed class AlertmanagerTests
     [Fact]
     public async Task Nodes_are_drained_of_one_replica_at_a_time_by_one_budget()
     {
+        LongTests.Only();
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager(), Token);
         await ConvergedAsync(run);

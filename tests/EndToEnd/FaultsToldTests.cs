@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
@@ -35,6 +36,7 @@ public sealed class FaultsToldTests
     [Fact]
     public async Task A_member_that_is_down_is_told_the_same_at_every_place()
     {
+        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen, grace: TimeSpan.FromMinutes(10));
         await run.ResizeAsync(3, Token);
 

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
@@ -31,6 +32,7 @@ public sealed class LoadedFilesTests
     [Fact]
     public async Task A_rule_that_somebody_emptied_is_at_work_again_once_the_operator_is_back()
     {
+        LongTests.Only();
         await using var run = await StartedAsync();
         await run.KillOperatorAsync();
         await PatchRuleAsync(run, "groups: []\n");

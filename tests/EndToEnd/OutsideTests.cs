@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
@@ -20,6 +21,7 @@ public sealed class OutsideTests
     [Fact]
     public async Task A_kubeconfig_and_a_folder_are_enough_to_be_told_what_the_operator_will_do()
     {
+        LongTests.Only();
         await using var scene = await OutsideScene.StartAsync();
         var few = await scene.Commands.PlanAccountAsync(Token, "rbac.yaml");
         Write(scene, members: 1, replicas: 1);

@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.EndToEnd.Tests.AgentScene;
 using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
@@ -23,6 +24,7 @@ public sealed class PrometheusAgentTests
     [Fact]
     public async Task An_agent_sends_what_the_selected_monitors_find_and_loads_another_one_without_a_restart()
     {
+        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Store, cancellationToken);

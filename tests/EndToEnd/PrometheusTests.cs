@@ -1,4 +1,5 @@
 using System.Text;
+using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
@@ -63,6 +64,7 @@ public sealed class PrometheusTests
     [Fact]
     public async Task A_bad_rule_is_refused_for_that_object_alone_and_what_a_running_Prometheus_refuses_is_rolled_back()
     {
+        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Prometheus(Newest), cancellationToken);
@@ -327,6 +329,7 @@ public sealed class PrometheusTests
     [Fact]
     public async Task What_somebody_changes_by_hand_is_put_back_and_told_without_a_word_of_a_secret()
     {
+        LongTests.Only();
         const string Report = "drift/default/prometheus-main.yaml";
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.TestKit.GitHub;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
@@ -16,6 +17,7 @@ public sealed class PullRequestTests
     [GitHubFact]
     public async Task A_size_is_reviewed_merged_carried_out_and_told_in_one_comment()
     {
+        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var forge = await GitHubStandIn.StartAsync();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, forge: forge);

@@ -1,3 +1,5 @@
+using GitOpsOperator.TestKit.Runs;
+
 namespace GitOpsOperator.EndToEnd.Tests;
 
 public sealed class ResizeTests
@@ -11,8 +13,8 @@ public sealed class ResizeTests
     [InlineData(Binaries.Newest)]
     public async Task Sizes_follow_commits_and_no_acknowledged_write_is_lost(string role)
     {
-        LongTests.OnlyUnless(role == Binaries.Newest);
-        int[] sizes = LongTests.Chosen ? [3, 5, 3, 1] : [3, 1];
+        LongTests.Only();
+        int[] sizes = [3, 5, 3, 1];
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(role), cancellationToken);
 

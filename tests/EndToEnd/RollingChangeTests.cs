@@ -1,3 +1,5 @@
+using GitOpsOperator.TestKit.Runs;
+
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Changes of the pods that are no change of version, and all at once.</summary>
@@ -53,6 +55,7 @@ public sealed class RollingChangeTests
     [Fact]
     public async Task A_restart_that_somebody_asks_for_reaches_each_member_once()
     {
+        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, listen: "127.0.0.1:8080");
         await run.ResizeAsync(3, cancellationToken);

@@ -1,3 +1,5 @@
+using GitOpsOperator.TestKit.Runs;
+
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Clusters whose members know each other, and clients, by certificates that the operator has made.</summary>
@@ -15,7 +17,7 @@ public sealed class TlsTests
     [InlineData(Binaries.Newest)]
     public async Task A_cluster_is_encrypted_from_its_first_member_and_changes_size(string role)
     {
-        LongTests.OnlyUnless(role == Binaries.Newest);
+        LongTests.Only();
         var version = Binaries.Etcd(role);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, Tls), 1, Token);

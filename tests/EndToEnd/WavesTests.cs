@@ -1,3 +1,5 @@
+using GitOpsOperator.TestKit.Runs;
+
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>A commit that changes a fleet and is wrong for some of it.</summary>
@@ -19,7 +21,7 @@ public sealed class WavesTests
         int rest
     )
     {
-        LongTests.OnlyUnless(canaries == 1);
+        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(
             Version,
             Token,

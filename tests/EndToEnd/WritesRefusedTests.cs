@@ -1,5 +1,6 @@
 using System.Globalization;
 using GitOpsOperator.Demo;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
@@ -60,7 +61,7 @@ public sealed class WritesRefusedTests
     [InlineData(Binaries.Newest)]
     public async Task A_member_whose_data_has_changed_on_its_disk_is_found_and_replaced(string role)
     {
-        LongTests.OnlyUnless(role == Binaries.Newest);
+        LongTests.Only();
         const string Value = "a-value-that-one-member-will-have-otherwise";
         var version = Binaries.Etcd(role);
         var check = version.StartsWith("3.5.", StringComparison.Ordinal) ? "experimental-corrupt-check-time" : "corrupt-check-time";

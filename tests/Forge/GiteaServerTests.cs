@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.TestKit.Forges;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Forge.Tests;
 
@@ -42,6 +43,7 @@ public sealed class GiteaServerTests
     [Fact]
     public async Task Live_state_is_shown_to_whoever_may_push_a_branch_and_closed_or_locked_ones_are_left_alone()
     {
+        LongTests.Only();
         var (gitea, repository) = await StartAsync();
         await using var _ = repository;
         repository.Propose(1, author: "mallory", fork: true, files: (File, ReviewedRepository.Document(5)));

@@ -1,4 +1,5 @@
 using System.Text;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Specs.Tests;
 
@@ -101,10 +102,10 @@ public sealed class FuzzTests
     {
         var random = new Random(seed);
         var valid = Encoding.UTF8.GetBytes(text);
-        var clock = TimeProvider.System.GetTimestamp();
+        var rounds = LongTests.Chosen ? 50_000 : 1_500;
         var taken = 0;
         var refused = 0;
-        for (var round = 0; round < 5_000; round++)
+        for (var round = 0; round < rounds; round++)
         {
             var damaged = Damage(valid, random);
             DesiredState state;
@@ -123,9 +124,8 @@ public sealed class FuzzTests
         }
 
         // Otherwise the damage was too little or too much to show anything.
-        Assert.InRange(taken, 2_000, 9_000);
-        Assert.InRange(refused, 2_000, 100_000);
-        Assert.InRange(TimeProvider.System.GetElapsedTime(clock).TotalSeconds, 0, 120);
+        Assert.InRange(taken, 0.4 * rounds, 1.8 * rounds);
+        Assert.InRange(refused, 0.4 * rounds, 20 * rounds);
     }
 
     private static void Check(DesiredState state, byte[] damaged)

@@ -3,6 +3,7 @@ using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.TestKit.Git;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Sync.Tests;
 
@@ -56,6 +57,7 @@ public sealed class PruningTests : IDisposable
     [Fact]
     public async Task Proposals_have_no_more_room_than_the_limit_and_the_followed_branch_still_moves()
     {
+        LongTests.Only();
         // Over http: git's local transport counts each byte twice.
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         _repository.Commit("main", ("a.yaml", "1"));

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit.Git;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
@@ -42,6 +43,7 @@ public sealed class CiExampleTests : IDisposable
     [InlineData("gitlab-ci.yaml")]
     public async Task A_good_pull_request_passes_and_a_broken_or_refused_one_does_not(string example)
     {
+        LongTests.OnlyUnless(example == "github-actions.yaml");
         await using var world = await OperatorWorld.StartAsync();
         _git.Commit("One cluster", ("orders.yaml", world.Document));
         await StartOperatorAsync(world);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 
 namespace GitOpsOperator.Operator.Tests.Running;
@@ -20,6 +21,7 @@ public sealed class OthersObjectsTests
     [Fact]
     public async Task A_hundred_megabytes_of_others_ConfigMaps_cost_the_operator_next_to_nothing()
     {
+        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         var text = new string('x', Size);

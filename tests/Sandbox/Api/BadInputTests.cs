@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Api.Definitions;
 using GitOpsOperator.Sandbox.Api.Fields;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 
@@ -69,6 +70,7 @@ public sealed class BadInputTests
     [MemberData(nameof(KindNames))]
     public void A_field_that_holds_anything_at_all_is_refused_or_kept(string name)
     {
+        LongTests.OnlyUnless(name != "Pod");
         var defined = DefinedKind.Read(JsonNode.Parse(Definition)!.AsObject());
         var kind = Kinds.BuiltIn.FirstOrDefault(kind => kind.Kind == name) ?? defined;
         var home = kind.Namespaced ? "default" : "";

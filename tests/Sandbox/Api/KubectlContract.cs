@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
@@ -138,6 +139,7 @@ public abstract class KubectlContract(ApiUnderTest api)
     [Fact]
     public async Task What_newcomers_type_ends_as_on_a_real_server()
     {
+        LongTests.Only();
         await using var kubectl = await KubectlAsync();
         var input = Path.Combine(kubectl.Folder, "input.yaml");
         await File.WriteAllTextAsync(input, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: applied}\ndata: {a: b}\n", Ct);

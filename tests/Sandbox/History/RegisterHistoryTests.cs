@@ -1,4 +1,5 @@
 using GitOpsOperator.Sandbox.History;
+using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.Sandbox.History.RegisterCall;
 using static GitOpsOperator.Sandbox.History.RegisterOutcome;
 
@@ -137,6 +138,7 @@ public sealed class RegisterHistoryTests
     [Trait("takes", "long")]
     public void A_history_that_takes_too_long_to_search_is_said_to_be_undecided()
     {
+        LongTests.Only();
         var events = Enumerable
             .Range(1, 40)
             .SelectMany(number =>

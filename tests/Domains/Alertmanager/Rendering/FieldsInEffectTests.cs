@@ -11,6 +11,7 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Rendering;
 
@@ -45,6 +46,7 @@ public sealed class FieldsInEffectTests
     [InlineData("AlertmanagerConfig", "v1beta1", "AlertmanagerConfigSpecV1beta1")]
     public async Task Every_field_changes_what_is_rendered_or_is_told_of(string kind, string version, string type)
     {
+        LongTests.OnlyUnless(version == "v1beta1");
         var silent = new List<string>();
         var count = 0;
         foreach (

@@ -7,6 +7,7 @@ using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Tests;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Runs;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
@@ -14,7 +15,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
 /// <summary>What holds for every valid document, tried with documents that nobody has thought of.</summary>
 public sealed class GeneratedDocumentTests
 {
-    private const int Count = 500;
+    private static readonly int Count = LongTests.Chosen ? 5_000 : 150;
 
     private readonly DocumentGenerator _generator = new(
         [AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All],

@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 
@@ -16,6 +17,7 @@ public sealed class CertificateLifeTests
     [Fact]
     public void A_suspended_cluster_outlives_its_certificates()
     {
+        LongTests.Only();
         using var cluster = new TrustedCluster(seed: 1, size: 3, new() { Duration = Life });
         cluster.UntilAtRest();
         cluster.Run.Commit(spec => spec with { Suspend = true });

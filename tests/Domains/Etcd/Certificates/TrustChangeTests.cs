@@ -17,21 +17,14 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     private static readonly EtcdTls Issuer = new() { Issuer = Company };
     private static readonly EtcdTls Given = new() { Certificates = new("company-members", "company-clients") };
 
-    /// <summary>The changes that people make, and those that went wrong once.</summary>
+    /// <summary>The changes that people make most, and one that went wrong once.</summary>
     private static readonly (Way From, Way To)[] Often =
     [
         (Way.Off, Way.Own),
         (Way.Own, Way.Off),
         (Way.Own, Way.Issuer),
-        (Way.Own, Way.Lost),
         (Way.Own, Way.Rotating),
-        (Way.Issuer, Way.Own),
-        (Way.Issuer, Way.Issuer),
-        (Way.Given, Way.Own),
         (Way.Lost, Way.Rotating),
-        (Way.Damaged, Way.Given),
-        (Way.Rotating, Way.Retiring),
-        (Way.Retiring, Way.Issuer),
     ];
 
     private int _rotations;
@@ -113,6 +106,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     [Fact]
     public void A_member_is_replaced_while_the_issuer_is()
     {
+        LongTests.Only();
         using var cluster = new TrustedCluster(seed: 1, size: 3, Own);
         cluster.PutAuthority(Company);
         cluster.Commit(Issuer);

@@ -11,11 +11,12 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 public sealed class DowngradeProofTests(ITestOutputHelper output)
 {
     [Theory]
+    [InlineData(2, false)]
     [InlineData(2, true)]
     [InlineData(3, false)]
     public void In_every_world_on_the_way_back_each_step_is_safe_and_each_way_ends(int largest, bool resizing)
     {
-        LongTests.OnlyUnless(largest == 2);
+        LongTests.OnlyUnless(largest == 2 && !resizing);
         var scope = new Scope(largest, Versions: 2, resizing, First: 1);
         var explorer = Exploration.Run(Scene.Next, scope);
 
@@ -29,6 +30,7 @@ public sealed class DowngradeProofTests(ITestOutputHelper output)
     [InlineData(nameof(Mutants.NeverCancels), "none-joins-during-a-downgrade")]
     public void A_planner_that_goes_back_wrongly_is_caught(string mutant, string property)
     {
+        LongTests.OnlyUnless(mutant == nameof(Mutants.TakesDataForReady));
         var explorer = Exploration.Run(Mutants.ByName[mutant], new(2, 2, true, First: 1), until: property);
 
         Assert.Contains(property, explorer.Broken.Keys);

@@ -21,7 +21,7 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
     [Fact]
     public void One_life_follows_the_other_in_any_order_of_events()
     {
-        var runs = LongTests.Chosen ? 200_000 : 1_500;
+        var runs = LongTests.Chosen ? 200_000 : 500;
         var arrived = 0;
         for (var seed = 0; seed < runs; seed++)
         {

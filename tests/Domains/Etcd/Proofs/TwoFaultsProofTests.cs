@@ -11,12 +11,13 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 public sealed class TwoFaultsProofTests(ITestOutputHelper output)
 {
     [Theory]
+    [InlineData(2, 1, false)]
     [InlineData(3, 1, true)]
     [InlineData(2, 2, false)]
     [InlineData(5, 1, false)]
     public void With_two_things_wrong_at_once_each_step_is_safe_too(int largest, int versions, bool resizing)
     {
-        LongTests.OnlyUnless(largest <= 2);
+        LongTests.OnlyUnless(largest == 2 && versions == 1);
         var scope = new Scope(largest, versions, resizing, Faults: 2);
         Exploration.AssertSafe(Exploration.Run(Scene.Next, scope), scope, output, "Blocked several-members-silent", "Blocked nothing-left");
     }

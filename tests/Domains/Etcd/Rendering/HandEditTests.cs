@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.TestKit.Drift;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 
@@ -43,6 +44,7 @@ public sealed class HandEditTests
     [InlineData("3.5.30")]
     public async Task Of_a_member_every_change_is_reverted_or_named_also_while_a_commit_waits_for_its_turn(string version)
     {
+        LongTests.OnlyUnless(version == "3.5.30");
         await using var edits = await HandEdits.StartAsync(Owner, Token);
 
         await edits.AssertSeenAsync(
@@ -57,6 +59,7 @@ public sealed class HandEditTests
     [Fact]
     public async Task Of_a_member_every_change_is_kept_where_another_authority_is_to_be_trusted()
     {
+        LongTests.Only();
         await using var edits = await HandEdits.StartAsync(Owner, Token);
 
         await edits.AssertKeptAsync(

@@ -69,7 +69,7 @@ public sealed class PairDayTests
     [MemberData(nameof(Pairs))]
     public void Two_features_can_be_combined(string name, string usual, string under, string asked)
     {
-        LongTests.OnlyUnless(name.StartsWith(Certificates.Key, StringComparison.Ordinal));
+        LongTests.OnlyUnless(name == "certificates, then hibernate");
         foreach (var moment in LongTests.Chosen ? Moments : Moments[..1])
         {
             AssertEndsWell(usual, moment, With(usual, under), With(With(usual, under), asked));

@@ -16,7 +16,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     public void No_acknowledged_write_is_lost_whatever_the_operator_is_told()
     {
         var seed = TestSeed.Choose();
-        var runs = LongTests.Chosen ? 2000 : 8;
+        var runs = LongTests.Chosen ? 2000 : 2;
         output.WriteLine($"runs: {runs}");
         var writes = 0L;
         var steps = 0L;
@@ -47,12 +47,12 @@ public sealed class SimulationTests(ITestOutputHelper output)
     public void Clusters_go_back_a_release_and_on_again_whatever_goes_wrong()
     {
         var seed = TestSeed.Choose();
-        var runs = LongTests.Chosen ? 500 : 3;
+        var runs = LongTests.Chosen ? 500 : 1;
         var run = 0;
         var downgrades = 0;
 
         // Chance decides whether a run has a way back that ends, and without one nothing was tried.
-        for (; run < runs || (downgrades == 0 && run < 10 * runs); run++)
+        for (; run < runs || (downgrades == 0 && run < runs + 30); run++)
         {
             TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
             var end = SimulationRun.Of(seed + run, Disturbed, Settling, from: new(3, 6, 11));

@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
@@ -220,6 +221,7 @@ public sealed class BadNeighbourTests
     [Fact]
     public async Task A_rule_that_takes_for_ever_to_read_is_left_out_alone()
     {
+        LongTests.Only();
         var deep = $"{new string('(', 200_000)}1{new string(')', 200_000)}";
         var rendered = await RenderAsync("v3.5.3", Rule("monitoring", "deep", deep) + Rule("monitoring", "pay", "vector(1)"));
 

@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
@@ -189,6 +190,7 @@ public sealed class PrometheusEndpointProcessTests
     [MemberData(nameof(Versions))]
     public async Task It_says_how_old_its_history_is_and_how_large_its_blocks_are(string version)
     {
+        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         var folder = Directory.CreateTempSubdirectory("prometheus-test-").FullName;
         var data = Directory.CreateDirectory(Path.Combine(folder, "data")).FullName;

@@ -10,6 +10,7 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
@@ -52,6 +53,7 @@ public sealed class FieldsInEffectTests
     [InlineData("ScrapeConfig")]
     public async Task Every_field_changes_what_is_rendered_or_is_told_of(string kind)
     {
+        LongTests.OnlyUnless(kind is not ("Prometheus" or "PrometheusAgent" or "ScrapeConfig"));
         var silent = new List<string>();
         var count = 0;
         foreach (

@@ -8,6 +8,7 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Tests;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.Documents;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
@@ -15,7 +16,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 /// <summary>What holds for every valid document, tried with documents that nobody has thought of.</summary>
 public sealed class GeneratedDocumentTests
 {
-    private const int Count = 300;
+    private static readonly int Count = LongTests.Chosen ? 3_000 : 100;
 
     private const string Server = """
         apiVersion: monitoring.coreos.com/v1
