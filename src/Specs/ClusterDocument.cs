@@ -89,6 +89,9 @@ public abstract record ClusterDocument(
     /// </summary>
     public virtual ClusterDocument After(ClusterDocument before) => this;
 
+    /// <summary>Returns the same document, sharing the memory of equal <see cref="Fields"/> with an earlier one.</summary>
+    public virtual ClusterDocument ShareFieldsWith(ClusterDocument before) => this;
+
     /// <summary>
     /// Returns the document with what a newer one says about the live cluster, such as an approval. What is desired stays as it is.
     /// </summary>

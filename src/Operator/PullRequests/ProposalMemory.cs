@@ -52,8 +52,12 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
         return bytes <= room ? proposal with { Bytes = bytes } : throw ReadingMeter.Refusal(What, account, room);
     }
 
+    /// <summary>
+    /// A changed field is kept twice, in the difference and in the document. The other fields are shared with the target's document, and
+    /// of each part there is only a reference.
+    /// </summary>
     private static long Estimate(ProposedChange change) =>
         BytesPerChange
-        + MemoryEstimate.ForPaths(change.Fields.Select(field => field.Path))
-        + MemoryEstimate.ForPaths(change.Document?.Fields.Keys ?? []);
+        + (2 * MemoryEstimate.ForPaths(change.Fields.Select(field => field.Path)))
+        + ((change.Document?.PartFiles.Count() ?? 0L) * IntPtr.Size);
 }

@@ -303,7 +303,10 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
         // A document that is mended is no new cluster.
         var isNew = was is null && !before.Findings.Any(finding => IsError(finding) && finding.Subject == key);
-        return new(key, becomes.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, becomes) { Former = was };
+
+        // A Prometheus has the fields of all its monitors, and a proposal is kept for as long as it is open.
+        var document = was is null ? becomes : becomes.ShareFieldsWith(was);
+        return new(key, becomes.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, document) { Former = was };
     }
 
     /// <summary>What makes two findings the same. The line is no part of it: what moved down by an edit above it is no news.</summary>

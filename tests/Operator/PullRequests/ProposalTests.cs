@@ -1,4 +1,5 @@
 using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git.Mirror;
@@ -198,6 +199,38 @@ public sealed class ProposalTests : IDisposable
         var proposal = await CompareAsync(("b.yaml", approving));
 
         Assert.Equal(["d1"], proposal.Approvals);
+    }
+
+    [Fact]
+    public async Task A_change_of_one_monitor_does_not_keep_the_memory_of_all_that_its_Prometheus_selects()
+    {
+        const string Selecting = """
+            apiVersion: monitoring.coreos.com/v1
+            kind: Prometheus
+            metadata: {name: main}
+            spec: {version: v3.5.0, serviceMonitorSelector: {}}
+            """;
+        var others = string.Join("\n---\n", Enumerable.Range(1, 1_000).Select(number => Monitor(number, "port: web, interval: 30s")));
+        _git.Commit("Monitors", ("main.yaml", Selecting), ("others.yaml", others), ("one.yaml", Monitor(0, "port: web, interval: 30s")));
+        var memory = new ProposalMemory(new RepositoryBudgets(["a"], 512 << 20).Memory["a"], TimeSpan.FromHours(1));
+
+        var proposal = memory.Admit(await CompareAsync(("one.yaml", Monitor(0, "port: api, path: /all"))), isTrusted: true);
+
+        Assert.InRange(proposal.Bytes, 1, 32 << 10);
+        var change = Assert.Single(proposal.Changes);
+        var fields = change.Document!.Fields;
+        Assert.Equal(3, change.Fields.Length);
+        Assert.Equal(change.Fields.AsEnumerable(), FieldChange.Between(change.Former!.Fields, fields));
+        var paths = change.Former.Fields.Keys.ToHashSet<object>(ReferenceEqualityComparer.Instance);
+        Assert.InRange(fields.Keys.Count(path => !paths.Contains(path)), 1, 2);
+
+        static string Monitor(int number, string endpoint) =>
+            $$"""
+                apiVersion: monitoring.coreos.com/v1
+                kind: ServiceMonitor
+                metadata: {name: m{{number}} }
+                spec: {selector: {}, endpoints: [{ {{endpoint}} }]}
+                """;
     }
 
     private static string Etcd(string name) =>

@@ -81,6 +81,17 @@ public sealed record PrometheusDocument(
         bool IsNotSelected(MonitoringDocument part) => !MonitorSelection.MaySelect(Prometheus, part);
     }
 
+    /// <inheritdoc/>
+    public override ClusterDocument ShareFieldsWith(ClusterDocument before)
+    {
+        var own = Fields;
+        var former = before.Fields;
+        var shared = former
+            .RemoveRange(former.Keys.Where(path => !own.ContainsKey(path)))
+            .SetItems(own.Where(entry => former.GetValueOrDefault(entry.Key) != entry.Value));
+        return this with { _fields = new(shared) };
+    }
+
     public bool Equals(PrometheusDocument? other) =>
         base.Equals(other)
         && Prometheus == other.Prometheus
