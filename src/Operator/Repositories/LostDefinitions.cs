@@ -56,6 +56,40 @@ internal static class LostDefinitions
         }
     }
 
+    /// <summary>Finds clusters whose documents may have moved into a file that cannot be read, such as a renamed one.</summary>
+    /// <param name="clusters">Those that were under management, and of which no document was read since the operator was started.</param>
+    /// <param name="documents">What the revision defines.</param>
+    /// <param name="findings">What was found wrong in it.</param>
+    public static IEnumerable<Finding> FindMoved(
+        IEnumerable<ClusterKey> clusters,
+        ImmutableArray<ClusterDocument> documents,
+        ImmutableArray<Finding> findings
+    )
+    {
+        if (findings.FirstOrDefault(finding => finding is { Severity: FindingSeverity.Error, Subject: null }) is not { } unclear)
+        {
+            return [];
+        }
+
+        var errors = findings.Where(finding => finding.Severity == FindingSeverity.Error);
+        return clusters
+            .Except(documents.Select(document => document.Key))
+            .Except(errors.Select(error => error.Subject).OfType<ClusterKey>())
+            .Order()
+            .Select(cluster => MaybeMoved(cluster, unclear.Location.Path));
+    }
+
+    private static Finding MaybeMoved(ClusterKey cluster, string file) =>
+        new(
+            FindingSeverity.Error,
+            new(file, 1, 1),
+            "",
+            $"no document defines {cluster} any more, unless it is in what cannot be read here; {cluster} is kept as it was accepted. "
+                + "Correct what the other finding names",
+            RepositoryRules.NothingDefined.Id,
+            cluster
+        );
+
     private static Finding NothingDefined(ClusterKey cluster, string file) =>
         new(
             FindingSeverity.Error,

@@ -136,15 +136,20 @@ internal sealed class RevisionHandover(
 
         // A cluster without a usable document is in no wave and under no limit, so its parts must not pass either.
         var mayPartsGoOn = tooMany.IsEmpty && rollout is null or { Waves.IsEmpty: true };
+        var ofOtherKinds = findings
+            .Where(finding => finding.Rule == DocumentRules.KindNotAllowed.Id)
+            .Select(finding => finding.Subject)
+            .ToHashSet();
         foreach (var (cluster, why) in kept)
         {
-            // Keeping a cluster makes it this repository's, which naming it in another team's namespace must not do.
+            // Keeping a cluster makes it this repository's, which naming one of another team's namespace or kind must not do.
             var source = documents.SourceOf(cluster, revision, approvals) with
             {
                 Held = why,
                 Parts = mayPartsGoOn ? said.Selectable : null,
             };
-            if (source.Policy.Reaches(cluster.Namespace) || running.Contains(cluster) || managed.ContainsKey(cluster))
+            var isAllowed = source.Policy.Reaches(cluster.Namespace) && !ofOtherKinds.Contains(cluster);
+            if (isAllowed || running.Contains(cluster) || managed.ContainsKey(cluster))
             {
                 clusters.KeepAccepted(cluster, repository, source);
             }
@@ -199,16 +204,26 @@ internal sealed class RevisionHandover(
             places[cluster] = file ?? places.GetValueOrDefault(cluster, "");
         }
 
-        return LostDefinitions.Find(
-            places,
-            _scope,
-            read.Files.Select(file => file.Path).ToHashSet(),
-            [.. said.Documents.Select(document => document.Document)],
-            findings,
-            file => mirror.Has(revision, file),
-            // The status of a cluster that was let go has no uid.
-            cluster => !managed.ContainsKey(cluster) && documents.SourceOf(cluster, revision, []).Known is null
-        );
+        ImmutableArray<ClusterDocument> defined = [.. said.Documents.Select(document => document.Document)];
+        ImmutableArray<Finding> lost =
+        [
+            .. LostDefinitions.Find(
+                places,
+                _scope,
+                read.Files.Select(file => file.Path).ToHashSet(),
+                defined,
+                findings,
+                file => mirror.Has(revision, file),
+                IsLetGo
+            ),
+        ];
+
+        // A cluster whose document this process has read stays under management anyway while any file cannot be read.
+        var unseen = places.Keys.Where(cluster => managed.GetValueOrDefault(cluster) is null && !IsLetGo(cluster));
+        return lost.Concat(LostDefinitions.FindMoved(unseen, defined, findings.AddRange(lost)));
+
+        // The status of a cluster that was let go has no uid.
+        bool IsLetGo(ClusterKey cluster) => !managed.ContainsKey(cluster) && documents.SourceOf(cluster, revision, []).Known is null;
     }
 
     /// <summary>Returns the clusters that the revision lets go, each with the file that defined it.</summary>

@@ -106,6 +106,32 @@ public sealed class LostDefinitionTests : IDisposable
         Assert.Equal(wasManaged, (await repository.PassAsync()).Contains("etcd/orders kept"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task After_a_start_a_cluster_is_kept_whose_file_was_renamed_and_broken_at_once(bool wasManaged)
+    {
+        Define("orders.yaml", "stock.yaml");
+        _repository.Commit(
+            "A slip",
+            ("orders.yaml", null),
+            ("prod/orders.yaml", "apiVersion: gitops-operator.dev/v1alpha1\nkind: [Etcd\n")
+        );
+        var domain = new RecordingDomain();
+        domain.There[Orders] = new(_repository.FileUrl, "orders.yaml");
+        var known = ImmutableDictionary<string, KnownStatus>.Empty;
+        var statuses = new KnownStatuses(wasManaged ? known.Add($"{Orders}", new("uid", null)) : known);
+        await using var life = new OperatorLife(domain, Scope);
+        await using var repository = new FollowedRepository("platform", _repository, life, statuses: statuses);
+
+        Assert.Equal(wasManaged, (await repository.PassAsync()).Contains("etcd/orders kept"));
+        Assert.All(repository.Errors, error => Assert.Equal("prod/orders.yaml", error.Location.Path));
+
+        _repository.Commit("Gone", ("prod/orders.yaml", null));
+        await repository.PassAsync();
+        Assert.DoesNotContain(Orders, life.Clusters.ListByRepository("platform").Keys);
+    }
+
     /// <summary>Whatever was let go before may be among them, so none is managed.</summary>
     [Fact]
     public async Task While_the_repository_cannot_be_read_after_a_start_its_clusters_say_so()
