@@ -67,7 +67,7 @@ image: ## build the container image with whichever builder is there
 sandbox-image: ## build the image of the sandbox's tools, which make demo-in-cluster runs a client of on a cluster of yours
 	IMAGE=$(or $(SANDBOX_IMAGE),gitops-sandbox:$(VERSION_HERE)) scripts/image.sh --file sandbox/Dockerfile
 
-release: ## make what a release consists of in out/release/: VERSION=1.2.3, IMAGE=NAME@sha256:… of an image that was pushed
+release: ## make what a release consists of in out/release/: VERSION=1.2.3, IMAGE=NAME@sha256:… of an image that was pushed, PINS as scripts/release.sh says
 	scripts/release.sh "$(VERSION)"
 
 clean: ## remove what was built; .cache/ stays

@@ -3,7 +3,7 @@
 # Usage: release.sh VERSION [FOLDER]   (default: out/release)
 #   IMAGE  the operator's image as clusters pull it: NAME@sha256:… of one that was pushed, or NAME, which is then named by the tag VERSION
 #          (default: gitops-operator, which make image builds)
-#   PINS   images with promtool and amtool as they are pinned, NAME:TAG@sha256:… with blanks between them; others are named by their tags
+#   PINS   each image of pin-tools.sh --list as NAME:TAG@sha256:…, with blanks between them; or none, for a trial whose IMAGE has no digest
 #
 #   install.yaml                  all objects, as kustomize renders deploy/
 #   gitops-operator-VERSION.tgz   the Helm chart
@@ -32,6 +32,15 @@ esac
 # A registry's port is no tag.
 [[ ${name##*/} != *:* ]] || fail "IMAGE is '$image'; give it without a tag: a release is named by its version or by a digest"
 
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cp -r deploy "$work/deploy"
+if [ "${PINS:-}" != none ]; then
+  scripts/pin-tools.sh "$work/deploy" || fail "a release names promtool and amtool by digest; for a trial with an image of your own, give PINS=none"
+elif [ -n "$digest" ]; then
+  fail "PINS=none is for a trial; a release that names its IMAGE by digest names promtool and amtool so, too"
+fi
+
 tools=${GITOPS_SANDBOX_BINARIES:-${PROJECT_CACHE:-.cache}/binaries}/tools
 program() {
   if [ -x "$tools/$1" ]; then echo "$tools/$1"; else command -v "$1" || fail "there is no $1: install it, or have make binaries fetch it"; fi
@@ -46,16 +55,6 @@ elif [ -n "$(ls -A "$folder" 2>/dev/null)" ]; then
 fi
 mkdir -p "$folder"
 folder=$(cd "$folder" && pwd)
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-cp -r deploy "$work/deploy"
-
-for pin in ${PINS:-}; do
-  [[ $pin == *:*@sha256:* ]] || fail "PINS has '$pin', which is not NAME:TAG@sha256:…"
-  tagged=${pin%@*}
-  # The chart has the last part of the name behind the registry of its user.
-  grep -rlF -e "${tagged##*/}" "$work/deploy" | xargs -r sed -i "s#\(/${tagged##*/}\)\$#\1@${pin#*@}#"
-done
 
 {
   printf 'apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\nresources: [../deploy]\nimages:\n  - name: gitops-operator\n    newName: %s\n' "$name"

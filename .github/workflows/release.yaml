@@ -49,7 +49,7 @@ jobs:
           sdk=$(pinned "$(sed -n 's/^ARG SDK=//p' Dockerfile)")
           base=$(pinned "$(sed -n 's/^ARG BASE=//p' Dockerfile)")
           tools=
-          for image in $(sed -n 's/^ *image: //p' deploy/prometheus/promtool.yaml deploy/alertmanager/amtool.yaml); do
+          for image in $(scripts/pin-tools.sh --list); do
             pin=$(pinned "$image")
             tools="$tools $pin"
           done

@@ -14,6 +14,12 @@ image:
 imagePullSecrets: []
 # Where promtool and amtool come from, of which an operator that manages Prometheus or Alertmanager has some: a registry with the images prometheus and alertmanager.
 toolRegistry: quay.io/prometheus
+# sha256:… of these images, by the init container that copies the program. They run beside the operator's token, so the chart of a release has all.
+# A digest wins over the version that the chart names: give new ones with a new chart.
+toolDigests:
+  promtool-2: ""
+  promtool-3: ""
+  amtool: ""
 
 # One is active, the others are on standby.
 replicas: 2

@@ -13,8 +13,6 @@ public sealed class ReleaseTests : IDisposable
     private const string Digest = "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
     private const string Image = "registry.example.com:5000/tools/gitops-operator@" + Digest;
 
-    private const string Tool = "quay.io/prometheus/prometheus:v2.55.1";
-
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("release-");
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -101,14 +99,60 @@ public sealed class ReleaseTests : IDisposable
         Assert.Empty(_folder.EnumerateFiles());
     }
 
+    [Fact]
+    public async Task Chart_and_manifests_name_promtool_and_amtool_by_the_digests_that_a_release_is_given()
+    {
+        var deploy = await DeployCopy.WithAsync(_folder.FullName, ["prometheus", "alertmanager"], Token);
+        string[] pins = [.. (await ListToolsAsync()).Select((image, index) => $"{image}@sha256:{new string((char)('a' + index), 64)}")];
+
+        var (code, text) = await Programs.RunAsync("env", [$"PINS={string.Join(' ', pins)}", PinTools, deploy], "", Token);
+
+        Assert.True(code == 0, text);
+        Assert.Equal(pins, ToolsOf(await Kubectl.RunAsync(Token, "kustomize", deploy)));
+        const string Enabled = "--set=config.prometheus.enabled=true,config.alertmanager.enabled=true";
+        Assert.Equal(
+            pins,
+            ToolsOf(await Helm.RunAsync(Token, "template", "it", $"{deploy}/chart", "-n", "gitops-operator-system", Enabled))
+        );
+
+        static IEnumerable<string> ToolsOf(string objects) =>
+            PodOf(Manifests.Read(objects))["initContainers"]!.AsArray().Select(one => $"{one!["image"]}").Order(StringComparer.Ordinal);
+    }
+
+    /// <param name="pins">FIRST stands for the first image that needs a digest.</param>
+    [Theory]
+    [InlineData("", "PINS has no digest of")]
+    [InlineData("FIRST@" + Digest, "PINS has no digest of")]
+    [InlineData("FIRST@sha256:0123", "64 hexadecimal digits")]
+    [InlineData("registry.example.com/prometheus:v1@" + Digest, "which deploy/ does not name")]
+    [InlineData("none", "PINS=none is for a trial")]
+    public async Task Without_the_digest_of_each_tool_nothing_is_released(string pins, string said)
+    {
+        var (code, text) = await ReleaseAsync(Version, pins.Replace("FIRST", (await ListToolsAsync())[0], StringComparison.Ordinal));
+
+        Assert.NotEqual(0, code);
+        Assert.Contains(said, text, StringComparison.Ordinal);
+        Assert.Empty(_folder.EnumerateFileSystemInfos());
+    }
+
     public void Dispose() => _folder.Delete(recursive: true);
 
-    private Task<(int Code, string Text)> ReleaseAsync(string version) =>
-        Programs.RunAsync(
+    private static string PinTools => Checkout.File("scripts", "pin-tools.sh");
+
+    private static async Task<string[]> ListToolsAsync()
+    {
+        var (code, text) = await Programs.RunAsync(PinTools, ["--list"], "", Token);
+        Assert.True(code == 0, text);
+        return [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Order(StringComparer.Ordinal)];
+    }
+
+    /// <param name="pins">Null for a digest of each tool.</param>
+    private async Task<(int Code, string Text)> ReleaseAsync(string version, string? pins = null) =>
+        await Programs.RunAsync(
             "env",
             [
                 $"IMAGE={Image}",
-                $"PINS={Tool}@{Digest}",
+                $"PINS={pins ?? string.Join(' ', (await ListToolsAsync()).Select(tool => $"{tool}@{Digest}"))}",
                 $"ARCHITECTURES={string.Join(' ', Architectures)}",
                 Checkout.File("scripts", "release.sh"),
                 version,
@@ -120,6 +164,8 @@ public sealed class ReleaseTests : IDisposable
 
     private string PathOf(string name) => Path.Combine(_folder.FullName, name);
 
-    private static string ImageOf(SortedDictionary<string, JsonObject> objects) =>
-        objects["Deployment gitops-operator-system/gitops-operator"]["spec"]!["template"]!["spec"]!["containers"]![0]!["image"]!.ToString();
+    private static string ImageOf(SortedDictionary<string, JsonObject> objects) => PodOf(objects)["containers"]![0]!["image"]!.ToString();
+
+    private static JsonNode PodOf(SortedDictionary<string, JsonObject> objects) =>
+        objects["Deployment gitops-operator-system/gitops-operator"]["spec"]!["template"]!["spec"]!;
 }

@@ -19,6 +19,15 @@ public sealed class ChartValuesTests : IDisposable
         ["image.pullPolicy"] = ("", "image: {pullPolicy: Always}"),
         ["imagePullSecrets"] = ("", "imagePullSecrets: [{name: registry}]"),
         ["toolRegistry"] = ("config: {prometheus: {enabled: true}}", "toolRegistry: registry.example.com"),
+        ["toolDigests.promtool-2"] = (
+            "config: {prometheus: {enabled: true}}",
+            $"toolDigests: {{promtool-2: 'sha256:{new string('a', 64)}'}}"
+        ),
+        ["toolDigests.promtool-3"] = (
+            "config: {prometheus: {enabled: true}}",
+            $"toolDigests: {{promtool-3: 'sha256:{new string('a', 64)}'}}"
+        ),
+        ["toolDigests.amtool"] = ("config: {alertmanager: {enabled: true}}", $"toolDigests: {{amtool: 'sha256:{new string('a', 64)}'}}"),
         ["replicas"] = ("", "replicas: 1"),
         ["resources"] = ("", "resources: {limits: {memory: 2Gi}}"),
         ["nodeSelector"] = ("", "nodeSelector: {disk: ssd}"),

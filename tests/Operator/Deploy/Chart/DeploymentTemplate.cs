@@ -70,9 +70,12 @@ internal static partial class DeploymentTemplate
             text = ChartTemplates.Edit(text, own, own + string.Concat(components.Select(component => Added(component, key, indent))));
         }
 
-        return ChartTemplates
-            .Edit(text, "      containers:\n", $"{Scheduling}{InitContainers()}      containers:\n")
-            .Replace("image: quay.io/prometheus/", "image: {{ $.Values.toolRegistry }}/", StringComparison.Ordinal);
+        text = ChartTemplates.Edit(text, "      containers:\n", $"{Scheduling}{InitContainers()}      containers:\n");
+        return ToolImage()
+            .Replace(
+                text,
+                "${before}{{ $$.Values.toolRegistry }}/${image}" + "{{ with get (default dict $$.Values.toolDigests) \"${name}\" }}@{{ . }}{{ end }}"
+            );
 
         string InitContainers() =>
             "      {{- if or "
@@ -118,4 +121,7 @@ internal static partial class DeploymentTemplate
             ? match.Groups[1].Value
             : throw new InvalidOperationException($"There is no {key} at column {indent} of:\n{text}");
     }
+
+    [GeneratedRegex(@"(?<before>- name: (?<name>\S+)\n +image: )quay\.io/prometheus/(?<image>\S+)")]
+    private static partial Regex ToolImage();
 }
