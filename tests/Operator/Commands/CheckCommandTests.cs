@@ -166,6 +166,64 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task The_account_of_a_team_is_told_each_role_that_it_lacks_in_its_namespaces()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", Checkout.Deploy);
+        await KubectlAsync("create namespace shop");
+        await KubectlAsync("create namespace shop-test");
+        await KubectlAsync("-n shop create serviceaccount deployer");
+        var configuration = world.Write(
+            "teams.yaml",
+            $$"""
+            repositories: [{name: shop, url: {{world.RepositoryUrl}}, impersonate: shop/deployer, allow: {namespaces: ["shop*"]} }]
+            etcd: {tls: true}
+            """
+        );
+        string[] asAdministrator =
+        [
+            "--kubeconfig",
+            world.Kubeconfig,
+            "--config",
+            configuration,
+            "--service-account",
+            $"{Namespace}/gitops-operator",
+        ];
+
+        var (code, text) = await RunAsync(asAdministrator);
+        Assert.Equal(4, code);
+        Assert.Matches("(?m)^error +account of shop: .+/gitops-operator may not impersonate the service account shop/deployer", text);
+
+        await KubectlAsync("-n shop create role speak --verb=impersonate --resource=serviceaccounts --resource-name=deployer");
+        await KubectlAsync($"-n shop create rolebinding speak --role=speak --serviceaccount={Namespace}:gitops-operator");
+        await KubectlAsync("-n shop create rolebinding deployer --clusterrole=gitops-operator --serviceaccount=shop:deployer");
+        (code, text) = await RunAsync(asAdministrator);
+        Assert.Equal(4, code);
+        Assert.Matches("(?m)^warning +account of shop: in shop the service account shop/deployer may not create, .+ secrets\\. ", text);
+        Assert.Matches("(?m)^error +account of shop: in shop-test .+ statefulsets.apps", text);
+
+        // The operator itself may not ask about other accounts, nor list namespaces.
+        var (_, inPod) = await RunAsync(
+            "--kubeconfig",
+            await world.KubeconfigOfAsync(Namespace, "gitops-operator"),
+            "--config",
+            configuration
+        );
+        Assert.Matches("(?m)^warning +account of shop: in shop the service account shop/deployer may not create, .+ secrets\\. ", inPod);
+
+        foreach (var line in text.Split('\n').Where(line => line.Contains("account of shop", StringComparison.Ordinal)))
+        {
+            await KubectlAsync(line.Split("kubectl ")[1]);
+        }
+
+        (code, text) = await RunAsync(asAdministrator);
+        Assert.Equal(0, code);
+        Assert.Matches("(?m)^ok +account of shop: .+ has all that its clusters need in shop, shop-test$", text);
+
+        Task KubectlAsync(string arguments) => Kubectl.RunAsync(Token, ["--kubeconfig", world.Kubeconfig, .. arguments.Split(' ')]);
+    }
+
+    [Fact]
     public async Task An_API_server_out_of_reach_is_one_line()
     {
         await using var world = await OperatorWorld.StartAsync();

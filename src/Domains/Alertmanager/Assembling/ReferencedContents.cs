@@ -1,3 +1,4 @@
+using System.Net;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
@@ -59,7 +60,8 @@ internal sealed class ReferencedContents(IReferencedObjects referenced)
         }
         catch (KubernetesCallException refused)
         {
-            _refusals[item] = refused.Message;
+            _refusals[item] =
+                refused.StatusCode == HttpStatusCode.Forbidden ? $"{refused.Message}; {item} {DeniedRead.Words}" : refused.Message;
             return null;
         }
     }

@@ -154,7 +154,7 @@ internal sealed record RenderingWithValues(
     private static Lack LackOf(ValueUse use, ReferencedValues values, HashSet<ValueReference> forbidden)
     {
         var isForbidden = forbidden.Contains(use.Reference);
-        return new($"{use.Reference} {(isForbidden ? "may not be read by this operator" : FaultOf(use, values))}", !isForbidden);
+        return new($"{use.Reference} {(isForbidden ? DeniedRead.Words : FaultOf(use, values))}", !isForbidden);
     }
 
     /// <summary>Null where there is none.</summary>

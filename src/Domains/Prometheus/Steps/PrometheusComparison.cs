@@ -44,7 +44,8 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
         DesiredFiles is null
             ? (
                 live.Rendered.Refusal ?? "no configuration can be made",
-                "Fix the document that is named; until then its own settings and its pods stay as they are"
+                DeniedRead.FindRemediation(live.Rendered.Refusal, "gitops-operator-prometheus")
+                    ?? "Fix the document that is named; until then its own settings and its pods stay as they are"
             )
             : null;
 

@@ -37,9 +37,9 @@ internal static class CheckCommand
         var command = new OperatorCommand(
             "check",
             """
-            Look whether all is there that the operator needs, before it is installed and after: the API server, rights, namespaces,
-            definitions, members, promtool and amtool, repositories, forges, and whether the operator answers. One line each, with what
-            to do. Nothing is changed. Without a configuration file no repository is looked at.
+            Look whether all is there that the operator needs, before it is installed and after: the API server, its rights and those
+            of the teams' accounts, namespaces, definitions, members, promtool and amtool, repositories, forges, and whether the operator
+            answers. One line each, with what to do. Nothing is changed. Without a configuration file no repository is looked at.
             """,
             OperatorCommand.Exit(ExitCode.Success, "no errors"),
             OperatorCommand.Exit(ExitCode.Blocked, "something is missing that the operator needs")

@@ -33,9 +33,17 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
     {
         using var running = RunningOperator.FromConfiguration(configuration);
         var home = (running.Lease.Namespace, running.Lease.Name);
-        foreach (var result in await new RightsCheck(client, configuration, home, account).RunAsync(cancellationToken))
+        foreach (var result in await new RightsCheck(new(client, account), configuration, home).RunAsync(cancellationToken))
         {
             yield return result;
+        }
+
+        foreach (var repository in configuration.Repositories.Where(repository => repository.Impersonate.Length > 0))
+        {
+            foreach (var result in await new TeamAccountCheck(client, configuration, repository, account).RunAsync(cancellationToken))
+            {
+                yield return result;
+            }
         }
 
         foreach (var @namespace in configuration.Namespaces.Append(home.Namespace).Distinct())

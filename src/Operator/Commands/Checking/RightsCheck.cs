@@ -1,88 +1,59 @@
-using System.Collections.Concurrent;
-using System.Net;
 using GitOpsOperator.Operator.Configuration;
-using k8s;
 using k8s.Autorest;
-using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary>Asks the API server for each right that the roles of deploy/ give, whether an account has it.</summary>
+/// <summary>Checks that the operator's account has each right that the roles of deploy/ give.</summary>
 /// <param name="home">Namespace and name of the operator's Lease.</param>
-/// <param name="account">As <c>NAMESPACE/NAME</c>; null for whoever asks.</param>
-internal sealed class RightsCheck(
-    IKubernetes client,
-    OperatorConfiguration configuration,
-    (string Namespace, string Name) home,
-    string? account
-)
+internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration configuration, (string Namespace, string Name) home)
 {
     private const string Check = "rights";
-    private const int AtOnce = 8;
+
+    public async Task<IReadOnlyList<CheckResult>> RunAsync(CancellationToken cancellationToken)
+    {
+        var files = RoleFiles.List(configuration.Modules.Where(module => module.IsEnabled));
+        var asked = files.SelectMany(file => ListRights(file).Select(right => (File: file, Right: right))).ToList();
+        IReadOnlySet<Right> denied;
+        try
+        {
+            denied = await reviews.FindDeniedAsync(asked.Select(one => one.Right), cancellationToken);
+        }
+        catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
+        {
+            return [reviews.Unanswered(Check, e)];
+        }
+
+        if (denied.Count == 0)
+        {
+            return [CheckResult.Ok(Check, $"{reviews.Who} has all {asked.Count} of {string.Join(" and ", files)}")];
+        }
+
+        return
+        [
+            .. asked
+                .Where(one => denied.Contains(one.Right))
+                .GroupBy(one => (one.File, one.Right.Group, one.Right.Resource, one.Right.Namespace), one => one.Right)
+                .OrderBy(group => group.Key)
+                .Select(group => Report(group.Key.File, [.. group])),
+        ];
+    }
+
+    /// <param name="denied">Rights to one resource in one namespace.</param>
+    private CheckResult Report(string file, List<Right> denied)
+    {
+        var right = denied[0];
+        return new(
+            IsOptional(right) ? CheckSeverity.Warning : CheckSeverity.Error,
+            Check,
+            $"{reviews.Who} may not {AccessReviews.Format(denied, right.FullResource)} in {right.Namespace ?? "all namespaces"}",
+            RemedyFor(file, right.Namespace)
+        );
+    }
 
     /// <summary>
     /// Returns whether the operator works without a right: those outside namespaces, and those for the objects that show clusters.
     /// </summary>
-    private static bool IsOptional(V1ResourceAttributes right) =>
-        right is { Resource: "nodes" or "namespaces" } or { Group: "gitops-operator.dev" };
-
-    private string Who => account is null ? "this account" : $"the service account {account}";
-
-    public async Task<IReadOnlyList<CheckResult>> RunAsync(CancellationToken cancellationToken)
-    {
-        var files = configuration
-            .Modules.Where(module => module.IsEnabled)
-            .SelectMany(module =>
-                module.Options is { } options ? options.FurtherRoles().Prepend($"deploy/{options.Section}/rbac.yaml") : []
-            )
-            .Prepend("deploy/rbac.yaml")
-            .Where(file => typeof(RightsCheck).Assembly.GetManifestResourceInfo(file) is not null)
-            .ToList();
-        var denied = new ConcurrentBag<(string File, V1ResourceAttributes Right)>();
-        var asked = files.SelectMany(file => RightsIn(file).Select(right => (File: file, Right: right))).ToList();
-        try
-        {
-            await Parallel.ForEachAsync(
-                asked,
-                new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken },
-                async (one, token) =>
-                {
-                    if (!await IsAllowedAsync(one.Right, token))
-                    {
-                        denied.Add(one);
-                    }
-                }
-            );
-        }
-        catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound)
-        {
-            return
-            [
-                CheckResult.Warning(
-                    Check,
-                    $"the API server does not say what {Who} may do ({(int)e.Response.StatusCode})",
-                    "Ask as somebody who may, or compare its roles with deploy/rbac.yaml"
-                ),
-            ];
-        }
-
-        return denied.IsEmpty
-            ? [CheckResult.Ok(Check, $"{Who} has all {asked.Count} of {string.Join(" and ", files)}")]
-            :
-            [
-                .. denied
-                    .GroupBy(one => (one.File, one.Right.Group, Resource: ResourceOf(one.Right), one.Right.NamespaceProperty))
-                    .OrderBy(group => group.Key)
-                    .Select(group => new CheckResult(
-                        IsOptional(group.First().Right) ? CheckSeverity.Warning : CheckSeverity.Error,
-                        Check,
-                        $"{Who} may not {string.Join(", ", group.Select(one => one.Right.Verb).Order(StringComparer.Ordinal))} "
-                            + $"{group.Key.Resource}{(group.Key.Group.Length > 0 ? $".{group.Key.Group}" : "")} "
-                            + (group.Key.NamespaceProperty is { } space ? $"in {space}" : "in all namespaces"),
-                        RemedyFor(group.Key.File, group.Key.NamespaceProperty)
-                    )),
-            ];
-    }
+    private static bool IsOptional(Right right) => right is { IsOfCluster: true } or { Group: "gitops-operator.dev" };
 
     /// <summary>An operator that is kept to namespaces is given the rules of a file in each of them.</summary>
     private string RemedyFor(string file, string? @namespace)
@@ -97,84 +68,26 @@ internal sealed class RightsCheck(
         return $"{remedy}, and deploy/namespaced/access{part}.yaml in {@namespace}";
     }
 
-    private static string ResourceOf(V1ResourceAttributes right) =>
-        string.IsNullOrEmpty(right.Subresource) ? right.Resource : $"{right.Resource}/{right.Subresource}";
-
-    private async Task<bool> IsAllowedAsync(V1ResourceAttributes right, CancellationToken cancellationToken)
+    /// <summary>Lists what a file of roles gives: a cluster's role where the operator looks, a namespace's in its own.</summary>
+    private IEnumerable<Right> ListRights(string file)
     {
-        if (account?.Split('/') is not [var @namespace, var name])
-        {
-            var own = new V1SelfSubjectAccessReview { Spec = new() { ResourceAttributes = right } };
-            return (await client.AuthorizationV1.CreateSelfSubjectAccessReviewAsync(own, cancellationToken: cancellationToken))
-                .Status
-                .Allowed;
-        }
-
-        var review = new V1SubjectAccessReview
-        {
-            Spec = new()
+        var everywhere =
+            from right in RoleFiles.ReadClusterRoles(file)
+            from space in configuration.Namespaces.DefaultIfEmpty()
+            where space is null || !right.IsOfCluster
+            select right with
             {
-                ResourceAttributes = right,
-                User = $"system:serviceaccount:{@namespace}:{name}",
-                Groups = ["system:serviceaccounts", $"system:serviceaccounts:{@namespace}", "system:authenticated"],
-            },
-        };
-        return (await client.AuthorizationV1.CreateSubjectAccessReviewAsync(review, cancellationToken: cancellationToken)).Status.Allowed;
-    }
-
-    /// <summary>What a file of roles gives: a cluster's role where the operator looks, a namespace's in its own.</summary>
-    private IEnumerable<V1ResourceAttributes> RightsIn(string file)
-    {
-        string?[] all = [null];
-        IEnumerable<string?> seen = configuration.Namespaces.Count == 0 ? all : [.. configuration.Namespaces];
-        IEnumerable<string?> own = [home.Namespace];
-        using var reader = new StreamReader(typeof(RightsCheck).Assembly.GetManifestResourceStream(file)!);
-        foreach (var role in KubernetesYaml.LoadAllFromString(reader.ReadToEnd()))
-        {
-            var (rules, namespaces) = role switch
-            {
-                V1ClusterRole everywhere => (everywhere.Rules, seen),
-                V1Role here => (here.Rules, own),
-                _ => ([], []),
+                Namespace = space,
             };
-            foreach (var right in rules.SelectMany(RightsOf))
-            {
-                foreach (var @namespace in namespaces.Where(space => space is null || right.Resource is not ("nodes" or "namespaces")))
-                {
-                    yield return new()
-                    {
-                        Group = right.Group,
-                        Resource = right.Resource,
-                        Subresource = right.Subresource,
-                        Verb = right.Verb,
-                        Name = right.Name,
-                        NamespaceProperty = @namespace,
-                    };
-                }
-            }
-        }
+        return everywhere.Concat(RoleFiles.ReadRoles(file).Select(AtHome));
     }
 
-    private IEnumerable<V1ResourceAttributes> RightsOf(V1PolicyRule rule) =>
-        from @group in rule.ApiGroups
-        from resource in rule.Resources
-        from verb in rule.Verbs
-        from name in NamesOf(rule)
-        select new V1ResourceAttributes
+    private Right AtHome(Right right) =>
+        right with
         {
-            Group = @group,
-            Resource = resource.Split('/')[0],
-            Subresource = resource.Split('/') is [_, var part] ? part : null,
-            Verb = verb,
+            Namespace = home.Namespace,
 
             // The Lease's name ends in the operator's id.
-            Name = rule.ApiGroups.Contains("coordination.k8s.io") && name is not null ? home.Name : name,
+            Name = right is { Group: "coordination.k8s.io", Name: not null } ? home.Name : right.Name,
         };
-
-    /// <summary>Null where the rule is about any object.</summary>
-    private static IEnumerable<string?> NamesOf(V1PolicyRule rule)
-    {
-        string?[] any = [null];
-        return rule.ResourceNames is { Count: > 0 } names ? names : any;
-    }
 }

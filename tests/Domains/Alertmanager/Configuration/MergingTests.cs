@@ -266,7 +266,8 @@ public sealed class MergingTests
             Assert.Equal(before.Files!.Sources, rendered.Files!.Sources);
             Assert.Equal(
                 "clusters/main.yaml:8: AlertmanagerConfig pay/a stays as it was last at work: Kubernetes refused to read Secret pay/hook: "
-                    + $"{(int)answer} without a reason",
+                    + $"{(int)answer} without a reason"
+                    + (answer == HttpStatusCode.Forbidden ? "; Secret pay/hook may not be read by this operator" : ""),
                 Assert.Single(rendered.Notes)
             );
         }

@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using System.Net;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+
+namespace GitOpsOperator.Operator.Commands.Checking;
+
+/// <summary>Asks the API server which rights an account lacks.</summary>
+/// <param name="account">As <c>NAMESPACE/NAME</c>; null for whoever asks.</param>
+/// <param name="isImpersonated">Whether it is asked in the account's name, which needs no right to ask about others.</param>
+internal sealed class AccessReviews(IKubernetes client, string? account, bool isImpersonated = false)
+{
+    private const int AtOnce = 8;
+
+    public string Who => account is null ? "this account" : $"the service account {account}";
+
+    /// <summary>Returns whether the API server has refused to say what an account may do.</summary>
+    public static bool IsUnanswered(HttpOperationException error) =>
+        error.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound;
+
+    public CheckResult Unanswered(string check, HttpOperationException error) =>
+        CheckResult.Warning(
+            check,
+            $"the API server does not say what {Who} may do ({(int)error.Response.StatusCode})",
+            "Ask as somebody who may, or compare its roles with deploy/rbac.yaml"
+        );
+
+    /// <exception cref="HttpOperationException">The API server does not say.</exception>
+    public async Task<IReadOnlySet<Right>> FindDeniedAsync(IEnumerable<Right> rights, CancellationToken cancellationToken)
+    {
+        var denied = new ConcurrentBag<Right>();
+        await Parallel.ForEachAsync(
+            rights.Distinct(),
+            new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken },
+            async (right, token) =>
+            {
+                if (!await IsAllowedAsync(right, token))
+                {
+                    denied.Add(right);
+                }
+            }
+        );
+        return denied.ToHashSet();
+    }
+
+    /// <summary>Formats rights to one resource, such as <c>create, get secrets</c>.</summary>
+    public static string Format(IEnumerable<Right> rights, string resource) =>
+        $"{string.Join(", ", rights.Select(right => right.Verb).Order(StringComparer.Ordinal))} {resource}";
+
+    private async Task<bool> IsAllowedAsync(Right right, CancellationToken cancellationToken)
+    {
+        var attributes = new V1ResourceAttributes
+        {
+            Group = right.Group,
+            Resource = right.Resource.Split('/')[0],
+            Subresource = right.Resource.Split('/') is [_, var part] ? part : null,
+            Verb = right.Verb,
+            Name = right.Name,
+            NamespaceProperty = right.Namespace,
+        };
+        if (account?.Split('/') is not [var @namespace, var name])
+        {
+            return await AskOwnAsync(attributes, headers: null, cancellationToken);
+        }
+
+        var user = $"system:serviceaccount:{@namespace}:{name}";
+        if (isImpersonated)
+        {
+            return await AskOwnAsync(attributes, new() { ["Impersonate-User"] = [user] }, cancellationToken);
+        }
+
+        var review = new V1SubjectAccessReview
+        {
+            Spec = new()
+            {
+                ResourceAttributes = attributes,
+                User = user,
+                Groups = ["system:serviceaccounts", $"system:serviceaccounts:{@namespace}", "system:authenticated"],
+            },
+        };
+        return (await client.AuthorizationV1.CreateSubjectAccessReviewAsync(review, cancellationToken: cancellationToken)).Status.Allowed;
+    }
+
+    private async Task<bool> AskOwnAsync(
+        V1ResourceAttributes attributes,
+        Dictionary<string, IReadOnlyList<string>>? headers,
+        CancellationToken cancellationToken
+    )
+    {
+        using var answer = await client.AuthorizationV1.CreateSelfSubjectAccessReviewWithHttpMessagesAsync(
+            new V1SelfSubjectAccessReview { Spec = new() { ResourceAttributes = attributes } },
+            customHeaders: headers,
+            cancellationToken: cancellationToken
+        );
+        return answer.Body.Status.Allowed;
+    }
+}

@@ -1,0 +1,135 @@
+using System.Net;
+using GitOpsOperator.Operator.Configuration;
+using k8s;
+using k8s.Autorest;
+
+namespace GitOpsOperator.Operator.Commands.Checking;
+
+/// <summary>
+/// Checks the account that a repository's <c>impersonate</c> names: that the operator may speak for it, and that it has the rights for the
+/// allowed kinds in the allowed namespaces.
+/// </summary>
+/// <param name="operatorAccount">As <c>NAMESPACE/NAME</c>; null for whoever asks.</param>
+internal sealed class TeamAccountCheck(
+    IKubernetes client,
+    OperatorConfiguration configuration,
+    RepositoryConfiguration repository,
+    string? operatorAccount
+)
+{
+    private readonly string _check = $"account of {repository.Name}";
+    private readonly string _home = repository.Impersonate.Split('/')[0];
+    private readonly string _name = repository.Impersonate.Split('/')[1];
+    private readonly AccessReviews _operator = new(client, operatorAccount);
+
+    // In its pod the operator may not ask about others, but it may speak for this account.
+    private readonly AccessReviews _team = new(client, repository.Impersonate, isImpersonated: operatorAccount is null);
+
+    public async Task<IReadOnlyList<CheckResult>> RunAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var impersonate = new Right("", "serviceaccounts", "impersonate", _name) { Namespace = _home };
+            if ((await _operator.FindDeniedAsync([impersonate], cancellationToken)).Count > 0)
+            {
+                return [NotImpersonated()];
+            }
+
+            return await CheckRightsAsync(await ListNamespacesAsync(cancellationToken), cancellationToken);
+        }
+        catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
+        {
+            return [_team.Unanswered(_check, e)];
+        }
+    }
+
+    /// <summary>Whoever runs the command on a laptop is not the operator, so that is only a warning.</summary>
+    private CheckResult NotImpersonated() =>
+        new(
+            operatorAccount is null ? CheckSeverity.Warning : CheckSeverity.Error,
+            _check,
+            $"{_operator.Who} may not impersonate {_team.Who}",
+            $"Give the operator's account the verb impersonate on the serviceaccount {_name} in {_home}, as docs/security.md shows"
+        );
+
+    private async Task<IReadOnlyList<CheckResult>> CheckRightsAsync(List<string> namespaces, CancellationToken cancellationToken)
+    {
+        var policy = configuration.PolicyOf(repository);
+        var asked = (
+            from space in namespaces
+            from file in RoleFiles.List(
+                configuration.Modules.Where(module =>
+                    module.IsEnabled && module.Kinds.Any(kind => kind.DefinesCluster && policy.Allows(kind.Name, space))
+                )
+            )
+            from right in RoleFiles.ReadClusterRoles(file).Where(IsUsedByClusters)
+            select (File: file, Right: right with { Namespace = space })
+        ).ToList();
+        var denied = await _team.FindDeniedAsync(asked.Select(one => one.Right), cancellationToken);
+        if (denied.Count == 0)
+        {
+            return [CheckResult.Ok(_check, $"{_team.Who} has all that its clusters need in {string.Join(", ", namespaces)}")];
+        }
+
+        return
+        [
+            .. asked
+                .Where(one => denied.Contains(one.Right))
+                .GroupBy(one => (one.Right.Namespace, one.File), one => one.Right)
+                .Select(group => Report(group.Key.Namespace!, group.Key.File, group)),
+        ];
+    }
+
+    /// <summary>A team need not use all that it may, so the roles of single domains are only warned of.</summary>
+    private CheckResult Report(string space, string file, IEnumerable<Right> denied)
+    {
+        var role = RoleFiles.ReadName(file);
+        var rights = denied.GroupBy(right => right.FullResource).Select(same => AccessReviews.Format(same, same.Key));
+        return new(
+            file == RoleFiles.Common ? CheckSeverity.Error : CheckSeverity.Warning,
+            _check,
+            $"in {space} {_team.Who} may not {string.Join("; ", rights)}",
+            $"Give it what {file} is for: kubectl -n {space} create rolebinding {_name}-{role} --clusterrole={role} "
+                + $"--serviceaccount={_home}:{_name}"
+        );
+    }
+
+    /// <summary>The operator watches, and writes Events, custom resources and statuses, with its own rights.</summary>
+    private static bool IsUsedByClusters(Right right) =>
+        right switch
+        {
+            { Resource: "events" } => right.Verb == "list",
+            { Verb: "list" or "watch" } or { IsOfCluster: true } or { Group: "gitops-operator.dev" } => false,
+            _ => !right.Resource.EndsWith("/status", StringComparison.Ordinal),
+        };
+
+    /// <summary>Lists the allowed namespaces. Where all are allowed, or none is found, the account's own stands for them.</summary>
+    private async Task<List<string>> ListNamespacesAsync(CancellationToken cancellationToken)
+    {
+        var allowed = repository.Allow.Namespaces;
+        if (allowed.Contains("*"))
+        {
+            return [_home];
+        }
+
+        var named = allowed.Where(name => name.AsSpan().IndexOfAny('*', '?') < 0).ToList();
+        var candidates = named.Count < allowed.Count ? named.Concat(await ListExistingAsync(cancellationToken)) : named;
+        return
+        [
+            .. candidates.Where(configuration.PolicyOf(repository).Reaches).Distinct().Order(StringComparer.Ordinal).DefaultIfEmpty(_home),
+        ];
+    }
+
+    private async Task<IEnumerable<string>> ListExistingAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await client.CoreV1.ListNamespaceAsync(cancellationToken: cancellationToken)).Items.Select(one => one.Metadata.Name);
+        }
+        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
+        {
+            // The result names the namespaces that were looked at.
+            return configuration.Namespaces.Append(_home);
+        }
+    }
+}
