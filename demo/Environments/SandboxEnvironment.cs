@@ -169,10 +169,11 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     }
 
     /// <summary>Starts the operator inside the sandbox's network.</summary>
-    public void StartOperator()
+    /// <param name="command">Starts its program in another way, such as in the root of its image.</param>
+    public void StartOperator(IReadOnlyList<string>? command = null)
     {
         _operator = BackgroundProgram.Start(
-            Inside([_programs.Operator, "run", "--config", Configuration]),
+            Inside([.. command ?? [_programs.Operator], "run", "--config", Configuration]),
             Path.Combine(_folder, "operator.log"),
             _heard
         );

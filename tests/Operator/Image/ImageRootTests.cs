@@ -1,12 +1,12 @@
 using System.Text.Json;
-using Amazon.Runtime;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Stores;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Git;
 using GitOpsOperator.Sandbox.Objects;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Etcd;
 using GitOpsOperator.TestKit.Git;
+using GitOpsOperator.TestKit.Image;
 
 namespace GitOpsOperator.Operator.Tests.Image;
 
@@ -125,27 +125,32 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
     }
 
     [Fact]
-    public async Task A_backup_comes_back_from_an_object_store_with_a_private_authority()
+    public async Task A_backup_goes_to_and_comes_back_from_an_object_store_with_a_private_authority()
     {
         using var certificate = SelfSignedCertificate.Create();
         Directory.CreateDirectory(_repository.Folder("store/backups"));
         var options = new ObjectServerOptions(_repository.Folder("store"), ImageRoot.StoreLogin, ImageRoot.StoreLogin);
         await using var server = await ObjectServer.StartAsync(options with { Certificate = certificate }, Token);
         var store = new EtcdObjectStore("backups") { Endpoint = server.Address, Authorities = certificate.ExportCertificatePem() };
-        using var snapshots = new SnapshotStore(store, TimeProvider.System, new BasicAWSCredentials(options.KeyId, options.Secret));
+        await using var etcd = Assert.Single(await EtcdProcess.StartClusterAsync(Binaries.Etcd(Binaries.Newest), 1, Token));
         await WriteAsync("snapshot.db", "all keys");
-        var name = await snapshots.PutAsync(
-            Path.Combine(_repository.Work, "snapshot.db"),
-            "orders",
-            "by-hand.db",
-            1,
-            SnapshotRetention.None,
-            Assert.Fail,
-            Token
-        );
+        string[] there = ["--store", JsonSerializer.Serialize(store)];
 
-        string[] fetch = ["fetch-snapshot", name, "/test/fetched.db", "--store", JsonSerializer.Serialize(store)];
-        var (code, text) = await image.RunAsync("/app/gitops-operator", fetch, _repository.Work, ImageRoot.User, Token);
+        string[] upload =
+        [
+            "prove-snapshot",
+            etcd.ClientUrl,
+            "--file=/test/snapshot.db",
+            "--folder=orders",
+            "--purpose=by-hand.db",
+            "--keep=1",
+        ];
+        var (code, text) = await image.RunAsync("/app/gitops-operator", [.. upload, .. there], _repository.Work, ImageRoot.User, Token);
+        Assert.True(code == 0, text);
+        var name = text.Split('"').Single(word => word.StartsWith("orders/", StringComparison.Ordinal));
+
+        string[] fetch = ["fetch-snapshot", name, "/test/fetched.db", .. there];
+        (code, text) = await image.RunAsync("/app/gitops-operator", fetch, _repository.Work, ImageRoot.User, Token);
 
         Assert.True(code == 0, text);
         Assert.Equal("all keys", await File.ReadAllTextAsync(Path.Combine(_repository.Work, "fetched.db"), Token));

@@ -10,6 +10,7 @@ using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.History;
 using GitOpsOperator.Sandbox.Launch;
 using GitOpsOperator.TestKit.GitHub;
+using GitOpsOperator.TestKit.Image;
 
 namespace GitOpsOperator.TestKit.Runs;
 
@@ -56,6 +57,7 @@ internal sealed class EtcdRun : IAsyncDisposable
     /// <param name="inPod">The operator runs in a pod that deploy/ makes, not beside the cluster; what it prints is not heard then.</param>
     /// <param name="listen">As <see cref="EnvironmentOptions.Listen"/>.</param>
     /// <param name="grace">As <see cref="EnvironmentOptions.Grace"/>.</param>
+    /// <param name="image">The files that the operator runs with; null for those of this machine.</param>
     /// <param name="settings">As <see cref="EnvironmentOptions.RepositorySettings"/>.</param>
     public static async Task<EtcdRun> StartAsync(
         string version,
@@ -66,6 +68,7 @@ internal sealed class EtcdRun : IAsyncDisposable
         bool inPod = false,
         string listen = "",
         TimeSpan? grace = null,
+        ImageRoot? image = null,
         params IReadOnlyList<string> settings
     )
     {
@@ -91,14 +94,17 @@ internal sealed class EtcdRun : IAsyncDisposable
         try
         {
             var clone = await EmptyRepository.CloneAsync(environment, folder, cancellationToken);
-            var run = new EtcdRun(folder, version, heard, words, environment, clone);
+            var run = new EtcdRun(folder, version, heard, words, environment, clone)
+            {
+                CommandInImage = image?.OperatorCommand(folder, binaries ?? Binaries.Folder),
+            };
             if (inPod)
             {
                 await run.DeployOperatorAsync(cancellationToken);
             }
             else
             {
-                environment.StartOperator();
+                run.StartOperator();
             }
 
             return run;
@@ -186,7 +192,10 @@ internal sealed class EtcdRun : IAsyncDisposable
     public Task StartWriterAsync(CancellationToken cancellationToken, string? endpoint = null) =>
         _environment.StartWriterAsync(cancellationToken, endpoint);
 
-    public void StartOperator() => _environment.StartOperator();
+    /// <summary>Starts the operator in the root of its image. Null where it runs with the files of this machine.</summary>
+    private IReadOnlyList<string>? CommandInImage { get; init; }
+
+    public void StartOperator() => _environment.StartOperator(CommandInImage);
 
     public Task KillOperatorAsync() => _environment.KillOperatorAsync();
 

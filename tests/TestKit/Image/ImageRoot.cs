@@ -1,6 +1,6 @@
-using GitOpsOperator.TestKit;
+using GitOpsOperator.Demo;
 
-namespace GitOpsOperator.Operator.Tests.Image;
+namespace GitOpsOperator.TestKit.Image;
 
 /// <summary>
 /// The files that the image has, and no others: there is no shell, no package manager and no library that only a developer's machine has.
@@ -14,13 +14,17 @@ public sealed class ImageRoot : IAsyncLifetime
     /// <summary>Key id and secret that programs have for an object store.</summary>
     public const string StoreLogin = "image";
 
+    private const string Resolver = "/etc/resolv.conf";
+
+    private static readonly string Bubblewrap = Path.Combine(Binaries.Folder, "tools", "bwrap");
+
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("gitops-image-");
 
     private string? _missing;
 
     public async ValueTask InitializeAsync()
     {
-        var (code, said) = await Programs.RunAsync(Checkout.File("scripts", "image-root.sh"), [_root.FullName], "", CancellationToken.None);
+        var (code, said) = await RunAsync([Checkout.File("scripts", "image-root.sh"), _root.FullName], CancellationToken.None);
         if (code != 0)
         {
             _missing = said;
@@ -41,28 +45,52 @@ public sealed class ImageRoot : IAsyncLifetime
         CancellationToken cancellationToken
     )
     {
+        string[] test =
+        [
+            .. (string[])["--bind", shared, "/test", "--setenv", "SSL_CERT_FILE", "/test/authorities.pem"],
+            .. (string[])["--setenv", "AWS_ACCESS_KEY_ID", StoreLogin, "--setenv", "AWS_SECRET_ACCESS_KEY", StoreLogin],
+        ];
+        return await RunAsync([Bubblewrap, .. Arguments(user), .. test, program, .. arguments], cancellationToken);
+    }
+
+    /// <summary>Returns the command that starts the operator with these files alone, and with what a kubelet gives a pod.</summary>
+    /// <param name="folders">Those that it finds at the same paths as on this machine, as volumes.</param>
+    public IReadOnlyList<string> OperatorCommand(params IReadOnlyList<string> folders)
+    {
+        foreach (var folder in folders)
+        {
+            Directory.CreateDirectory(_root.FullName + folder);
+        }
+
+        File.WriteAllText(_root.FullName + Resolver, "");
+        return
+        [
+            Bubblewrap,
+            .. Arguments(User),
+            .. folders.SelectMany(folder => (string[])["--bind", folder, folder]),
+            .. (string[])["--ro-bind", Resolver, Resolver],
+            "/app/gitops-operator",
+        ];
+    }
+
+    private static async Task<(int Code, string Text)> RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken)
+    {
+        var result = await ProgramRun.RunAsync(command, folder: null, cancellationToken);
+        return (result.ExitCode, result.Output + result.Error);
+    }
+
+    private string[] Arguments(string user)
+    {
         Assert.SkipWhen(_missing is not null, _missing ?? "");
         var runtime = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "..", "..", ".."));
-        string[] places =
+        return
         [
             .. (string[])["--ro-bind", _root.FullName, "/", "--proc", "/proc", "--dev", "/dev", "--tmpfs", "/tmp"],
             .. (string[])["--ro-bind", AppContext.BaseDirectory, "/app", "--ro-bind", runtime, "/usr/share/dotnet"],
-            .. (string[])["--bind", shared, "/test"],
-        ];
-        string[] process =
-        [
             .. (string[])["--unshare-user", "--unshare-pid", "--uid", user, "--gid", "1654", "--die-with-parent", "--clearenv"],
             .. (string[])["--setenv", "PATH", "/usr/bin", "--setenv", "DOTNET_ROOT", "/usr/share/dotnet"],
-            .. (string[])["--setenv", "SSL_CERT_FILE", "/test/authorities.pem"],
-            .. (string[])["--setenv", "AWS_ACCESS_KEY_ID", StoreLogin, "--setenv", "AWS_SECRET_ACCESS_KEY", StoreLogin],
             .. (string[])["--setenv", "AWS_EC2_METADATA_DISABLED", "true"],
         ];
-        return await Programs.RunAsync(
-            Path.Combine(Binaries.Folder, "tools", "bwrap"),
-            [.. places, .. process, program, .. arguments],
-            "",
-            cancellationToken
-        );
     }
 
     public ValueTask DisposeAsync()

@@ -1,0 +1,26 @@
+using GitOpsOperator.TestKit.Image;
+
+namespace GitOpsOperator.EndToEnd.Tests;
+
+/// <summary>The whole path, from a commit to real members and back to git, by an operator that has only the files of its image.</summary>
+public sealed class ImageTests
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task An_operator_in_the_root_of_its_image_makes_a_cluster_from_a_commit_and_grows_it_after_a_restart()
+    {
+        LongTests.Only();
+        await using var image = new ImageRoot();
+        await image.InitializeAsync();
+        await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token, image: image);
+
+        await run.ResizeAsync(1, Token);
+        await run.KillOperatorAsync();
+        run.StartOperator();
+        await run.ResizeAsync(3, Token);
+
+        Assert.Equal(3, (await run.MembersAsync(Token)).Count);
+        await run.KeptItsPlansAsync(Token);
+    }
+}
