@@ -65,14 +65,15 @@ public sealed record DocumentPolicy
             : Uri.TryCreate(url, UriKind.Absolute, out var server)
                 && (Matches(allowed, server.IdnHost) || Matches(allowed, $"{server.IdnHost}:{server.Port}"));
 
-    internal IEnumerable<Finding> Findings(ClusterDocument document, DocumentKind kind)
+    /// <param name="kind">The name of the document's kind.</param>
+    internal IEnumerable<Finding> Findings(ClusterDocument document, string kind)
     {
-        if (!Matches(Kinds, kind.Name))
+        if (!Matches(Kinds, kind))
         {
             yield return CreateFinding(
                 document,
                 "kind",
-                $"{kind.Name} may not be defined by this repository, only {Allowed(Kinds)}",
+                $"{kind} may not be defined by this repository, only {Allowed(Kinds)}",
                 DocumentRules.KindNotAllowed
             );
         }

@@ -117,7 +117,7 @@ public sealed class DocumentReader
                 .. content
                     .Documents.Select(document => document.Valid)
                     .OfType<ClusterDocument>()
-                    .SelectMany(document => _policy.Findings(document, Kind(document))),
+                    .SelectMany(document => _policy.Findings(document, Kind(document).Name)),
             ],
         };
 

@@ -118,6 +118,14 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     protected override ClusterDocument ReplaceParts(AlertmanagerDesired accepted, RevisionParts parts) =>
         accepted.Document.WithParts(parts);
 
+    /// <inheritdoc/>
+    protected override Finding? FindViolation(
+        DocumentPolicy policy,
+        AlertmanagerDesired recalled,
+        AlertmanagerLive live,
+        ServerStep step
+    ) => ServerPolicy.FindViolation(new(policy, AlertmanagerKind.Instance.Name, recalled.Document), step);
+
     internal static AlertmanagerDocument DocumentOf(ClusterKey cluster, FollowedDocument followed) =>
         new(
             cluster,

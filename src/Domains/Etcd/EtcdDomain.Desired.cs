@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Specs;
@@ -84,6 +86,10 @@ public sealed partial class EtcdDomain
             OperatorNamespace = Services.Namespace,
         };
     }
+
+    /// <inheritdoc/>
+    protected override Finding? FindViolation(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live, EtcdStep step) =>
+        EtcdPolicy.FindViolation(policy, recalled, live, step);
 
     private static string NewIncarnation() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
 }

@@ -145,6 +145,10 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     /// <inheritdoc/>
     protected override ClusterDocument ReplaceParts(PrometheusDesired accepted, RevisionParts parts) => accepted.Document.WithParts(parts);
 
+    /// <inheritdoc/>
+    protected override Finding? FindViolation(DocumentPolicy policy, PrometheusDesired recalled, PrometheusLive live, ServerStep step) =>
+        ServerPolicy.FindViolation(new(policy, recalled.Kind, recalled.Document.Prometheus), step);
+
     internal static PrometheusDocument DocumentOf(ClusterKey cluster, FollowedDocument followed)
     {
         var location = followed.Location;

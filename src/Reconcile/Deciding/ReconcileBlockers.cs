@@ -23,6 +23,13 @@ public static class ReconcileBlockers
     /// <remarks>Let the operator read the repository; the message has the error.</remarks>
     public static readonly BlockerRule DocumentUnread = new("document-unread");
 
+    /// <summary>
+    /// The document in git cannot be used since the operator was started, and the next step would do what <c>allow</c> refuses of the last
+    /// accepted one. What runs stays, and certificates are renewed.
+    /// </summary>
+    /// <remarks>Commit a document that the repository may have, or have the operator's configuration allow the former one.</remarks>
+    public static readonly BlockerRule AcceptedNotAllowed = new("accepted-not-allowed");
+
     /// <summary>The cluster is worse off than when the pull request was reviewed.</summary>
     /// <remarks>It resumes automatically when that is over; or read the comment, and commit another annotation in the document.</remarks>
     public static readonly BlockerRule WorseThanReviewed = new("worse-than-reviewed");

@@ -105,6 +105,11 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <summary>Returns what was last accepted with the parts of a revision in which the cluster's own document is unusable.</summary>
     protected internal virtual TDesired WithParts(TDesired accepted, RevisionParts parts) => accepted;
 
+    /// <summary>
+    /// Returns why the repository's policy forbids a step towards what <see cref="Accepted"/> has returned. Null if the step may run.
+    /// </summary>
+    protected internal virtual Finding? FindViolation(DocumentPolicy policy, TDesired recalled, TLive live, TStep step) => null;
+
     /// <summary>Looks at the cluster; changes nothing. The times of what differs are not known yet.</summary>
     protected internal abstract Task<TLive> ObserveAsync(TDesired desired, CancellationToken cancellationToken);
 

@@ -127,7 +127,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
 
         if (desired != _target?.Desired || _target.Newer != source.Held)
         {
-            SetTarget(new(desired, source.Held));
+            SetTarget(new(desired, source.Held) { Policy = _applied is null ? source.Policy : null });
         }
 
         return true;
@@ -232,7 +232,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
                 pass = await ObserveAndDecideAsync(_target ?? target, cancellationToken);
             }
 
-            pass = AskAdmission(pass);
+            pass = AskAdmission(AskPolicy(pass));
             pass = await ExecuteAsync(pass, cancellationToken);
             UpdateSlot(pass);
         }
@@ -268,6 +268,40 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     private async Task<StepTurns.Turn?> TakeTurnAsync(Pass pass, CancellationToken cancellationToken) =>
         pass.Decision is Decision<TStep>.Act ? await _services.Turns.TakeAsync(cancellationToken) : null;
 
+    /// <summary>Blocks a step that the policy forbids. Only what cannot wait is done then, such as renewing a certificate.</summary>
+    private Pass AskPolicy(Pass pass)
+    {
+        if (FindViolation(pass, pass.Decision) is not { } violation)
+        {
+            return pass;
+        }
+
+        if (
+            _domain.DecideMeanwhile(pass.Target.Desired, pass.Live, mayRun: _ => false) is (Decision<TStep>.Act upkeep, var rule)
+            && FindViolation(pass, upkeep) is null
+        )
+        {
+            var other = pass with { Decision = upkeep };
+            Record(other, rule);
+            return other;
+        }
+
+        var step = ((Decision<TStep>.Act)pass.Decision).Step;
+        return pass with { Decision = NotAllowed(step.Describe(pass.Live).Sentence, violation), Postponed = step };
+    }
+
+    private Finding? FindViolation(Pass pass, Decision<TStep> decision) =>
+        pass.Target.Policy is { } policy && decision is Decision<TStep>.Act(var step)
+            ? _domain.FindViolation(policy, pass.Target.Desired, pass.Live, step)
+            : null;
+
+    private static Decision<TStep>.Blocked NotAllowed(string step, Finding violation) =>
+        new(
+            ReconcileBlockers.AcceptedNotAllowed,
+            $"the next step ({step}) is not allowed for the last accepted document: {violation.Field}: {violation.Message}",
+            "Commit a document that the repository may have, or change the operator's configuration; until then what runs stays as it is"
+        );
+
     /// <summary>Asks whether the step may run now. If not, the pass does something else meanwhile, waits or is blocked.</summary>
     private Pass AskAdmission(Pass pass)
     {
@@ -286,7 +320,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         var meanwhile = step.Describe(pass.Live).IsDisruptive
             ? _domain.DecideMeanwhile(pass.Target.Desired, pass.Live, other => _services.Admission.Ask(Request(pass.Live, other)) is null)
             : null;
-        if (meanwhile is not ({ } decision, var rule))
+        if (meanwhile is not ({ } decision, var rule) || FindViolation(pass, decision) is not null)
         {
             return pass with { Decision = WaitFor(denied, beside: null), Postponed = step };
         }
@@ -611,13 +645,16 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         public TDesired Desired => desired;
 
         public Blocker? Newer => newer;
+
+        /// <summary>Judges each step for a document that was recalled from the cluster. Null for one that was read from git.</summary>
+        public DocumentPolicy? Policy { get; init; }
     }
 
     /// <summary>One pass, as far as it has come.</summary>
     /// <param name="ObservedAt">Monotonic time just before the cluster was observed.</param>
     private sealed record Pass(Target Target, long ObservedAt, TLive Live, Decision<TStep> Decision)
     {
-        /// <summary>The step that admission does not let run now. Null if there is none.</summary>
+        /// <summary>The step that admission or the policy does not let run now. Null if there is none.</summary>
         public TStep? Postponed { get; init; }
 
         public bool IsPostponed => Postponed is not null;

@@ -1,11 +1,8 @@
-using System.Text;
-using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit;
 using k8s;
 using k8s.Models;
+using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
@@ -101,63 +98,11 @@ public sealed class TenantSecretTests
         );
     }
 
-    /// <summary>Writes down the document as the operator does once pods have loaded it. No pod runs here.</summary>
-    private static async Task ConfirmAsync(TenantWorld world)
-    {
-        var token = TestContext.Current.CancellationToken;
-        var published = await world.Client.CoreV1.ReadNamespacedSecretAsync("prometheus-main", TeamA, cancellationToken: token);
-        var state = new DocumentReader(Modules.AllKinds).Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(Prometheus("37s")))]);
-        var read = Assert.IsType<PrometheusDocument>(Assert.Single(state.Documents));
-        var document = FollowedDocument.Create("Prometheus", read, read.Prometheus.Spec, new string('c', 40));
-        var confirmed = new V1Secret
-        {
-            Metadata = new()
-            {
-                Name = "prometheus-main-confirmed",
-                NamespaceProperty = TeamA,
-                Labels = published.Metadata.Labels,
-            },
-            Data = new Dictionary<string, byte[]> { [FollowedDocument.Entry] = document.Write() },
-        };
-        await world.ApplyAsync(KubernetesJson.Serialize(confirmed.Initialize()));
-    }
-
-    private static string PlainMonitor(string name, string team) =>
-        Monitor(name, team).Replace(", bearerTokenSecret: {name: scraping, key: token}", "", StringComparison.Ordinal);
-
-    private static Task ReadableAsync(TenantWorld world, string text) =>
-        OperatorWorld.UntilAsync(
-            async () => (await world.ReadAsTeamAAsync()).Contains(text, StringComparison.Ordinal),
-            () => $"the configuration has {text}: {world.Report(TeamA, "main", "prometheus")} {string.Join('\n', world.Findings(TeamA))}"
-        );
-
-    private static string Prometheus(string interval) =>
-        $$"""
-            apiVersion: monitoring.coreos.com/v1
-            kind: Prometheus
-            metadata: {name: main, namespace: {{TeamA}}}
-            spec:
-              version: v{{Binaries.Prometheus(Binaries.Newest)}}
-              scrapeInterval: {{interval}}
-              serviceMonitorSelector: {}
-              serviceMonitorNamespaceSelector: {}
-            """;
-
     private static string Secret(string team, string password) =>
         $$"""
             apiVersion: v1
             kind: Secret
             metadata: {name: scraping, namespace: {{team}}}
             stringData: {token: {{password}}}
-            """;
-
-    private static string Monitor(string name, string team) =>
-        $$"""
-            apiVersion: monitoring.coreos.com/v1
-            kind: ServiceMonitor
-            metadata: {name: {{name}}, namespace: {{team}}}
-            spec:
-              selector: {}
-              endpoints: [{port: web, bearerTokenSecret: {name: scraping, key: token} }]
             """;
 }

@@ -37,6 +37,40 @@ public sealed class TenantTests
         await world.TeamBIsServedAsync();
     }
 
+    [Fact]
+    public async Task Naming_a_cluster_of_a_kind_that_a_team_may_not_have_does_not_make_it_that_teams()
+    {
+        await using var world = await StartAsync(allow =>
+        {
+            allow.Namespaces = [TeamA, TeamB];
+            allow.Kinds = ["EtcdCluster"];
+        });
+
+        world.Commit(TeamA, ("ledger.yaml", ToyCluster("ledger", TeamB)), ("fine.yaml", Cluster("fine", TeamA)));
+        await world.BeginsAsync(TeamA, "fine");
+
+        await world.TeamBIsServedAsync();
+        Assert.Contains(world.Findings(TeamA), finding => finding.Rule == "kind-not-allowed");
+    }
+
+    /// <summary>No network enforces policies here, so the test reads whom the policy lets in.</summary>
+    [Fact]
+    public async Task No_label_lets_a_pod_of_another_team_reach_a_cluster_that_names_its_clients()
+    {
+        await using var world = await StartAsync();
+
+        world.Commit(
+            TeamB,
+            ("closed.yaml", Cluster("closed", TeamB, "networkPolicy: {clients: [{podSelector: {matchLabels: {app: shop}}}]}"))
+        );
+        await world.BeginsAsync(TeamB, "closed");
+
+        var policy = await world.Client.NetworkingV1.ReadNamespacedNetworkPolicyAsync("closed-members", TeamB, cancellationToken: Token);
+        var clients = Assert.Single(policy.Spec.Ingress, rule => rule.Ports.Any(port => port.Port.Value == "2379"));
+        var fromOutside = Assert.Single(clients.FromProperty, peer => peer.NamespaceSelector is not null);
+        Assert.Equal(TenantWorld.Operator, fromOutside.NamespaceSelector.MatchLabels["kubernetes.io/metadata.name"]);
+    }
+
     /// <summary>
     /// Whoever may push a branch, or has a fork, learns nothing of the network by it. A merge has the server called, as the document asks.
     /// </summary>

@@ -1,8 +1,11 @@
+using GitOpsOperator.Domains.Alertmanager;
+using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Operator.Tests.Toy;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
@@ -24,7 +27,7 @@ internal sealed partial class TenantWorld : IAsyncDisposable
     public const string TeamA = "team-a";
     public const string TeamB = "team-b";
 
-    private const string Operator = "gitops-operator-system";
+    public const string Operator = "gitops-operator-system";
 
     private readonly OperatorWorld _world;
     private readonly Dictionary<string, TestRepository> _repositories = new() { [TeamA] = new(), [TeamB] = new() };
@@ -57,11 +60,13 @@ internal sealed partial class TenantWorld : IAsyncDisposable
     /// <param name="limits">For both teams together.</param>
     /// <param name="prepare">Runs before the operator starts.</param>
     /// <param name="withPrometheus">Whether the operator manages Prometheus, with the monitors that the cluster has.</param>
+    /// <param name="withAlertmanager">Whether the operator manages Alertmanagers. No team's account has the rights for that yet.</param>
     public static async Task<TenantWorld> StartAsync(
         Action<AllowConfiguration>? allow = null,
         LimitsConfiguration? limits = null,
         Action<TenantWorld>? prepare = null,
-        bool withPrometheus = false
+        bool withPrometheus = false,
+        bool withAlertmanager = false
     )
     {
         var promtool = withPrometheus ? Promtool.Versions : null;
@@ -76,6 +81,11 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         await world.ApplyAsync("-k", Checkout.File("deploy"));
         var objects = world._repositories.Keys.Select(team => Account.Replace("TEAM", team, StringComparison.Ordinal));
         await world.ApplyAsync(string.Join("\n---\n", withPrometheus ? objects.Concat(ObjectsForPrometheus()) : objects));
+        if (withAlertmanager)
+        {
+            await world.ApplyAsync("-f", Checkout.File("deploy", "alertmanager", "rbac.yaml"));
+        }
+
         prepare?.Invoke(world);
         var kubeconfig = await world._world.KubeconfigOfAsync(Operator, "gitops-operator");
         world._start = () =>
@@ -88,14 +98,17 @@ internal sealed partial class TenantWorld : IAsyncDisposable
                     configuration.Repositories = [.. world._repositories.Keys.Select(world.Configure)];
                     allow?.Invoke(configuration.Repositories[0].Allow);
                     configuration.Limits = limits ?? new();
+                    configuration.PodNamespace = Operator;
                     configuration.Timing.Resync = configuration.Timing.StatusWindow = TimeSpan.FromSeconds(1);
                     configuration.Http.Viewers = [new() { TokenFile = world._world.Write("viewer", ViewerOfA), Repositories = [TeamA] }];
+                    var options = configuration.Modules.Select(module => module.Options?.Values).ToList();
+                    options.OfType<EtcdManagement>().Single().NetworkPolicies = true;
+                    var alertmanager = options.OfType<AlertmanagerOptions>().Single();
+                    alertmanager.Enabled = withAlertmanager;
+                    alertmanager.Amtool = Path.Combine(Binaries.Folder, "alertmanager");
                     if (promtool is not null)
                     {
-                        var prometheus = configuration
-                            .Modules.Select(module => module.Options?.Values)
-                            .OfType<PrometheusOptions>()
-                            .Single();
+                        var prometheus = options.OfType<PrometheusOptions>().Single();
                         prometheus.Enabled = prometheus.ObjectsFromCluster = true;
                         prometheus.Promtool = promtool;
                     }
@@ -142,6 +155,25 @@ internal sealed partial class TenantWorld : IAsyncDisposable
 
     /// <summary>Creates objects as the administrator.</summary>
     public Task ApplyAsync(string yaml) => ApplyAsync("-f", _world.Write("objects.yaml", yaml));
+
+    /// <summary>Waits until one of the first team's clusters is blocked or refused for a reason, and returns why.</summary>
+    /// <param name="words">The id of the rule, or a part of the reason.</param>
+    public async Task<Blocker> BlockedAsync(string name, string domain, string words)
+    {
+        Blocker? blocker = null;
+        await OperatorWorld.UntilAsync(
+            () =>
+            {
+                blocker = Report(TeamA, name, domain)?.Blocker;
+                return Task.FromResult($"{blocker?.Rule} {blocker?.Reason}".Contains(words, StringComparison.Ordinal));
+            },
+            () => $"{name} says {words}: {Report(TeamA, name, domain)} {string.Join('\n', Findings(TeamA))}"
+        );
+        return blocker!;
+    }
+
+    /// <summary>Writes a file on the operator's machine, and returns its path.</summary>
+    public string Write(string name, string content) => _world.Write(name, content);
 
     public IEnumerable<Finding> Findings(string team) => OperatorWorld.State(_host).Repositories[team].Report.Findings;
 

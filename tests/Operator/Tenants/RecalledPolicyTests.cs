@@ -1,0 +1,106 @@
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Tests.Running;
+using k8s;
+using k8s.Models;
+using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
+using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
+
+namespace GitOpsOperator.Operator.Tests.Tenants;
+
+/// <summary>
+/// The operator is restarted with a narrower <c>allow</c>. The documents in git are refused then, and those that it recalls from the
+/// cluster are the same ones.
+/// </summary>
+[Trait("starts", "processes")]
+public sealed class RecalledPolicyTests
+{
+    private const string NotAllowed = "accepted-not-allowed";
+
+    private Action<AllowConfiguration> _allow = _ => { };
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task No_member_is_started_with_an_image_that_is_refused_now_and_the_rest_is_repaired()
+    {
+        await using var world = await StartAsync(allow => _allow(allow));
+        await world.BeginsAsync(TeamA, "orders");
+
+        _allow = allow => allow.Images = ["registry.example.com"];
+        await world.RestartAsync(async () =>
+        {
+            await world.Client.AppsV1.DeleteNamespacedStatefulSetAsync("orders-0", TeamA, cancellationToken: Token);
+            await world.Client.CoreV1.DeleteNamespacedServiceAsync("orders-client", TeamA, cancellationToken: Token);
+        });
+
+        var why = await world.BlockedAsync("orders", "etcd", NotAllowed);
+        Assert.Contains("only images of registry.example.com", why.Reason, StringComparison.Ordinal);
+        Assert.Empty(await ListSetsAsync(world));
+        Assert.NotNull(await FindServiceAsync(world, "orders-client"));
+
+        world.Commit(TeamA, ("orders.yaml", Cluster("orders", TeamA, "image: {repository: registry.example.com/etcd}")));
+        await world.BeginsAsync(TeamA, "orders");
+        var image = Assert.Single(await ListSetsAsync(world)).Spec.Template.Spec.Containers[0].Image;
+        Assert.StartsWith("registry.example.com/", image, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_Service_that_is_refused_now_is_not_opened_again_and_members_are_still_repaired()
+    {
+        await using var world = await StartAsync(allow => _allow(allow));
+        world.Commit(TeamA, ("open.yaml", Cluster("open", TeamA, "clientService: {type: NodePort}")));
+        await world.BeginsAsync(TeamA, "open");
+
+        _allow = allow => allow.OpenServices = [];
+        await world.RestartAsync(() => world.Client.AppsV1.DeleteNamespacedStatefulSetAsync("open-0", TeamA, cancellationToken: Token));
+        await world.BeginsAsync(TeamA, "open");
+        await world.Client.CoreV1.DeleteNamespacedServiceAsync("open-client", TeamA, cancellationToken: Token);
+
+        Assert.Contains("NodePort", (await world.BlockedAsync("open", "etcd", NotAllowed)).Reason, StringComparison.Ordinal);
+        Assert.Null(await FindServiceAsync(world, "open-client"));
+    }
+
+    [Fact]
+    public async Task Nothing_is_made_for_a_cluster_of_a_kind_that_is_refused_now()
+    {
+        await using var world = await StartAsync(allow => _allow(allow));
+        await world.BeginsAsync(TeamA, "orders");
+
+        _allow = allow => allow.Kinds = ["ToyCluster"];
+        await world.RestartAsync(() => world.Client.CoreV1.DeleteNamespacedServiceAsync("orders-client", TeamA, cancellationToken: Token));
+
+        Assert.Contains("EtcdCluster may not", (await world.BlockedAsync("orders", "etcd", NotAllowed)).Reason, StringComparison.Ordinal);
+        Assert.Null(await FindServiceAsync(world, "orders-client"));
+        await world.TeamBIsServedAsync();
+    }
+
+    [Fact]
+    public async Task A_Prometheus_with_an_image_that_is_refused_now_gets_new_monitors_and_no_new_pods()
+    {
+        await using var world = await StartAsync(allow => _allow(allow), withPrometheus: true);
+        world.Commit(TeamA, ("main.yaml", Prometheus("37s")));
+        await OperatorWorld.UntilAsync(async () => (await ListSetsAsync(world)).Any(IsPrometheus), "the Prometheus has its StatefulSet");
+
+        _allow = allow => allow.Images = ["gcr.io"];
+        await world.RestartAsync(async () =>
+        {
+            await ConfirmAsync(world);
+            await world.ApplyAsync(PlainMonitor("own", TeamA));
+            await world.Client.AppsV1.DeleteNamespacedStatefulSetAsync("prometheus-main", TeamA, cancellationToken: Token);
+        });
+
+        await ReadableAsync(world, $"serviceMonitor/{TeamA}/own");
+        Assert.Contains("spec.image", (await world.BlockedAsync("main", "prometheus", NotAllowed)).Reason, StringComparison.Ordinal);
+        Assert.DoesNotContain(await ListSetsAsync(world), IsPrometheus);
+
+        static bool IsPrometheus(V1StatefulSet set) => set.Name() == "prometheus-main";
+    }
+
+    private static async Task<IList<V1StatefulSet>> ListSetsAsync(TenantWorld world) =>
+        (await world.Client.AppsV1.ListNamespacedStatefulSetAsync(TeamA, cancellationToken: Token)).Items;
+
+    private static async Task<V1Service?> FindServiceAsync(TenantWorld world, string name) =>
+        (await world.Client.CoreV1.ListNamespacedServiceAsync(TeamA, cancellationToken: Token)).Items.FirstOrDefault(service =>
+            service.Name() == name
+        );
+}
