@@ -74,7 +74,8 @@ internal static partial class DeploymentTemplate
         return ToolImage()
             .Replace(
                 text,
-                "${before}{{ $$.Values.toolRegistry }}/${image}" + "{{ with get (default dict $$.Values.toolDigests) \"${name}\" }}@{{ . }}{{ end }}"
+                "${before}{{ $$.Values.toolRegistry }}/${image}"
+                    + "{{ with get (default dict $$.Values.toolDigests) \"${name}\" }}@{{ . }}{{ end }}"
             );
 
         string InitContainers() =>
