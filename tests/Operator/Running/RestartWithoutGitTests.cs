@@ -110,6 +110,11 @@ public sealed class RestartWithoutGitTests
         await UntilAsync(Summary, text => text.Contains(Banner, StringComparison.Ordinal));
         Assert.Matches(@"(?s)refs/heads/master.*\| \[etcd/orders\]", world.StatusFile(Summary));
         Assert.Equal(before, world.StatusFile(Orders));
+        using (var remote = new LibGit2Sharp.Repository(world.RepositoryUrl))
+        {
+            var message = remote.Branches["gitops-status/default"].Tip.Message;
+            Assert.Contains($"\nSource-Commit: {world.Head}\n", message, StringComparison.Ordinal);
+        }
 
         await world.StopOperatorAsync(host);
         await world.StartOperatorAsync("third", writeBack: true);

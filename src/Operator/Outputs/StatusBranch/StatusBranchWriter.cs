@@ -118,6 +118,8 @@ internal sealed partial class StatusBranchWriter
 
         if (repository.Applied is not { } revision)
         {
+            // The next write reads the branch again: it may be deleted or replaced until then.
+            _firstSeen = null;
             await WriteBannerAsync(repository.Report.Error!, cancellationToken);
             return;
         }

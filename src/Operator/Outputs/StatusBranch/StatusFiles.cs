@@ -100,7 +100,7 @@ public static class StatusFiles
 
     /// <summary>The file for people: every cluster's row, and what is to be said of the repository.</summary>
     /// <param name="leftOut">The parts that clusters go on without, each with its cluster and its fault.</param>
-    public static string Summary(IReadOnlyCollection<string> rows, RepositoryReport repository, IEnumerable<string> leftOut)
+    public static string Summary(IReadOnlyCollection<string> rows, RepositoryReport repository, IReadOnlyCollection<string> leftOut)
     {
         var text = new StringBuilder(
             "# Status\n\nWritten by GitOps Operator; nothing is read back from here but uid, nextMember, revision, phase, times and "
@@ -127,6 +127,11 @@ public static class StatusFiles
         }
 
         List<string> findings = [.. repository.Findings.Select(finding => finding.ToString()), .. leftOut.Take(MaxLeftOut)];
+        if (leftOut.Count > MaxLeftOut)
+        {
+            findings.Add($"and {leftOut.Count - MaxLeftOut} more, in the files of their clusters");
+        }
+
         if (findings.Count > 0)
         {
             text.Append("\n## Findings\n\n");

@@ -77,7 +77,7 @@ internal sealed class StatusTree(string repository, KnownClusters known, Func<Cl
         files[StatusFiles.SummaryPath] = StatusFiles.Summary(
             [.. clusters.Select(cluster => cluster.StatusRow)],
             report,
-            clusters.SelectMany(cluster => cluster.Report.LeftOut.Select(fault => $"{cluster.Report.Cluster}: {fault}"))
+            [.. clusters.SelectMany(cluster => cluster.Report.LeftOut.Select(fault => $"{cluster.Report.Cluster}: {fault}"))]
         );
         files["drift/README.md"] = DriftFiles.Summary([.. clusters.Select(cluster => cluster.DriftRow).OfType<string>()]);
         return files.ToImmutable();

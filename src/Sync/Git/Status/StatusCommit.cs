@@ -10,7 +10,10 @@ public sealed record StatusCommit
     /// <summary>Content by path, with forward slashes.</summary>
     public required ImmutableSortedDictionary<string, string> Files { get; init; }
 
-    /// <summary>The revision of the watched branch that the status is about. Null while none can be read.</summary>
+    /// <summary>
+    /// The revision of the watched branch that the status is about. Null while none can be read: then the commit repeats the revision of
+    /// its parent, and does not claim the branch for <see cref="KubernetesCluster"/>.
+    /// </summary>
     public required string? SourceCommit { get; init; }
 
     /// <summary>When it was written: the same for each attempt, so that all of them make the same commit.</summary>

@@ -13,6 +13,7 @@ internal static class StatusCommitBuilder
     /// <summary>Holds <see cref="StatusCommit.KubernetesCluster"/>.</summary>
     private const string ClusterFile = "kubernetes-cluster";
 
+    private const string SourceTrailer = "Source-Commit: ";
     private const int MaxSubjectLength = 120;
 
     /// <param name="ofTip">What the tip was built from: only what differs from it is written. Null where that is not known.</param>
@@ -26,7 +27,14 @@ internal static class StatusCommitBuilder
         }
 
         var who = new Signature(author.Name, author.Email, Time(tip, status));
-        return repository.ObjectDatabase.CreateCommit(who, who, Message(status), tree, tip is null ? [] : [tip], prettifyMessage: false);
+        return repository.ObjectDatabase.CreateCommit(
+            who,
+            who,
+            Message(status, tip),
+            tree,
+            tip is null ? [] : [tip],
+            prettifyMessage: false
+        );
     }
 
     /// <summary>Returns a commit as git stores it, which is what a signature is made of.</summary>
@@ -65,7 +73,7 @@ internal static class StatusCommitBuilder
             Add(path, content);
         }
 
-        if (status.KubernetesCluster is { } cluster)
+        if (status is { KubernetesCluster: { } cluster, SourceCommit: not null })
         {
             Add(ClusterFile, $"{cluster}\n");
         }
@@ -84,7 +92,14 @@ internal static class StatusCommitBuilder
         return parent > written ? parent : written;
     }
 
-    private static string Message(StatusCommit status)
+    private static string? ReadSourceCommit(Commit? tip) =>
+        tip
+            ?.Message.Split('\n')
+            .Where(line => line.StartsWith(SourceTrailer, StringComparison.Ordinal))
+            .Select(line => line[SourceTrailer.Length..])
+            .LastOrDefault(line => RefSelector.IsCommit(line));
+
+    private static string Message(StatusCommit status, Commit? tip)
     {
         var subject = Redaction.Printable(status.Subject);
         var message = new StringBuilder(subject.Length <= MaxSubjectLength ? subject : subject[..MaxSubjectLength] + "…").Append("\n\n");
@@ -93,9 +108,9 @@ internal static class StatusCommitBuilder
             message.Append(status.Body.ReplaceLineEndings("\n").Trim('\n')).Append("\n\n");
         }
 
-        if (status.SourceCommit is { } source)
+        if ((status.SourceCommit ?? ReadSourceCommit(tip)) is { } source)
         {
-            message.Append("Source-Commit: ").Append(source).Append('\n');
+            message.Append(SourceTrailer).Append(source).Append('\n');
         }
 
         return message.Append("Report-Digest: ").Append(status.ReportDigest).Append('\n').ToString();

@@ -95,6 +95,18 @@ public sealed class StatusTreeTests
     }
 
     [Fact]
+    public void The_summary_counts_the_parts_that_it_does_not_list()
+    {
+        Written(Prometheus);
+        var report = _state.Clusters.Find(Repository, Prometheus)!;
+        _state.Clusters.Report(Repository, report with { LeftOut = [.. Enumerable.Range(0, 1005).Select(index => $"part {index}")] });
+        _tree.Update([Prometheus], FirstSeen.In([]));
+
+        Assert.Contains("| 1005 parts refused or left out |\n", Summary(), StringComparison.Ordinal);
+        Assert.EndsWith("- and 5 more, in the files of their clusters\n", Summary(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_banner_replaces_the_one_before()
     {
         Written(Etcd);
