@@ -57,7 +57,8 @@ internal sealed class ClusterOwners(
     public bool IsMadeElsewhere(ClusterKey cluster, string repository, string url) =>
         made.TryGetValue(cluster, out var origin) && (origin.Repository != url || scopes.Find(origin)?.Name != repository);
 
-    private static string BelongsTo(ClusterKey cluster, string owner) =>
+    /// <summary>Says who owns a cluster, and how it is handed over.</summary>
+    public static string BelongsTo(ClusterKey cluster, string owner) =>
         $"{cluster} belongs to the repository '{owner}'; to hand it over, remove its document there, and this one is taken as soon as "
         + $"'{owner}' has been read without it";
 }

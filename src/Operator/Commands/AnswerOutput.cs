@@ -15,7 +15,9 @@ internal static class AnswerOutput
                 ("clusters", new JsonArray([.. all.Answers.Select(answer => JsonNode.Parse(answer.Json))])),
                 ("commits", ResultJson.Texts(all.Commits)),
                 ("notCompared", ResultJson.Texts(all.Unknown)),
-                ("notChecked", ResultJson.Texts(all.NotChecked))
+                ("notChecked", ResultJson.Texts(all.NotChecked)),
+                ("waiting", ResultJson.Texts(all.Waiting)),
+                ("leftOut", ResultJson.Texts(all.LeftOut))
             ),
             "json-list" => $"[{string.Join(",\n", all.Answers.Select(answer => answer.Json))}]",
             "markdown" => WithCaveat(string.Join(separator, all.Answers.Select(answer => answer.Markdown)), all),
@@ -23,6 +25,14 @@ internal static class AnswerOutput
         };
 
     /// <summary>Standard output may be all that somebody reads, such as in a comment that a CI job posts.</summary>
-    private static string WithCaveat(string text, ClusterAnswers all) =>
-        text.Length > 0 && all.Caveat is { } caveat ? $"{text.TrimEnd('\n')}\n\n{caveat}" : text;
+    private static string WithCaveat(string text, ClusterAnswers all)
+    {
+        if (all is { NotChecked.IsEmpty: true, Caveat: null })
+        {
+            return text;
+        }
+
+        string?[] paragraphs = [text.TrimEnd('\n'), .. all.NotChecked, all.Caveat];
+        return string.Join("\n\n", paragraphs.Where(paragraph => !string.IsNullOrEmpty(paragraph)));
+    }
 }

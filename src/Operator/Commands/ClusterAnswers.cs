@@ -37,6 +37,7 @@ internal sealed record ClusterAnswers(IReadOnlyCollection<CommandAnswer> Answers
                 (errors, "error", "in the documents"),
                 (isAnyCalm ? Answers.Count(answer => answer.NeedsCommit) : 0, "cluster", "in need of another commit"),
                 (LeftOut.Length, "document", "refused or left out"),
+                (Waiting.Length, "item", "not as git says yet"),
                 (Unknown.Length, "item", "not looked at"),
             ];
             var said = faults

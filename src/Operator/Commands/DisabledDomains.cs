@@ -21,8 +21,8 @@ internal static class DisabledDomains
             FindingSeverity.Warning,
             document.Location,
             "",
-            $"{module.Options?.Section}.enabled is false or missing in the configuration: the operator leaves this document alone, "
-                + "unless a component of its installation enables the domain",
+            $"{module.Options?.Section}.enabled is false or missing in the configuration: the operator leaves this document alone. "
+                + "If it is missing, a component of the installation may enable the domain",
             Rule.Id,
             document.Key
         );

@@ -1,94 +1,70 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>
-/// What the operator would have against a commit of a working folder before any cluster follows it: a cluster that belongs to another
-/// repository, and more changes than one commit may have.
-/// </summary>
+/// <summary>What the operator would certainly have against a commit of a working folder, and which of its checks are left open.</summary>
 /// <param name="scopes">Of all repositories that are followed.</param>
-/// <param name="domains">The live clusters, by the name of their domain.</param>
-internal sealed class FolderAdmission(RepositoryScopes scopes, BulkChangeLimit limit, IReadOnlyDictionary<string, IClusterDomain> domains)
+/// <param name="running">The origins of the live clusters.</param>
+internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictionary<ClusterKey, ClusterOrigin> running)
 {
-    private readonly Dictionary<ClusterKey, ClusterOrigin> _running = domains
-        .Values.SelectMany(domain => domain.ManagedClusters)
-        .ToDictionary();
-
-    /// <summary>Returns an error for each document whose cluster belongs to another repository.</summary>
-    /// <param name="known">What the running operator says of clusters. Any repository may have one that it calls orphaned.</param>
+    /// <summary>Returns an error for each document whose cluster another repository still defines.</summary>
+    /// <param name="known">What the running operator says of clusters. Empty if it does not answer.</param>
     public ImmutableArray<Finding> FindOfOthers(FolderDocuments folder, IEnumerable<WrittenReport> known)
     {
-        var orphans = known.Where(cluster => cluster.Phase == nameof(ClusterPhase.Orphaned)).Select(cluster => cluster.Cluster).ToHashSet();
-        var owners = new ClusterOwners(
-            scopes,
-            ImmutableDictionary<ClusterKey, string>.Empty,
-            _running.Where(cluster => !orphans.Contains(cluster.Key.ToString())).ToDictionary(),
-            new()
-        );
+        if (folder.Place is not { IsGuessed: false } place)
+        {
+            return [];
+        }
+
+        var defined = known.Where(IsDefined).Select(cluster => (cluster.Cluster, cluster.Repository)).ToHashSet();
         return
         [
             .. from entry in folder.Documents
-            let repository = FindRepository(folder, entry.Document)
-            let why = repository is null ? null : owners.WhyNot(entry.Cluster, repository.Name)
-            where why is not null
-            select RepositoryRules.OfAnother(entry.Document, why),
+            let owner = FindOwner(entry.Cluster)
+            where owner is not null && defined.Contains((entry.Cluster.ToString(), owner))
+            // The same commit may remove the document of an owner that follows this repository, too.
+            where !place.Repositories.Any(repository => repository.Name == owner)
+            select RepositoryRules.OfAnother(entry.Document, ClusterOwners.BelongsTo(entry.Cluster, owner)),
         ];
     }
 
-    /// <summary>Returns an error for each entry of the configuration that would hold the commit back as a bulk change.</summary>
-    /// <param name="path">Of the folder, for the error to name.</param>
-    public IEnumerable<Finding> FindTooMany(FolderDocuments folder, string path) =>
-        from repository in folder.Place?.Repositories ?? []
-        let refusal = CheckLimit(folder, repository, IsChange)
-        where refusal is not null
-        select new Finding(FindingSeverity.Error, new(path, 1, 1), "", $"{refusal}", BulkChangeLimit.Rule.Id);
-
-    /// <summary>Returns what could not be checked and may matter, with the reason. Null if there is nothing.</summary>
-    public string? WhyNotChecked(FolderDocuments folder, string path)
+    /// <summary>Returns the checks of the operator that may matter and were not made, each with the reason.</summary>
+    /// <param name="limit">Clusters that one commit may change; 0: any number.</param>
+    public IEnumerable<string> ListNotChecked(FolderDocuments folder, int limit)
     {
-        if (folder.Place is not { } place)
+        if (limit > 0 && (folder.Documents.Length > limit || !folder.Gone.IsEmpty))
         {
-            return folder.Documents.Any(entry => _running.ContainsKey(entry.Cluster))
-                ? $"{path} is in no clone of a repository that is known to be followed. Not checked: the limit for bulk changes, "
-                    + "documents that are missing, and whether a cluster belongs to another repository"
-                : null;
+            yield return $"Not checked: the limit for bulk changes ({limit} at once). plan --revision checks it.";
         }
 
-        return place.Repositories.Any(repository => CheckLimit(folder, repository, MayBeChange) != CheckLimit(folder, repository, IsChange))
-            ? "Not counted for the limit for bulk changes: clusters of which only rules, monitors or receivers change. "
-                + "plan --revision counts them"
-            : null;
+        var doubtful = folder.Documents.Where(entry => running.ContainsKey(entry.Cluster) && !IsOwn(folder.Place, entry)).ToList();
+        if (doubtful.Count == 0)
+        {
+            yield break;
+        }
+
+        var why = folder.Place switch
+        {
+            null => "The folder is in no clone of a repository that is known to be followed, so missing documents are not found either",
+            { IsGuessed: true } => "The folder's repository was not recognised by its URL, only guessed from the clusters that it defines",
+            _ => "The origin is another repository or entry of the configuration, which has to give it up first",
+        };
+        yield return $"Not checked: whether this repository may have {string.Join(", ", doubtful.Select(entry => entry.Cluster))}. {why}.";
     }
 
-    private BulkRefusal? CheckLimit(FolderDocuments folder, RepositoryConfiguration repository, Predicate<ClusterDocument> isChange)
-    {
-        var own = folder
-            .Documents.Select(entry => entry.Document)
-            .Where(document => FindRepository(folder, document) == repository)
-            .ToList();
+    private static bool IsDefined(WrittenReport cluster) =>
+        cluster.Phase != nameof(ClusterPhase.Orphaned) && cluster.Blocked?.Rule != ReconcileBlockers.DocumentUnread.Id;
 
-        // Waves see to it that not all follow a slip.
-        var changed = repository.InWaves.IsEmpty ? own.FindAll(document => !document.IsSwitchedOff && isChange(document)) : [];
-        var gone = folder.Gone.Where(cluster =>
-            _running.TryGetValue(cluster, out var origin) && scopes.Find(origin, cluster)?.Name == repository.Name
-        );
-        return limit.Check(changed, [.. gone], [.. own.SelectMany(document => document.Approvals)]);
-    }
+    private bool IsOwn(FolderPlace? place, SourcedDocument entry) =>
+        place is { IsGuessed: false } && place.FindRepository(entry.Document.Location.Path)?.Name == FindOwner(entry.Cluster);
 
-    /// <summary>A live cluster tells what its own document said, and not what its parts did.</summary>
-    private bool MayBeChange(ClusterDocument document) =>
-        IsChange(document) || (_running.ContainsKey(document.Key) && document.PartFiles.Any());
-
-    private bool IsChange(ClusterDocument document) => domains[document.Key.Domain].IsChange(document);
-
-    private static RepositoryConfiguration? FindRepository(FolderDocuments folder, ClusterDocument document) =>
-        folder.Place?.FindRepository(document.Location.Path);
+    private string? FindOwner(ClusterKey cluster) =>
+        running.TryGetValue(cluster, out var origin) ? scopes.Find(origin, cluster)?.Name : null;
 }

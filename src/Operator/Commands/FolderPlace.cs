@@ -20,6 +20,9 @@ internal sealed class FolderPlace
     /// <summary>The entries of the configuration that follow the repository.</summary>
     public ImmutableArray<RepositoryConfiguration> Repositories => _repositories;
 
+    /// <summary>Whether the repository was not recognised by its URL, but taken from a running cluster of the folder.</summary>
+    public bool IsGuessed { get; private init; }
+
     /// <summary>What operators read of the repository, for messages.</summary>
     public string Followed => string.Join(" and ", _repositories.Select(repository => $"{repository.Path}/").Distinct());
 
@@ -44,7 +47,8 @@ internal sealed class FolderPlace
             .FirstOrDefault(pair => $"/{pair.cluster.Path}".EndsWith($"/{pair.Path}", StringComparison.Ordinal));
         var copy = WorkingCopy.Find(folder);
         var repositories = configured.Where(repository => copy?.IsOf(repository.Url) == true).ToImmutableArray();
-        if (repositories.IsEmpty && common.cluster is { } cluster)
+        var isGuessed = repositories.IsEmpty;
+        if (isGuessed && common.cluster is { } cluster)
         {
             repositories = [.. configured.Where(repository => cluster.Repository is null || repository.Name == cluster.Repository)];
         }
@@ -55,7 +59,7 @@ internal sealed class FolderPlace
         }
 
         var path = copy?.PathOf(folder) ?? common.cluster!.Path![..^common.Path.Length].TrimEnd('/');
-        return new(path, File.Exists(folder), repositories);
+        return new(path, File.Exists(folder), repositories) { IsGuessed = isGuessed };
     }
 
     /// <summary>Returns whether an operator reads a file of the folder.</summary>

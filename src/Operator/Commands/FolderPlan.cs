@@ -26,7 +26,7 @@ internal static class FolderPlan
         var answers = new List<CommandAnswer>();
         var findings = new List<Finding>();
         var unknown = new List<string>();
-        var notChecked = new List<string?>();
+        var notChecked = new List<string>();
         var isEmpty = true;
         var operators = await options.FindAsync(parsed, FolderDocuments.ClustersIn(read, modules), cancellationToken);
         foreach (var (running, clusters) in operators)
@@ -57,14 +57,14 @@ internal static class FolderPlan
             configuration.Repositories = [];
             using var loggers = OperatorLogging.ForReading();
             await using var look = await LiveLook.BeginAsync(configuration, loggers, cancellationToken);
-            var admission = new FolderAdmission(scopes, new(configuration.Limits.ClustersChangedAtOnce), look.Domains);
+            var admission = new FolderAdmission(scopes, look.Domains.Values.SelectMany(domain => domain.ManagedClusters).ToDictionary());
             var ofOthers = admission.FindOfOthers(folder, known);
             folder = folder with
             {
                 Documents = folder.Documents.RemoveAll(document => ofOthers.Any(error => error.Subject == document.Cluster)),
             };
-            findings.AddRange([.. ofOthers, .. admission.FindTooMany(folder, path)]);
-            notChecked.Add(admission.WhyNotChecked(folder, path));
+            findings.AddRange(ofOthers);
+            notChecked.AddRange(admission.ListNotChecked(folder, configuration.Limits.ClustersChangedAtOnce));
             var (plans, unplanned) = await new LivePlans(look, loss).PlanAsync(
                 folder.Documents,
                 ImmutableDictionary<ClusterKey, ClusterReport>.Empty,
@@ -79,7 +79,7 @@ internal static class FolderPlan
             unknown.Add($"{path} has no document that defines a cluster, so that nothing was planned");
         }
 
-        return new(answers, [.. findings.Distinct()]) { Unknown = [.. unknown], NotChecked = [.. notChecked.OfType<string>().Distinct()] };
+        return new(answers, [.. findings.Distinct()]) { Unknown = [.. unknown], NotChecked = [.. notChecked.Distinct()] };
     }
 
     private static CommandAnswer Unmanaged(ClusterKey cluster) =>

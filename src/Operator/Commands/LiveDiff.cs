@@ -25,19 +25,21 @@ internal static class LiveDiff
                 // Drift is measured against what was accepted. Only the plan tells whether the newest document is.
                 var domain = look.Domains[document.Key.Domain];
                 var plan = (await domain.PlanAsync(document, source, cancellationToken)).Forecast;
-                var isConverged = plan.Verdict == PlanVerdict.NothingToDo;
-                answers.Add(AnswerRoutes.DriftOf(document.Key, await domain.DriftsAsync(document, source, cancellationToken), isConverged));
+                var isFollowed = plan.Verdict == PlanVerdict.NothingToDo || !IsNewer(plan, domain.IsChange(document));
+                answers.Add(AnswerRoutes.DriftOf(document.Key, await domain.DriftsAsync(document, source, cancellationToken), isFollowed));
                 leftOut.AddRange(plan.LeftOut);
-                if (FindRefusal(plan) is { } refusal)
+                if (isFollowed || document.IsSwitchedOff)
                 {
-                    leftOut.Add($"{document.Key}: {DescribeRefusal(refusal)}");
+                    continue;
                 }
-                else if (!isConverged && !document.IsSwitchedOff)
+
+                if (plan.Stop is { } stop && (plan.Verdict == PlanVerdict.Refused || NeedsApproval(stop)))
                 {
-                    waiting.Add(
-                        $"{document.Key}: it is not as git says yet: {plan.Stop?.Reason ?? "gitops-operator plan shows the steps"}"
-                    );
+                    leftOut.Add($"{document.Key}: {DescribeRefusal(stop)}");
+                    continue;
                 }
+
+                waiting.Add($"{document.Key}: it is not as git says yet: {plan.Stop?.Reason ?? "gitops-operator plan shows the steps"}");
             }
             catch (SecretsDeniedException denied)
             {
@@ -57,6 +59,9 @@ internal static class LiveDiff
     public static string DescribeRefusal(Blocker refusal) =>
         $"what git says is refused [{refusal.Rule}]: {refusal.Reason}. {refusal.Remediation}";
 
-    private static Blocker? FindRefusal(PlanForecast plan) =>
-        plan is { Verdict: PlanVerdict.Refused } or { Stop.Approval: not null } ? plan.Stop : null;
+    public static bool NeedsApproval(Blocker blocker) => blocker.Rule == ReconcileBlockers.NeedsApproval.Id;
+
+    /// <summary>Returns whether git says something new. A plan also has steps or waits if only a member is down.</summary>
+    private static bool IsNewer(PlanForecast plan, bool isSpecChanged) =>
+        isSpecChanged || !plan.Change.IsEmpty || plan.Stop is { RefusesDocument: true };
 }

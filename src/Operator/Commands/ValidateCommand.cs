@@ -88,8 +88,11 @@ internal static class ValidateCommand
             : ConfigurationReader.Read(config, Environment.GetEnvironmentVariable, _ => { }, factory);
         var modules = configuration.Modules;
 
-        // Also those of domains that the file does not enable: the operator's environment may.
-        var kinds = Modules.KindsOf(modules);
+        // The operator's environment may enable a domain of which the file says nothing.
+        var written = SettingsTree.Read(config is null ? "" : await File.ReadAllTextAsync(config, cancellationToken));
+        var kinds = Modules.KindsOf([
+            .. modules.Where(module => module.IsEnabled || !SettingsTree.Has(written, $"{module.Options?.Section}", "enabled")),
+        ]);
         var place = config is null ? null : FolderPlace.Find(path, configuration.Repositories, [], []);
         (read, var outside) = FolderDocuments.Divide(read, place, [.. kinds]);
         var state = read.Interpret([.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);

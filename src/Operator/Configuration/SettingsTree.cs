@@ -25,6 +25,10 @@ internal static class SettingsTree
 
     public static bool Has(YamlMappingNode root, string section) => Child(root, section) is YamlMappingNode;
 
+    /// <summary>Returns whether an option of a section has a value.</summary>
+    public static bool Has(YamlMappingNode root, string section, string option) =>
+        Child(root, section) is YamlMappingNode options && Child(options, option) is YamlScalarNode { Value.Length: > 0 };
+
     /// <param name="differing">Gets the options, by their paths, of which the file says something else than the operator.</param>
     public static YamlMappingNode Lay(YamlMappingNode file, YamlMappingNode running, ICollection<string> differing)
     {

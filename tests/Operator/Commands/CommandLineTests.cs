@@ -72,11 +72,12 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Fact]
-    public async Task Documents_of_a_domain_that_the_configuration_switches_off_are_a_finding()
+    public async Task Documents_of_a_domain_that_the_configuration_switches_off_are_a_warning_and_not_judged()
     {
         await File.WriteAllTextAsync(
             Path.Combine(_folder.FullName, "prometheus.yaml"),
-            "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: k8s}\nspec: {version: v3.5.0}\n",
+            "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: k8s}\nspec: {version: v3.5.0}\n---\n"
+                + "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: other}\nspec: {replicas: many}\n",
             Token
         );
         var config = Path.Combine(Directory.CreateDirectory(Path.Combine(_folder.FullName, ".hidden")).FullName, "config");

@@ -129,13 +129,15 @@ public sealed class OperatorAnswersTests
         await ExpectAsync(ExitCode.Blocked, ExitCode.Success);
     }
 
-    [Fact]
-    public async Task Diff_names_a_cluster_whose_document_a_rule_refuses()
+    [Theory]
+    [InlineData(ClusterPhase.Refused, "version-downgrade")]
+    [InlineData(ClusterPhase.Blocked, "needs-approval")]
+    public async Task Diff_names_a_cluster_whose_document_a_rule_refuses(ClusterPhase phase, string rule)
     {
         var refused = PageSample.Converged("team-000", 0) with
         {
-            Phase = ClusterPhase.Refused,
-            Blocker = new(new("version-downgrade"), "3.4 does not start on this data", "Put the version back"),
+            Phase = phase,
+            Blocker = new(new(rule), "3.4 does not start on this data", "Put the version back"),
         };
         _sample.Add("platform", refused);
         await using var page = await ServedPage.StartWithAsync(new RecordingDomain(), _sample);
@@ -143,7 +145,8 @@ public sealed class OperatorAnswersTests
 
         var compared = await OperatorAnswers.AskAsync(running, AnswerRoutes.Drift, TestContext.Current.CancellationToken);
 
-        Assert.StartsWith("etcd/team-000: what git says is refused [version-downgrade]", Assert.Single(compared.LeftOut));
+        Assert.StartsWith($"etcd/team-000: what git says is refused [{rule}]", Assert.Single(compared.LeftOut));
+        Assert.Contains($"[{rule}]", AnswerOutput.Write(compared, "json", "", answer => answer.Text), StringComparison.Ordinal);
         Assert.Equal(ExitCode.Blocked, compared.Code);
     }
 
@@ -165,6 +168,24 @@ public sealed class OperatorAnswersTests
             StringComparison.Ordinal
         );
         Assert.Equal(ExitCode.Progressing, compared.Code);
+        Assert.EndsWith(
+            "Nothing that somebody has changed.\n\nNot in order: 1 item not as git says yet.",
+            AnswerOutput.Write(compared, "markdown", "", answer => answer.Text),
+            StringComparison.Ordinal
+        );
+        Assert.Contains("restart team-000-1", AnswerOutput.Write(compared, "json", "", answer => answer.Text), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Standard_output_says_what_is_wrong_also_without_any_answer()
+    {
+        var finding = new Finding(FindingSeverity.Error, new("broken.yaml", 1, 1), "spec.size", "is no number", "size");
+        var answers = new ClusterAnswers([], [finding]) { NotChecked = ["Not checked: a limit."] };
+
+        Assert.Equal(
+            "Not checked: a limit.\n\nNot in order: 1 error in the documents.",
+            AnswerOutput.Write(answers, "text", "", answer => answer.Text)
+        );
     }
 
     private void SetRepository(string name, RepositoryReport report) =>

@@ -1,5 +1,6 @@
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.TestKit;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.DependencyInjection;
@@ -14,7 +15,7 @@ public sealed class OwnLookTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Plan_of_a_folder_knows_the_limit_for_bulk_changes_and_says_where_it_does_not()
+    public async Task Plan_of_a_folder_says_that_it_does_not_check_the_limit_for_bulk_changes()
     {
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("stock.yaml", _ => world.Document.Replace("orders", "stock", StringComparison.Ordinal));
@@ -27,12 +28,8 @@ public sealed class OwnLookTests
 
         var (code, text) = await RunAsync(host, "plan", world.Repository, "--config", config);
 
-        Assert.Contains("2 clusters are changed at once, more than 1", text, StringComparison.Ordinal);
-        Assert.Contains("\n\nNot in order: 1 error in the documents.\n", text, StringComparison.Ordinal);
-        Assert.Equal(4, code);
-
-        (_, text) = await RunAsync(host, "plan", world.Write("elsewhere.yaml", world.Document), "--config", config);
-        Assert.Contains("Not checked: the limit for bulk changes", text, StringComparison.Ordinal);
+        Assert.Contains("\n\nNot checked: the limit for bulk changes (1 at once). plan --revision", text, StringComparison.Ordinal);
+        Assert.True(code is 1 or 3, text);
     }
 
     [Fact]
@@ -47,7 +44,39 @@ public sealed class OwnLookTests
         var (code, text) = await RunAsync(host, "plan", shop, "--config", WriteConfiguration(world, world.RepositoryUrl, shop));
 
         Assert.Contains("etcd/orders belongs to the repository 'platform'", text, StringComparison.Ordinal);
+        Assert.Contains("Not in order: 1 error in the documents.", text, StringComparison.Ordinal);
         Assert.Equal(4, code);
+    }
+
+    /// <summary>No pod runs here, so the cluster waits for its first member.</summary>
+    [Fact]
+    public async Task Diff_with_a_configuration_waits_for_a_newer_document_and_not_for_a_member()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var host = await StartAsync(world, clusters: 1);
+        await world.StopOperatorAsync(host);
+        string[] diff =
+        [
+            "diff",
+            "--config",
+            WriteConfiguration(world, world.RepositoryUrl),
+            "--operator",
+            "default/default",
+            "--server",
+            LoopbackPorts.RefusingUrl,
+        ];
+        var program = Path.Combine(AppContext.BaseDirectory, "gitops-operator");
+
+        var (code, text) = await Programs.RunAsync(program, diff, "", Token);
+
+        Assert.True(code is 0 or 1, text);
+        Assert.DoesNotContain("not as git says yet", text, StringComparison.Ordinal);
+
+        world.Commit("orders.yaml", document => document.Replace("size: 3", "size: 5", StringComparison.Ordinal));
+        (code, text) = await Programs.RunAsync(program, diff, "", Token);
+
+        Assert.True(code is 1 or 3, text);
+        Assert.Contains("Not in order: 1 item not as git says yet.", text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -59,14 +59,25 @@ public sealed class StatusTextTests
     }
 
     [Fact]
-    public async Task A_repository_that_cannot_be_followed_any_more_is_no_success()
+    public async Task Faults_of_a_revision_from_the_local_copy_are_listed()
+    {
+        _platform.Polled = null;
+        _platform.Error = Error;
+
+        Assert.Contains(Fault, Table, StringComparison.Ordinal);
+        Assert.Equal(ExitCode.Progressing, await StatusCommand.CheckReadAsync(Status));
+    }
+
+    [Fact]
+    public async Task A_repository_that_cannot_be_followed_any_more_is_shown_with_its_error()
     {
         Assert.Equal(ExitCode.Success, await StatusCommand.CheckReadAsync(Status));
         Assert.Contains("  repository    platform at 91cca633\n", Page, StringComparison.Ordinal);
 
         _platform.Error = Error;
 
-        Assert.Equal(ExitCode.Progressing, await StatusCommand.CheckReadAsync(Status));
+        Assert.Equal(ExitCode.Success, await StatusCommand.CheckReadAsync(Status));
+        Assert.Contains(Error, Table, StringComparison.Ordinal);
         Assert.Contains($"platform at 91cca633, cannot be followed now: {Error}\n", Page, StringComparison.Ordinal);
     }
 

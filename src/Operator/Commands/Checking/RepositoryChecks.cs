@@ -77,7 +77,7 @@ internal static class RepositoryChecks
         const string UntilThen = "Until then its clusters stay as they are";
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed { Error: var error })
         {
-            return [CheckResult.Error(check, $"{repository.Url}: {error.Message}", UntilThen)];
+            return [CheckResult.Error(check, error.Message, UntilThen)];
         }
 
         return mirror.ReadFiles(mirror.Revision!) switch

@@ -71,8 +71,9 @@ internal static partial class OperatorAnswers
                 Add(unknown, $"{key}", why);
                 if (question == AnswerRoutes.Drift)
                 {
-                    Add(waiting, $"{key}", why is null ? WhyWaiting(report) : null);
-                    Add(leftOut, $"{key}", answer is null ? null : WhyRefused(report));
+                    var refusal = answer is null ? null : WhyRefused(report);
+                    Add(waiting, $"{key}", why is null && refusal is null ? WhyWaiting(report) : null);
+                    Add(leftOut, $"{key}", refusal);
                     leftOut.AddRange((cluster.LeftOut ?? []).Select(MarkdownText.Printable));
                 }
             }
@@ -164,7 +165,9 @@ internal static partial class OperatorAnswers
 
     /// <summary>Returns why a cluster will not become what git says without another commit. Null if nothing says so.</summary>
     private static string? WhyRefused(ClusterReport? report) =>
-        report is { Phase: ClusterPhase.Refused, Blocker: { } blocker } ? LiveDiff.DescribeRefusal(blocker) : null;
+        report is { Blocker: { } blocker } && (report.Phase == ClusterPhase.Refused || LiveDiff.NeedsApproval(blocker))
+            ? LiveDiff.DescribeRefusal(blocker)
+            : null;
 
     /// <summary>Returns why an answer does not tell how the cluster compares with git now. Null if it does.</summary>
     private static string? WhyUnknown(ClusterReport? report, bool isPending, CommandAnswer? answer)

@@ -32,7 +32,7 @@ internal static class StatusCommand
             members, backups, drift and the latest events. The operator itself is asked, so page, git and Events say the same.
             """,
             OperatorCommand.Exit(ExitCode.Success, "shown"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not read every repository yet or cannot follow one")
+            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not read every repository yet")
         )
         {
             output,
@@ -84,10 +84,10 @@ internal static class StatusCommand
         };
     }
 
-    /// <summary>Names the repositories whose clusters may be missing, since their newest commit was not read.</summary>
+    /// <summary>Names the repositories whose clusters may be missing: the operator has not read them since it was started.</summary>
     internal static async Task<ExitCode> CheckReadAsync(WrittenStatus status)
     {
-        var unread = (status.Repositories ?? []).FindAll(repository => repository.Polled is null || repository.Error is not null);
+        var unread = (status.Repositories ?? []).FindAll(repository => repository.Polled is null);
         foreach (var repository in unread)
         {
             var why = repository.Error is null ? "has not read it yet" : "cannot follow it now";

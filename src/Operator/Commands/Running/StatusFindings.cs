@@ -1,4 +1,5 @@
 using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
@@ -12,23 +13,16 @@ internal static class StatusFindings
         (repository.Findings ?? []).Select(finding => Prefix(status, repository) + finding);
 
     /// <summary>Returns the parts that the clusters of a repository go on without, each once.</summary>
-    public static List<string> ListLeftOut(WrittenStatus status, WrittenRepository repository, IEnumerable<WrittenReport> clusters)
-    {
-        if (repository is { Polled: null, Error: not null })
-        {
-            // Every part is kept as it was, and the repository's error is the one reason.
-            return [];
-        }
-
-        return
+    public static List<string> ListLeftOut(WrittenStatus status, WrittenRepository repository, IEnumerable<WrittenReport> clusters) =>
         [
             .. clusters
                 .Where(cluster => (cluster.Repository ?? repository.Name) == repository.Name)
+                // Without documents every part is kept as it was, and the repository's error is the one reason.
+                .Where(cluster => cluster.Blocked?.Rule != ReconcileBlockers.DocumentUnread.Id)
                 .SelectMany(cluster => cluster.LeftOut ?? [])
                 .Distinct()
                 .Select(fault => Prefix(status, repository) + fault),
         ];
-    }
 
     private static string Prefix(WrittenStatus status, WrittenRepository repository) =>
         HasSeveralRepositories(status) ? $"{repository.Name}: " : "";

@@ -44,7 +44,7 @@ internal sealed class AnswerRoutes(
         new(
             drifts.Any(DriftFiles.IsOpen) ? PlanVerdict.Changes : PlanVerdict.NothingToDo,
             DriftFiles.Text(cluster, drifts, isConverged),
-            DriftFiles.Markdown(cluster, drifts),
+            DriftFiles.Markdown(cluster, drifts, isConverged),
             DriftFiles.Json(cluster, drifts)
         );
 

@@ -53,12 +53,13 @@ internal static class DriftFiles
     /// <summary>Live differs from git in it now.</summary>
     public static bool IsOpen(DriftEntry entry) => entry.CuredAt is null && entry.Fact.Differs;
 
-    public static string Markdown(ClusterKey cluster, ImmutableArray<DriftEntry> drifts)
+    /// <param name="isConverged">Whether nothing of what git says is left to be done.</param>
+    public static string Markdown(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
     {
         var text = new StringBuilder($"# Drift of {MarkdownText.Escape(cluster.ToString())}\n\n");
         if (drifts.IsEmpty)
         {
-            return text.Append("Live state matches the desired state.\n").ToString();
+            return text.Append(isConverged ? "Live state matches the desired state.\n" : "Nothing that somebody has changed.\n").ToString();
         }
 
         text.Append("| what | class | git | live | changed by | what is done |\n|---|---|---|---|---|---|\n");

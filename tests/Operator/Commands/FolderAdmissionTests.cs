@@ -1,0 +1,87 @@
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Tests.Commands;
+
+/// <summary>A folder defines etcd/orders in b/, and the cluster was made from a/ of the entry 'a'.</summary>
+public sealed class FolderAdmissionTests : IDisposable
+{
+    private const string Elsewhere = "/srv/git/a.git";
+    private const string NotChecked = "Not checked: whether this repository may have etcd/orders.";
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory();
+
+    private readonly WrittenReport _orders = new()
+    {
+        Cluster = "etcd/orders",
+        Repository = "a",
+        Path = "a/orders.yaml",
+        Phase = "Converged",
+    };
+
+    private string Clone => _folder.FullName;
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public void A_cluster_that_another_repository_still_defines_is_an_error() =>
+        Assert.StartsWith("etcd/orders belongs to the repository 'a'", Judge(Elsewhere, Clone, [_orders]), StringComparison.Ordinal);
+
+    [Fact]
+    public void A_move_between_two_entries_of_one_repository_is_no_error() =>
+        Assert.StartsWith(NotChecked, Judge(Clone, Clone, [_orders]), StringComparison.Ordinal);
+
+    [Fact]
+    public void Without_an_answer_of_the_operator_the_owner_is_not_checked() =>
+        Assert.StartsWith(NotChecked, Judge(Elsewhere, Clone, []), StringComparison.Ordinal);
+
+    [Fact]
+    public void An_owner_that_the_settings_do_not_show_is_not_checked() =>
+        Assert.StartsWith(NotChecked, Judge(Elsewhere, Clone, [_orders], origin: "/srv/git/hidden.git"), StringComparison.Ordinal);
+
+    [Fact]
+    public void An_orphan_is_no_error()
+    {
+        _orders.Phase = "Orphaned";
+
+        Assert.StartsWith(NotChecked, Judge(Elsewhere, Clone, [_orders]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_repository_that_was_only_guessed_is_not_taken_for_the_owner() =>
+        Assert.StartsWith(NotChecked, Judge(Elsewhere, "/srv/git/b.git", [_orders], file: "a/orders.yaml"), StringComparison.Ordinal);
+
+    [Fact]
+    public void Nothing_is_said_of_a_cluster_of_the_own_repository() =>
+        Assert.Equal("", Judge(Clone, Elsewhere, [_orders], file: "a/orders.yaml"));
+
+    /// <summary>Returns the errors, or else what was not checked.</summary>
+    private string Judge(string urlOfA, string urlOfB, WrittenReport[] known, string file = "b/orders.yaml", string? origin = null)
+    {
+        _folder.CreateSubdirectory(".git");
+        _folder.CreateSubdirectory(Path.GetDirectoryName(file)!);
+        File.WriteAllText(
+            Path.Combine(Clone, file),
+            "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: orders}\n"
+                + "spec: {size: 3, version: 3.5.16, storage: {size: 1Gi}}\n"
+        );
+        var config = Path.Combine(Clone, ".git", "operator");
+        File.WriteAllText(
+            config,
+            $"repositories:\n- {{name: a, url: {urlOfA}, path: a}}\n- {{name: b, url: {urlOfB}, path: b, writeBack: false}}\n"
+        );
+        var configuration = ConfigurationReader.Read(config, _ => null, _ => { });
+        var folder = FolderDocuments.Interpret(LocalDocuments.Read(Clone), Clone, configuration, known);
+        var admission = new FolderAdmission(
+            new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope)),
+            new Dictionary<ClusterKey, ClusterOrigin> { [Assert.Single(folder.Documents).Cluster] = new(origin ?? urlOfA, "a/orders.yaml") }
+        );
+        return admission.FindOfOthers(folder, known) is [var error]
+            ? error.Message
+            : string.Concat(admission.ListNotChecked(folder, limit: 1));
+    }
+}
