@@ -1,4 +1,3 @@
-using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.EndToEnd.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.EndToEnd.Tests;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

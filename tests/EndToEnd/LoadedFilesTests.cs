@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

@@ -1,4 +1,3 @@
-using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.EndToEnd.Tests.AgentScene;
 using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.TestKit.Runs;
-
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>The example as it stands in the repository, by somebody who forgets a part of it at first.</summary>

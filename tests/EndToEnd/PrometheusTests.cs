@@ -1,5 +1,4 @@
 using System.Text;
-using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.TestKit.GitHub;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

@@ -1,5 +1,3 @@
-using GitOpsOperator.TestKit.Runs;
-
 namespace GitOpsOperator.EndToEnd.Tests;
 
 public sealed class ResizeTests

@@ -1,5 +1,3 @@
-using GitOpsOperator.TestKit.Runs;
-
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Changes of the pods that are no change of version, and all at once.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.TestKit.Runs;
-
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Clusters whose members know each other, and clients, by certificates that the operator has made.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.TestKit.Runs;
-
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>A commit that changes a fleet and is wrong for some of it.</summary>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using GitOpsOperator.Demo;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

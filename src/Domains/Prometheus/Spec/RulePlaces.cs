@@ -23,6 +23,5 @@ public sealed record RulePlaces(ImmutableArray<ImmutableArray<SourceLocation>> G
 
     private static SourceLocation LocateExpression(YamlNode rule) => ((rule as YamlMapping)?["expr"] ?? rule).Location;
 
-    private static IEnumerable<YamlNode> Items(YamlNode parent, string field) =>
-        ((parent as YamlMapping)?[field] as YamlSequence)?.Items ?? [];
+    private static List<YamlNode> Items(YamlNode parent, string field) => ((parent as YamlMapping)?[field] as YamlSequence)?.Items ?? [];
 }
