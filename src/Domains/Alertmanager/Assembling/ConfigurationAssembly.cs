@@ -151,7 +151,7 @@ internal sealed class ConfigurationAssembly(
         configs.Note("spec.alertmanagerConfiguration", @base.Notes);
 
         // AlertmanagerConfigs without any Secret are an ordinary setup.
-        if (@base.Missing is { } gone && (@base.HasSecret || configs.Merged.Count == 0))
+        if (@base.Missing is { } gone && (@base.HasSecret || configs.Merged.All(config => config.Route is null)))
         {
             configs.Note($"{gone}, so that alerts go to nobody but the receivers of AlertmanagerConfigs");
         }

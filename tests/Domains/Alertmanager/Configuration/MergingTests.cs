@@ -176,6 +176,12 @@ public sealed class MergingTests
         var ordinary = await RenderAsync(Desired("alertmanagerConfigSelector: {}", Config("monitoring", "a", Spec)), text: null);
         Assert.DoesNotContain(ordinary.Notes, note => note.Contains("alerts go to nobody", StringComparison.Ordinal));
 
+        var routeless = await RenderAsync(
+            Desired("alertmanagerConfigSelector: {}", Config("monitoring", "a", "inhibitRules: []")),
+            text: null
+        );
+        Assert.Contains(routeless.Notes, note => note.Contains("alerts go to nobody", StringComparison.Ordinal));
+
         var named = await RenderAsync(Desired("configSecret: missing"));
         Assert.Null(named.Files);
         Assert.Equal("spec.configSecret: Secret monitoring/missing is missing", named.Refusal);
