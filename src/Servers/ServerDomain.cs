@@ -3,6 +3,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.Servers.Live;
 using GitOpsOperator.Servers.Steps;
@@ -24,9 +25,6 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
     /// <summary>Returns a stored document, with the parts that were last at work.</summary>
     protected abstract ClusterDocument Recall(ClusterKey cluster, FollowedDocument followed);
 
-    /// <summary>Returns an accepted document with the parts of a newer revision.</summary>
-    protected abstract ClusterDocument ReplaceParts(TDesired accepted, RevisionParts parts);
-
     /// <inheritdoc/>
     protected sealed override TDesired? Accepted(ClusterKey cluster, DocumentSource source)
     {
@@ -37,22 +35,12 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
         }
 
         var document = Recall(cluster, accepted) with { Policy = source.Policy };
-        return DesiredOf(document, new(source.Repository, accepted.Commit, source.Mode), before: null);
-    }
 
-    /// <inheritdoc/>
-    protected sealed override TDesired WithParts(TDesired accepted, RevisionParts parts)
-    {
-        if (!parts.HasErrorIn(accepted.Source))
+        // A paused server stores nothing, not even its pause: only the status in git has that.
+        return DesiredOf(document, new(source.Repository, accepted.Commit, source.Mode), before: null) with
         {
-            return accepted;
-        }
-
-        var source = new DocumentSource(accepted.Repository, accepted.Commit, accepted.RepositoryMode) { Reviewed = accepted.Reviewed };
-        var desired = DesiredOf(ReplaceParts(accepted, parts), source, before: null);
-
-        // Most commits change other clusters, and another object would start a pass.
-        return desired.Source.Equals(accepted.Source) ? accepted : desired;
+            WasPaused = source.Written()?.Phase == ClusterPhase.Suspended,
+        };
     }
 
     /// <inheritdoc/>

@@ -12,9 +12,6 @@ public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, Imm
     /// <summary>Documents that are parts of clusters, such as a monitor that any number of Prometheus may select.</summary>
     public ImmutableArray<ClusterDocument> Parts { get; init; } = [];
 
-    /// <summary>The parts for clusters whose own documents have an error. Null if the revision was not read at all.</summary>
-    public RevisionParts? Selectable { get; init; }
-
     /// <summary>Estimated memory of its documents and findings.</summary>
     public long Bytes { get; init; }
 

@@ -162,7 +162,6 @@ public sealed class DocumentReader
         var broken = held.OfType<ClusterKey>().ToHashSet();
         var unread = unreadBy(findings);
         var parts = _kinds.Where(kind => !kind.DefinesCluster).Select(kind => kind.Domain).ToHashSet();
-        var selectable = new RevisionParts([.. valid.Where(document => parts.Contains(document.Key.Domain))], broken, unread);
         return new(
             [.. valid.Where(document => !parts.Contains(document.Key.Domain)).Select(Assemble)],
             [
@@ -174,8 +173,7 @@ public sealed class DocumentReader
             ]
         )
         {
-            Parts = selectable.Documents,
-            Selectable = selectable,
+            Parts = [.. valid.Where(document => parts.Contains(document.Key.Domain))],
             Bytes = bytes,
         };
 

@@ -19,10 +19,6 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
 
     public bool IsEmpty => unread.IsEmpty;
 
-    /// <summary>Returns whether a file is one of them, or lies in a folder that is.</summary>
-    public bool IsUnread(string path) =>
-        unread.Any(one => one.Length == 0 || path == one || path.StartsWith($"{one}/", StringComparison.Ordinal));
-
     /// <summary>Returns whether a document that is missing now may be in one of them.</summary>
     /// <param name="path">The file that it was in; null where nobody knows, empty where it was in none.</param>
     /// <param name="before">The files that such documents were in.</param>
@@ -67,4 +63,7 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
     private ImmutableSortedSet<string> Unread => unread;
 
     private ImmutableHashSet<string> Present => present;
+
+    private bool IsUnread(string path) =>
+        unread.Any(one => one.Length == 0 || path == one || path.StartsWith($"{one}/", StringComparison.Ordinal));
 }

@@ -7,34 +7,6 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed class PrometheusSlipTests
 {
     [Fact]
-    public async Task Rules_of_other_files_go_on_while_the_Prometheus_own_has_a_typo_also_after_a_restart()
-    {
-        LongTests.Only();
-        var cancellationToken = TestContext.Current.CancellationToken;
-        var main = Prometheus(Binaries.Prometheus(Binaries.Newest));
-        await using var run = await PrometheusRun.StartAsync(cancellationToken);
-        await run.CommitAsync("main.yaml", main, cancellationToken);
-        await run.ConvergedAsync(1, cancellationToken);
-
-        await run.CommitAsync("main.yaml", main.Replace("replicas: 1", "replicas: one", StringComparison.Ordinal), cancellationToken);
-        await run.CommitAsync("pay.yaml", Rule("pay", "vector(1)"), cancellationToken);
-        await UntilRulesAsync("test:pay");
-
-        await run.KillOperatorAsync();
-        await run.CommitAsync("main.yaml", $"<<<<<<< HEAD\n{main}", cancellationToken);
-        await run.CommitAsync("other.yaml", Rule("other", "vector(2)"), cancellationToken);
-        run.StartOperator();
-        await UntilRulesAsync("test:pay", "test:other");
-
-        Task UntilRulesAsync(params string[] names) =>
-            run.UntilAsync(
-                $"{string.Join(" and ", names)} at work",
-                async token => names.All((await run.AskAsync("prometheus-main-0", "/api/v1/rules", token)).ToString().Contains),
-                cancellationToken
-            );
-    }
-
-    [Fact]
     public async Task A_rule_with_a_slip_is_at_work_as_it_was_also_for_an_operator_that_was_started_anew()
     {
         LongTests.Only();

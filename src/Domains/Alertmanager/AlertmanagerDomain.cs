@@ -115,10 +115,6 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     protected override ClusterDocument Recall(ClusterKey cluster, FollowedDocument followed) => DocumentOf(cluster, followed);
 
     /// <inheritdoc/>
-    protected override ClusterDocument ReplaceParts(AlertmanagerDesired accepted, RevisionParts parts) =>
-        accepted.Document.WithParts(parts);
-
-    /// <inheritdoc/>
     protected override Finding? FindViolation(
         DocumentPolicy policy,
         AlertmanagerDesired recalled,

@@ -143,9 +143,6 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     protected override ClusterDocument Recall(ClusterKey cluster, FollowedDocument followed) => DocumentOf(cluster, followed);
 
     /// <inheritdoc/>
-    protected override ClusterDocument ReplaceParts(PrometheusDesired accepted, RevisionParts parts) => accepted.Document.WithParts(parts);
-
-    /// <inheritdoc/>
     protected override Finding? FindViolation(DocumentPolicy policy, PrometheusDesired recalled, PrometheusLive live, ServerStep step) =>
         ServerPolicy.FindViolation(new(policy, recalled.Kind, recalled.Document.Prometheus), step);
 

@@ -16,9 +16,6 @@ internal sealed record RevisionDocuments(ImmutableArray<SourcedDocument> Documen
     /// <summary>The revision, where somebody wants to know it.</summary>
     public string? Revision { get; init; }
 
-    /// <inheritdoc cref="DesiredState.Selectable"/>
-    public RevisionParts? Selectable { get; init; }
-
     /// <summary>Leaves out clusters that are not the repository's to define, and has a finding say of each why.</summary>
     public RevisionDocuments Without(IReadOnlyDictionary<ClusterKey, string> others) =>
         new(
@@ -89,10 +86,7 @@ internal sealed class RepositoryDocuments(
                 )),
             ],
             read.Findings.AddRange(state.Findings)
-        )
-        {
-            Selectable = state.Selectable,
-        };
+        );
     }
 
     /// <summary>What is known of a cluster beside its document.</summary>

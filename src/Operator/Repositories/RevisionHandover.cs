@@ -133,9 +133,6 @@ internal sealed class RevisionHandover(
         }
 
         ImmutableArray<string> approvals = [.. said.Documents.SelectMany(document => document.Document.Approvals)];
-
-        // A cluster without a usable document is in no wave and under no limit, so its parts must not pass either.
-        var mayPartsGoOn = tooMany.IsEmpty && rollout is null or { Waves.IsEmpty: true };
         var ofOtherKinds = findings
             .Where(finding => finding.Rule == DocumentRules.KindNotAllowed.Id)
             .Select(finding => finding.Subject)
@@ -146,7 +143,6 @@ internal sealed class RevisionHandover(
             var source = documents.SourceOf(cluster, revision, approvals) with
             {
                 Held = why,
-                Parts = mayPartsGoOn ? said.Selectable : null,
             };
             var isAllowed = source.Policy.Reaches(cluster.Namespace) && !ofOtherKinds.Contains(cluster);
             if (isAllowed || running.Contains(cluster) || managed.ContainsKey(cluster))

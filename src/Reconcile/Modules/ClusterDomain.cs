@@ -102,9 +102,6 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <param name="source">What is known beside the document.</param>
     protected internal virtual TDesired? Accepted(ClusterKey cluster, DocumentSource source) => null;
 
-    /// <summary>Returns what was last accepted with the parts of a revision in which the cluster's own document is unusable.</summary>
-    protected internal virtual TDesired WithParts(TDesired accepted, RevisionParts parts) => accepted;
-
     /// <summary>
     /// Returns why the repository's policy forbids a step towards what <see cref="Accepted"/> has returned. Null if the step may run.
     /// </summary>

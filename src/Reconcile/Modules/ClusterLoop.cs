@@ -120,11 +120,6 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             return false;
         }
 
-        if (source.Parts is { } parts)
-        {
-            desired = _domain.WithParts(desired, parts);
-        }
-
         if (desired != _target?.Desired || _target.Newer != source.Held)
         {
             SetTarget(new(desired, source.Held) { Policy = _applied is null ? source.Policy : null });

@@ -132,7 +132,7 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     /// <summary>The cluster's identity, as its last status in git says. Null if it says none.</summary>
     public KnownStatus? Known { get; init; }
 
-    /// <summary>Reads the cluster's last status in git, for display only. Returns null if there is none.</summary>
+    /// <summary>Reads the cluster's last status in git. Returns null if there is none.</summary>
     public Func<ClusterReport?> Written { get; init; } = Nothing;
 
     /// <summary>Why the status in git could not be read. Null if it was.</summary>
@@ -146,9 +146,6 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
 
     /// <summary>Why a newer document in git is not in force yet. Null if this is the newest.</summary>
     public Blocker? Held { get; init; }
-
-    /// <summary>The revision's parts, for a cluster that keeps its accepted document. Null if its parts stay as they are, too.</summary>
-    public RevisionParts? Parts { get; init; }
 
     /// <summary>A note for readers of the plan, as a sentence without a full stop. Null if there is none.</summary>
     public string? Note { get; init; }

@@ -50,7 +50,10 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     /// <summary>Servers answer inside their pods alone.</summary>
     public bool ListensLocally => Spec["listenLocal"].Boolean == true;
 
-    public bool Paused => Spec["paused"].Boolean == true;
+    /// <summary>The document is recalled from the cluster, and a later one had paused it.</summary>
+    public bool WasPaused { get; init; }
+
+    public bool Paused => WasPaused || Spec["paused"].Boolean == true;
 
     /// <summary>What servers put before every path, without slashes at its ends.</summary>
     public string RoutePrefix => (Spec["routePrefix"].NonEmptyText ?? "/").Trim('/');

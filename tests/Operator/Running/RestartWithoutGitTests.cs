@@ -92,6 +92,34 @@ public sealed class RestartWithoutGitTests
     }
 
     [Fact]
+    public async Task A_paused_server_stays_paused_when_its_document_cannot_be_read_after_a_restart()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        world.Commit("orders.yaml", _ => "");
+        world.Commit("main.yaml", _ => Monitoring);
+        var host = await world.StartOperatorAsync("first", writeBack: true, configure: EnableMonitoring);
+        await UntilBothAsync(report => report.Phase == ClusterPhase.Converged);
+        world.Commit("main.yaml", _ => Monitoring.Replace("replicas: 0", "replicas: 0, paused: true", StringComparison.Ordinal));
+        await OperatorWorld.UntilAsync(
+            () => Task.FromResult(world.StatusFile(Summary)?.Split("| Suspended |").Length == 3),
+            () => $"{world.StatusFile(Summary)}"
+        );
+        await world.StopOperatorAsync(host);
+        world.Commit("main.yaml", _ => Monitoring.Replace("replicas: 0", "replicas: none, paused: true", StringComparison.Ordinal));
+
+        host = await world.StartOperatorAsync("second", writeBack: true, configure: EnableMonitoring);
+
+        await UntilBothAsync(report => report.Conditions.Any(condition => condition is { Type: "Accepted", Status: false }));
+        Assert.All(OperatorWorld.State(host).Clusters.All, report => Assert.Equal(ClusterPhase.Suspended, report.Phase));
+
+        Task UntilBothAsync(Func<ClusterReport, bool> holds) =>
+            OperatorWorld.UntilAsync(
+                () => Task.FromResult(OperatorWorld.State(host).Clusters.All.Count(holds) == 2),
+                () => string.Join('\n', OperatorWorld.State(host).Clusters.All.SelectMany(report => report.Conditions))
+            );
+    }
+
+    [Fact]
     public async Task The_status_branch_says_that_the_ref_is_missing_and_keeps_the_files_of_clusters()
     {
         const string Orders = "status/default/orders.yaml";

@@ -81,21 +81,6 @@ public sealed record AlertmanagerDocument(
         return this with { Configs = configs, BrokenConfigs = UnreadFiles.AddKept(BrokenConfigs, Configs, configs) };
     }
 
-    /// <summary>Returns the same Alertmanager with the AlertmanagerConfigs of a revision in which its own document is unusable.</summary>
-    public AlertmanagerDocument WithParts(RevisionParts parts)
-    {
-        var all = parts.Documents.OfType<AlertmanagerConfigDocument>().OrderBy(config => config.Key).ToArray();
-        var changed = this with
-        {
-            Configs = [.. all.Where(MaySelect)],
-            BrokenConfigs = [.. parts.Broken.Where(key => key.Domain == AlertmanagerConfigKind.DomainName).Order()],
-
-            // The unusable document may select what this one does not, as after a change of labels. Then nothing is removed.
-            Unread = all.All(MaySelect) ? parts.Unread : UnreadFiles.All,
-        };
-        return (AlertmanagerDocument)changed.After(this with { Configs = [.. Configs.Where(MaySelect)] });
-    }
-
     public bool Equals(AlertmanagerDocument? other) =>
         base.Equals(other)
         && Spec == other.Spec

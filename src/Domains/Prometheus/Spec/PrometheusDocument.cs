@@ -62,25 +62,6 @@ public sealed record PrometheusDocument(
             };
     }
 
-    /// <summary>Returns the same Prometheus with the monitors and rules of a revision in which its own document is unusable.</summary>
-    public PrometheusDocument WithParts(RevisionParts parts)
-    {
-        var newer = Create(Prometheus, parts.Documents, parts.Broken);
-        var selected = newer.Objects.RemoveAll(IsNotSelected);
-        var changed = this with
-        {
-            Objects = selected,
-            BrokenObjects = newer.BrokenObjects,
-
-            // The unusable document may select what this one does not, as after a change of labels. Then nothing is removed.
-            Unread = selected.Length < newer.Objects.Length ? UnreadFiles.All : parts.Unread,
-            _fields = new(() => FieldsOf(Prometheus, selected)),
-        };
-        return (PrometheusDocument)changed.After(this with { Objects = Objects.RemoveAll(IsNotSelected) });
-
-        bool IsNotSelected(MonitoringDocument part) => !MonitorSelection.MaySelect(Prometheus, part);
-    }
-
     /// <inheritdoc/>
     public override ClusterDocument ShareFieldsWith(ClusterDocument before)
     {

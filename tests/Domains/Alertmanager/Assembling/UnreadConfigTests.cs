@@ -85,45 +85,6 @@ public sealed class UnreadConfigTests
         }
     }
 
-    [Theory]
-    [InlineData("\nreplicas: 2")]
-    [InlineData("\n\t<<<<<<< HEAD")]
-    public async Task Receivers_of_other_files_go_on_while_the_Alertmanager_own_has_a_typo(string typo)
-    {
-        var before = Read(Main, new() { ["a.yaml"] = Config("team-a", "alerts", Team) });
-        var atWork = await RenderAsync(before, null);
-        var added = Config("team-b", "alerts", Team);
-        var expected = await RenderAsync(Read(Main, new() { ["b.yaml"] = added }), atWork);
-
-        var parts = ReadParts(Main + typo, added);
-
-        Assert.True(parts.HasErrorIn(before));
-        Assert.Equal(expected.Text, (await RenderAsync(before.WithParts(parts), atWork)).Text);
-        Assert.Equal(expected.Text, (await RenderAsync(Recall(before).WithParts(parts), atWork)).Text);
-    }
-
-    [Fact]
-    public async Task Receivers_stay_whose_labels_were_changed_together_with_the_selector_of_an_unusable_document()
-    {
-        var main = Main.Replace("ConfigSelector: {}", "ConfigSelector: {matchLabels: {release: a}}", StringComparison.Ordinal);
-        var before = Read(main, new() { ["b.yaml"] = Config("team-a", "alerts, labels: {release: a}", Team) });
-        var atWork = await RenderAsync(before, null);
-
-        var parts = ReadParts($"{main}\n\t<<<<<<< HEAD", Config("team-a", "alerts, labels: {release: b}", Team));
-
-        Assert.Contains("team-a/alerts/page", atWork.Text, StringComparison.Ordinal);
-        Assert.Equal(atWork.Text, (await RenderAsync(before.WithParts(parts), atWork)).Text);
-        Assert.Equal(atWork.Text, (await RenderAsync(Recall(before).WithParts(parts), atWork)).Text);
-    }
-
-    /// <summary>Returns the document as an operator has it that was started since.</summary>
-    private static AlertmanagerDocument Recall(AlertmanagerDocument document) => document with { Configs = [], Unread = UnreadFiles.All };
-
-    private static RevisionParts ReadParts(string main, string config) =>
-        new DocumentReader([AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All])
-            .Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(main)), new("b.yaml", "blob", Encoding.UTF8.GetBytes(config))])
-            .Selectable!;
-
     /// <summary>Inhibitions of several that are kept may stand in another order, which means nothing.</summary>
     private static IEnumerable<string> Lines(ConfigurationFiles files) => files.Text.Split('\n').Order(StringComparer.Ordinal);
 

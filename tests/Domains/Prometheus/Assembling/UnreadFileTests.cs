@@ -99,68 +99,21 @@ public sealed class UnreadFileTests
         Assert.Equal(expected, await RenderAsync(Read(new() { ["a.yaml"] = [0xE4] }, $"{Main}\n  shards: 3"), atWork));
     }
 
-    [Theory]
-    [InlineData("  retention: soon")]
-    [InlineData("\t<<<<<<< HEAD")]
-    public async Task Parts_of_other_files_go_on_while_the_Prometheus_own_has_a_typo(string typo)
-    {
-        var files = Parts.Keys.ToDictionary(kind => $"{kind}.yaml", kind => Encoding.UTF8.GetBytes(Part(kind, "shop")));
-        var before = Read(files);
-        var atWork = await RenderAsync(before, null);
-        files.Remove("Probe.yaml");
-        files["rule.yaml"] = Encoding.UTF8.GetBytes(Part("PrometheusRule", "new"));
-        files["monitor.yaml"] = Encoding.UTF8.GetBytes(Part("PodMonitor", "new"));
-        var expected = await RenderAsync(Read(files), atWork);
-
-        var parts = ReadAll(files, $"{Main}\n{typo}").Selectable!;
-
-        Assert.True(parts.HasErrorIn(before));
-        Assert.NotEqual(atWork, expected);
-        Assert.Equal(expected, await RenderAsync(before.WithParts(parts), atWork));
-        Assert.Equal(expected, await RenderAsync(Recall(before).WithParts(parts), atWork));
-        Assert.Equal(before.WithParts(parts), before.WithParts(parts).WithParts(parts));
-    }
-
-    [Theory]
-    [InlineData("shop")]
-    [InlineData("renamed")]
-    public async Task Parts_stay_whose_labels_were_changed_together_with_the_selectors_of_an_unusable_document(string name)
-    {
-        var before = Read(Labelled("shop", "a"), Selecting("a"));
-        var atWork = await RenderAsync(before, null);
-
-        var parts = ReadAll(Labelled(name, "b"), $"{Selecting("b")}\n  retention: soon").Selectable!;
-
-        Assert.Equal(atWork, await RenderAsync(before.WithParts(parts), atWork));
-        Assert.Equal(atWork, await RenderAsync(Recall(before).WithParts(parts), atWork));
-
-        static string Selecting(string release) => Main.Replace("{}", $"{{matchLabels: {{release: {release}}}}}", StringComparison.Ordinal);
-
-        static Dictionary<string, byte[]> Labelled(string name, string release) =>
-            Parts.Keys.ToDictionary(
-                kind => $"{kind}.yaml",
-                kind => Encoding.UTF8.GetBytes(Part(kind, $"{name}, labels: {{release: {release}}}"))
-            );
-    }
-
-    [Fact]
-    public void A_document_that_is_only_missing_takes_no_parts() => Assert.False(ReadAll([], main: "").Selectable!.HasErrorIn(Read([])));
-
-    /// <summary>Returns the document as an operator has it that was started since.</summary>
-    private static PrometheusDocument Recall(PrometheusDocument document) => document with { Objects = [], Unread = UnreadFiles.All };
-
     private static string Part(string kind, string name) =>
         $"apiVersion: monitoring.coreos.com/{Parts[kind].Version}\nkind: {kind}\nmetadata: {{name: {name}, namespace: monitoring}}\n"
         + $"spec: {Parts[kind].Spec}";
 
     private static PrometheusDocument Read(Dictionary<string, byte[]> files, string main = Main) =>
-        Assert.IsType<PrometheusDocument>(Assert.Single(ReadAll(files, main).Documents));
-
-    private static DesiredState ReadAll(Dictionary<string, byte[]> files, string main) =>
-        new DocumentReader(MonitoringKind.All).Read([
-            new("main.yaml", "blob", Encoding.UTF8.GetBytes(main)),
-            .. files.Select(file => new SourceFile(file.Key, "blob", file.Value)),
-        ]);
+        Assert.IsType<PrometheusDocument>(
+            Assert.Single(
+                new DocumentReader(MonitoringKind.All)
+                    .Read([
+                        new("main.yaml", "blob", Encoding.UTF8.GetBytes(main)),
+                        .. files.Select(file => new SourceFile(file.Key, "blob", file.Value)),
+                    ])
+                    .Documents
+            )
+        );
 
     private static async Task<PrometheusFiles> RenderAsync(PrometheusDocument document, PrometheusFiles? atWork) =>
         Assert.IsType<PrometheusFiles>((await RenderWholeAsync(document, atWork)).Files);
