@@ -3,6 +3,7 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 
@@ -168,6 +169,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     [Fact]
     public async Task The_account_of_a_team_is_told_each_role_that_it_lacks_in_its_namespaces()
     {
+        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", Checkout.Deploy);
         await KubectlAsync("create namespace shop");
@@ -218,7 +220,14 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
 
         (code, text) = await RunAsync(asAdministrator);
         Assert.Equal(0, code);
-        Assert.Matches("(?m)^ok +account of shop: .+ has all that its clusters need in shop, shop-test$", text);
+        Assert.Matches("(?m)^ok +account of shop: .+/gitops-operator may impersonate .+ need in shop, shop-test$", text);
+
+        var unmade = (await File.ReadAllTextAsync(configuration, Token)).Replace("shop*", "later-*", StringComparison.Ordinal);
+        (code, text) = await RunAsync([
+            .. asAdministrator.Select(word => word == configuration ? world.Write("later.yaml", unmade) : word),
+        ]);
+        Assert.Equal(0, code);
+        Assert.Matches("(?m)^warning +account of shop: .+ no namespace of the team was found", text);
 
         Task KubectlAsync(string arguments) => Kubectl.RunAsync(Token, ["--kubeconfig", world.Kubeconfig, .. arguments.Split(' ')]);
     }

@@ -40,7 +40,8 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
 
         foreach (var repository in configuration.Repositories.Where(repository => repository.Impersonate.Length > 0))
         {
-            foreach (var result in await new TeamAccountCheck(client, configuration, repository, account).RunAsync(cancellationToken))
+            var check = new TeamAccountCheck(client, configuration, repository, account, home.Namespace);
+            foreach (var result in await check.RunAsync(cancellationToken))
             {
                 yield return result;
             }

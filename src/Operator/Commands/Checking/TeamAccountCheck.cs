@@ -14,7 +14,8 @@ internal sealed class TeamAccountCheck(
     IKubernetes client,
     OperatorConfiguration configuration,
     RepositoryConfiguration repository,
-    string? operatorAccount
+    string? operatorAccount,
+    string operatorNamespace
 )
 {
     private readonly string _check = $"account of {repository.Name}";
@@ -35,7 +36,8 @@ internal sealed class TeamAccountCheck(
                 return [NotImpersonated()];
             }
 
-            return await CheckRightsAsync(await ListNamespacesAsync(cancellationToken), cancellationToken);
+            var namespaces = await ListNamespacesAsync(cancellationToken);
+            return namespaces.Count == 0 ? [NoNamespace()] : await CheckRightsAsync(namespaces, cancellationToken);
         }
         catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
         {
@@ -50,6 +52,13 @@ internal sealed class TeamAccountCheck(
             _check,
             $"{_operator.Who} may not impersonate {_team.Who}",
             $"Give the operator's account the verb impersonate on the serviceaccount {_name} in {_home}, as docs/security.md shows"
+        );
+
+    private CheckResult NoNamespace() =>
+        CheckResult.Warning(
+            _check,
+            $"the rights of {_team.Who} were not checked: no namespace of the team was found",
+            "Name its namespaces in allow.namespaces, or run check with an account that may list them once they exist"
         );
 
     private async Task<IReadOnlyList<CheckResult>> CheckRightsAsync(List<string> namespaces, CancellationToken cancellationToken)
@@ -68,7 +77,9 @@ internal sealed class TeamAccountCheck(
         var denied = await _team.FindDeniedAsync(asked.Select(one => one.Right), cancellationToken);
         if (denied.Count == 0)
         {
-            return [CheckResult.Ok(_check, $"{_team.Who} has all that its clusters need in {string.Join(", ", namespaces)}")];
+            // Without --service-account it is not the operator that was asked about, unless this runs in its pod.
+            var speaker = $"{_operator.Who} may impersonate {_team.Who}";
+            return [CheckResult.Ok(_check, $"{speaker}, which has all that its clusters need in {string.Join(", ", namespaces)}")];
         }
 
         return
@@ -103,21 +114,19 @@ internal sealed class TeamAccountCheck(
             _ => !right.Resource.EndsWith("/status", StringComparison.Ordinal),
         };
 
-    /// <summary>Lists the allowed namespaces. Where all are allowed, or none is found, the account's own stands for them.</summary>
+    /// <summary>Lists the allowed namespaces. Where all are allowed, the account's own stands for them.</summary>
     private async Task<List<string>> ListNamespacesAsync(CancellationToken cancellationToken)
     {
         var allowed = repository.Allow.Namespaces;
-        if (allowed.Contains("*"))
+        var named = allowed.Where(name => name.AsSpan().IndexOfAny('*', '?') < 0).ToList();
+        if (named.Count < allowed.Count)
         {
-            return [_home];
+            // A pattern is no reason to advise rights in the operator's namespace.
+            var found = allowed.Contains("*") ? [_home] : await ListExistingAsync(cancellationToken);
+            named.AddRange(found.Where(name => name != operatorNamespace));
         }
 
-        var named = allowed.Where(name => name.AsSpan().IndexOfAny('*', '?') < 0).ToList();
-        var candidates = named.Count < allowed.Count ? named.Concat(await ListExistingAsync(cancellationToken)) : named;
-        return
-        [
-            .. candidates.Where(configuration.PolicyOf(repository).Reaches).Distinct().Order(StringComparer.Ordinal).DefaultIfEmpty(_home),
-        ];
+        return [.. named.Where(configuration.PolicyOf(repository).Reaches).Distinct().Order(StringComparer.Ordinal)];
     }
 
     private async Task<IEnumerable<string>> ListExistingAsync(CancellationToken cancellationToken)
