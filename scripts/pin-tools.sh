@@ -17,7 +17,7 @@ patches=("$deploy/prometheus/promtool.yaml" "$deploy/alertmanager/amtool.yaml")
 # The name of each init container, by its image.
 declare -A containers digests
 while read -r container image; do
-  containers[$image]=$container
+  containers[${image%@*}]=$container
 done < <(awk '$1 == "-" && $2 == "name:" { name = $3 } $1 == "image:" { print name, $2 }' "${patches[@]}")
 [ "${#containers[@]}" -gt 0 ] || fail "$deploy names no image with promtool or amtool"
 
@@ -39,7 +39,7 @@ done
 [ -z "$missing" ] || fail "PINS has no digest of$missing. Give each as NAME:TAG@sha256:…; skopeo inspect docker://NAME:TAG prints it"
 
 for image in "${!containers[@]}"; do
-  sed -i "s#^\( *image: $image\)\$#\1@${digests[$image]}#" "${patches[@]}"
-  sed -i "s#^  ${containers[$image]}: \"\"\$#  ${containers[$image]}: ${digests[$image]}#" "$deploy/chart/values.yaml"
+  sed -i "s#^\( *image: $image\)\(@.*\)\{0,1\}\$#\1@${digests[$image]}#" "${patches[@]}"
+  sed -i "s#^  ${containers[$image]}: \(\"\"\|sha256:.*\)\$#  ${containers[$image]}: ${digests[$image]}#" "$deploy/chart/values.yaml"
   grep -qxF "  ${containers[$image]}: ${digests[$image]}" "$deploy/chart/values.yaml" || fail "the chart has no toolDigests.${containers[$image]}"
 done
