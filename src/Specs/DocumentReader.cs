@@ -32,6 +32,10 @@ public sealed class DocumentReader
     /// <summary>What the repository may decide on.</summary>
     public DocumentPolicy Policy => _policy;
 
+    /// <summary>Returns whether the policy allows the kind and the namespace of a cluster.</summary>
+    public bool MayDefine(ClusterKey cluster) =>
+        _kinds.FirstOrDefault(kind => kind.Domain == cluster.Domain) is { } own && _policy.Allows(own.Name, cluster.Namespace);
+
     public static bool IsDocumentFile(string path) =>
         path.EndsWith(".yaml", StringComparison.OrdinalIgnoreCase) || path.EndsWith(".yml", StringComparison.OrdinalIgnoreCase);
 

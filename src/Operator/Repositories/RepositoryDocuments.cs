@@ -3,6 +3,7 @@ using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
@@ -104,6 +105,13 @@ internal sealed class RepositoryDocuments(
             Approvals = approvals,
         };
     }
+
+    /// <inheritdoc cref="DocumentReader.MayDefine"/>
+    public bool MayDefine(ClusterKey cluster) => reader.MayDefine(cluster);
+
+    /// <summary>Returns whether the cluster has a status in git, which does not say that it was let go.</summary>
+    public bool WasManaged(ClusterKey cluster) =>
+        _statuses.Find(cluster) is not null || _statuses.ReportOf(cluster) is { Phase: not ClusterPhase.Orphaned };
 
     /// <summary>What it said of its clusters at an earlier revision; nothing where that is gone.</summary>
     public IReadOnlyDictionary<ClusterKey, SourcedDocument> At(string revision) =>

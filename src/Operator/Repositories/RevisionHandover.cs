@@ -133,10 +133,6 @@ internal sealed class RevisionHandover(
         }
 
         ImmutableArray<string> approvals = [.. said.Documents.SelectMany(document => document.Document.Approvals)];
-        var ofOtherKinds = findings
-            .Where(finding => finding.Rule == DocumentRules.KindNotAllowed.Id)
-            .Select(finding => finding.Subject)
-            .ToHashSet();
         foreach (var (cluster, why) in kept)
         {
             // Keeping a cluster makes it this repository's, which naming one of another team's namespace or kind must not do.
@@ -144,8 +140,7 @@ internal sealed class RevisionHandover(
             {
                 Held = why,
             };
-            var isAllowed = source.Policy.Reaches(cluster.Namespace) && !ofOtherKinds.Contains(cluster);
-            if (isAllowed || running.Contains(cluster) || managed.ContainsKey(cluster))
+            if (documents.MayDefine(cluster) || running.Contains(cluster) || managed.ContainsKey(cluster))
             {
                 clusters.KeepAccepted(cluster, repository, source);
             }
@@ -218,8 +213,7 @@ internal sealed class RevisionHandover(
         var unseen = places.Keys.Where(cluster => managed.GetValueOrDefault(cluster) is null && !IsLetGo(cluster));
         return lost.Concat(LostDefinitions.FindMoved(unseen, defined, findings.AddRange(lost)));
 
-        // The status of a cluster that was let go has no uid.
-        bool IsLetGo(ClusterKey cluster) => !managed.ContainsKey(cluster) && documents.SourceOf(cluster, revision, []).Known is null;
+        bool IsLetGo(ClusterKey cluster) => !managed.ContainsKey(cluster) && !documents.WasManaged(cluster);
     }
 
     /// <summary>Returns the clusters that the revision lets go, each with the file that defined it.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.Git;
 
@@ -107,9 +108,9 @@ public sealed class LostDefinitionTests : IDisposable
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task After_a_start_a_cluster_is_kept_whose_file_was_renamed_and_broken_at_once(bool wasManaged)
+    [InlineData(ClusterPhase.Converged, true)]
+    [InlineData(ClusterPhase.Orphaned, false)]
+    public async Task After_a_start_a_cluster_is_kept_whose_file_was_renamed_and_broken_at_once(ClusterPhase written, bool wasManaged)
     {
         Define("orders.yaml", "stock.yaml");
         _repository.Commit(
@@ -119,8 +120,12 @@ public sealed class LostDefinitionTests : IDisposable
         );
         var domain = new RecordingDomain();
         domain.There[Orders] = new(_repository.FileUrl, "orders.yaml");
-        var known = ImmutableDictionary<string, KnownStatus>.Empty;
-        var statuses = new KnownStatuses(wasManaged ? known.Add($"{Orders}", new("uid", null)) : known);
+
+        // The status has no uid, as that of a Prometheus or Alertmanager.
+        var statuses = KnownStatuses.None with
+        {
+            ReportOf = cluster => ClusterReport.Unseen(cluster, null) with { Phase = written },
+        };
         await using var life = new OperatorLife(domain, Scope);
         await using var repository = new FollowedRepository("platform", _repository, life, statuses: statuses);
 

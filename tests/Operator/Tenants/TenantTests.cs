@@ -37,8 +37,10 @@ public sealed class TenantTests
         await world.TeamBIsServedAsync();
     }
 
-    [Fact]
-    public async Task Naming_a_cluster_of_a_kind_that_a_team_may_not_have_does_not_make_it_that_teams()
+    [Theory]
+    [InlineData("nodes", "kind-not-allowed")]
+    [InlineData("nodez", "unknown-field")]
+    public async Task Naming_a_cluster_of_a_kind_that_a_team_may_not_have_does_not_make_it_that_teams(string field, string rule)
     {
         await using var world = await StartAsync(allow =>
         {
@@ -46,11 +48,12 @@ public sealed class TenantTests
             allow.Kinds = ["EtcdCluster"];
         });
 
-        world.Commit(TeamA, ("ledger.yaml", ToyCluster("ledger", TeamB)), ("fine.yaml", Cluster("fine", TeamA)));
+        var ledger = ToyCluster("ledger", TeamB).Replace("nodes", field, StringComparison.Ordinal);
+        world.Commit(TeamA, ("ledger.yaml", ledger), ("fine.yaml", Cluster("fine", TeamA)));
         await world.BeginsAsync(TeamA, "fine");
 
         await world.TeamBIsServedAsync();
-        Assert.Contains(world.Findings(TeamA), finding => finding.Rule == "kind-not-allowed");
+        Assert.Contains(world.Findings(TeamA), finding => finding.Rule == rule);
     }
 
     /// <summary>No network enforces policies here, so the test reads whom the policy lets in.</summary>
