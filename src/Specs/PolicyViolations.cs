@@ -3,21 +3,21 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// What a policy refuses of documents that were recalled from the cluster, sorted by what may not be done because of it. They were accepted
-/// under an earlier policy, or somebody has edited them there.
+/// What a policy refuses of a document that was recalled from the cluster, sorted by what may not be done because of it. It was accepted
+/// under an earlier policy, or somebody has edited it there.
 /// </summary>
-/// <param name="kind">The name of the documents' kind.</param>
-public sealed class PolicyViolations(DocumentPolicy policy, string kind, params IEnumerable<ClusterDocument> documents)
+/// <param name="kind">The name of the document's kind.</param>
+public sealed class PolicyViolations(DocumentPolicy policy, string kind, ClusterDocument document)
 {
     private readonly ImmutableArray<Finding> _errors =
     [
-        .. documents.SelectMany(document => policy.Findings(document, kind)).Where(finding => finding.Severity == FindingSeverity.Error),
+        .. policy.Findings(document, kind).Where(finding => finding.Severity == FindingSeverity.Error),
     ];
 
     /// <summary>Why the repository may not define the cluster at all. Null if it may.</summary>
     public Finding? Cluster => Find(DocumentRules.KindNotAllowed, DocumentRules.NamespaceNotAllowed);
 
-    /// <summary>Why no pod may be made from the documents. Null if pods may.</summary>
+    /// <summary>Why no pod may be made from the document. Null if pods may.</summary>
     public Finding? Pods => Find(DocumentRules.PrivilegeNotAllowed, DocumentRules.ServiceAccountNotAllowed, DocumentRules.ImageNotAllowed);
 
     /// <summary>Why the cluster may not be opened to the outside. Null if it may, or is not to be.</summary>

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Owners;
@@ -89,7 +90,11 @@ public sealed partial class EtcdDomain
 
     /// <inheritdoc/>
     protected override Finding? FindViolation(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live, EtcdStep step) =>
-        EtcdPolicy.FindViolation(policy, recalled, live, step);
+        new EtcdPolicy(policy, recalled, live).FindViolation(step);
+
+    /// <inheritdoc/>
+    protected override EtcdLive MarkRefused(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live) =>
+        new EtcdPolicy(policy, recalled, live).MarkRefused(EtcdHashes.Rendered);
 
     private static string NewIncarnation() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
 }

@@ -151,7 +151,12 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         EtcdDesired desired,
         EtcdLive live,
         Func<EtcdStep, bool> mayRun
-    ) => EtcdPlanner.DecideMeanwhile(desired, live, EtcdHashes.Rendered.Remembering(), mayRun);
+    )
+    {
+        // A recalled tombstone is that of a deletion that has begun: nothing is to bring the members back.
+        var isDeleted = desired is { IsFromGit: false, Tombstone: not null };
+        return EtcdPlanner.DecideMeanwhile(desired, live, EtcdHashes.Rendered.Remembering(), step => !isDeleted && mayRun(step));
+    }
 
     /// <inheritdoc/>
     protected override Task<StepOutcome> ExecuteAsync(

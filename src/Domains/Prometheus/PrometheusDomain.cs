@@ -151,15 +151,10 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         var location = followed.Location;
         var labels = followed.SortedLabels;
         var annotations = followed.SortedAnnotations;
-        var prometheus = new MonitoringDocument(
-            cluster,
-            location,
-            followed.BlobId,
-            labels,
-            annotations,
-            followed.Kind,
-            followed.ParsedSpec
-        );
+
+        // The stored kind may have been edited, and a policy judges the images and privileges of these two kinds only.
+        var kind = cluster.Domain == MonitoringKind.PrometheusAgent.Domain ? MonitoringKind.PrometheusAgent : MonitoringKind.Prometheus;
+        var prometheus = new MonitoringDocument(cluster, location, followed.BlobId, labels, annotations, kind.Name, followed.ParsedSpec);
         return new(cluster, location, followed.BlobId, labels, annotations, prometheus, []) { Unread = UnreadFiles.All };
     }
 

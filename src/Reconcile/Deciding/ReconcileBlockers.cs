@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs;
+
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>What keeps clusters of any kind from being changed.</summary>
@@ -94,4 +96,13 @@ public static class ReconcileBlockers
     /// <summary>The cluster could not be looked at or changed: the message is the error.</summary>
     /// <remarks>It is tried again automatically, less and less often; the operator's log has the details.</remarks>
     public static readonly BlockerRule PassFailed = new("pass-failed");
+
+    /// <summary>Returns the blocker for something that the policy refuses of a recalled document.</summary>
+    /// <param name="what">The step or the object.</param>
+    public static Blocker NotAllowed(string what, Finding violation) =>
+        new(
+            AcceptedNotAllowed,
+            $"{what} is not allowed for the last accepted document: {violation.Field}: {violation.Message}",
+            "Commit a document that the repository may have, or change the operator's configuration; until then what runs stays as it is"
+        );
 }

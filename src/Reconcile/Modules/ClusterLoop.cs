@@ -3,6 +3,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
@@ -165,7 +166,10 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             plan = plan.NotNewest(newer);
         }
 
-        return PlanView.Create(plan, _applied?.Source ?? new DocumentSource("", ""));
+        var view = PlanView.Create(plan, _applied?.Source ?? new DocumentSource("", ""));
+        return last.Decision.Blocker is { } blocker && blocker.Kind == ReconcileBlockers.AcceptedNotAllowed
+            ? view.StoppedBy(blocker, PlanVerdict.Waits)
+            : view;
     }
 
     /// <inheritdoc/>
@@ -243,6 +247,10 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         _domain.EnsureReadable(_cluster);
         var live = await _domain.ObserveAsync(desired, cancellationToken);
         _services.Connections?.EnsureWay();
+        if (target.Policy is { } policy)
+        {
+            live = _domain.MarkRefused(policy, desired, live);
+        }
 
         // Drift is part of the live state, so that the planner decides on it as on everything else.
         live = _domain.WithDrifts(live, _drifts.Take(_domain.DriftsOf(live)));
@@ -263,7 +271,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     private async Task<StepTurns.Turn?> TakeTurnAsync(Pass pass, CancellationToken cancellationToken) =>
         pass.Decision is Decision<TStep>.Act ? await _services.Turns.TakeAsync(cancellationToken) : null;
 
-    /// <summary>Blocks a step that the policy forbids. Only what cannot wait is done then, such as renewing a certificate.</summary>
+    /// <summary>Blocks a step that the policy forbids. What does not depend on it is done first, such as renewing a certificate.</summary>
     private Pass AskPolicy(Pass pass)
     {
         if (FindViolation(pass, pass.Decision) is not { } violation)
@@ -271,9 +279,11 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             return pass;
         }
 
+        var step = ((Decision<TStep>.Act)pass.Decision).Step;
+        NoteRevert(step, violation.Message);
         if (
-            _domain.DecideMeanwhile(pass.Target.Desired, pass.Live, mayRun: _ => false) is (Decision<TStep>.Act upkeep, var rule)
-            && FindViolation(pass, upkeep) is null
+            _domain.DecideMeanwhile(pass.Target.Desired, pass.Live, IsAllowed) is (Decision<TStep>.Act upkeep, var rule)
+            && IsAllowed(upkeep.Step)
         )
         {
             var other = pass with { Decision = upkeep };
@@ -281,21 +291,16 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             return other;
         }
 
-        var step = ((Decision<TStep>.Act)pass.Decision).Step;
-        return pass with { Decision = NotAllowed(step.Describe(pass.Live).Sentence, violation), Postponed = step };
+        var blocker = ReconcileBlockers.NotAllowed($"the next step ({step.Describe(pass.Live).Sentence})", violation);
+        return pass with { Decision = new Decision<TStep>.Blocked(blocker), Postponed = step };
+
+        bool IsAllowed(TStep candidate) => FindViolation(pass, new Decision<TStep>.Act(candidate)) is null;
     }
 
     private Finding? FindViolation(Pass pass, Decision<TStep> decision) =>
         pass.Target.Policy is { } policy && decision is Decision<TStep>.Act(var step)
             ? _domain.FindViolation(policy, pass.Target.Desired, pass.Live, step)
             : null;
-
-    private static Decision<TStep>.Blocked NotAllowed(string step, Finding violation) =>
-        new(
-            ReconcileBlockers.AcceptedNotAllowed,
-            $"the next step ({step}) is not allowed for the last accepted document: {violation.Field}: {violation.Message}",
-            "Commit a document that the repository may have, or change the operator's configuration; until then what runs stays as it is"
-        );
 
     /// <summary>Asks whether the step may run now. If not, the pass does something else meanwhile, waits or is blocked.</summary>
     private Pass AskAdmission(Pass pass)

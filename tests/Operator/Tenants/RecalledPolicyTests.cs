@@ -1,5 +1,9 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
@@ -35,6 +39,7 @@ public sealed class RecalledPolicyTests
 
         var why = await world.BlockedAsync("orders", "etcd", NotAllowed);
         Assert.Contains("only images of registry.example.com", why.Reason, StringComparison.Ordinal);
+        Assert.Equal(NotAllowed, world.Plan("orders")?.Forecast.Stop?.Rule);
         Assert.Empty(await ListSetsAsync(world));
         Assert.NotNull(await FindServiceAsync(world, "orders-client"));
 
@@ -52,11 +57,16 @@ public sealed class RecalledPolicyTests
         await world.BeginsAsync(TeamA, "open");
 
         _allow = allow => allow.OpenServices = [];
-        await world.RestartAsync(() => world.Client.AppsV1.DeleteNamespacedStatefulSetAsync("open-0", TeamA, cancellationToken: Token));
-        await world.BeginsAsync(TeamA, "open");
-        await world.Client.CoreV1.DeleteNamespacedServiceAsync("open-client", TeamA, cancellationToken: Token);
+        var peers = new EtcdNames(new("etcd", TeamA, "open")).PeerService;
+        await world.RestartAsync(async () =>
+        {
+            await world.Client.CoreV1.DeleteNamespacedServiceAsync("open-client", TeamA, cancellationToken: Token);
+            await world.Client.CoreV1.DeleteNamespacedServiceAsync(peers, TeamA, cancellationToken: Token);
+            await world.Client.AppsV1.DeleteNamespacedStatefulSetAsync("open-0", TeamA, cancellationToken: Token);
+        });
 
-        Assert.Contains("NodePort", (await world.BlockedAsync("open", "etcd", NotAllowed)).Reason, StringComparison.Ordinal);
+        await world.BeginsAsync(TeamA, "open");
+        Assert.NotNull(await FindServiceAsync(world, peers));
         Assert.Null(await FindServiceAsync(world, "open-client"));
     }
 
@@ -94,6 +104,16 @@ public sealed class RecalledPolicyTests
         Assert.DoesNotContain(await ListSetsAsync(world), IsPrometheus);
 
         static bool IsPrometheus(V1StatefulSet set) => set.Name() == "prometheus-main";
+    }
+
+    [Fact]
+    public void A_recalled_Prometheus_is_judged_by_its_images_whatever_kind_is_stored()
+    {
+        var edited = new FollowedDocument("Edited", "main.yaml", 1, "b10b", [], [], """{"image":"other.example.com/p:v3.0.0"}""", "c0ffee");
+
+        var recalled = PrometheusDomain.DocumentOf(new("prometheus", TeamA, "main"), edited).Prometheus;
+
+        Assert.NotNull(new PolicyViolations(new() { Images = ["quay.io"] }, recalled.Kind, recalled).Pods);
     }
 
     private static async Task<IList<V1StatefulSet>> ListSetsAsync(TenantWorld world) =>

@@ -6,6 +6,7 @@ using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Operator.Tests.Toy;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
@@ -14,6 +15,7 @@ using GitOpsOperator.TestKit.Forges;
 using GitOpsOperator.TestKit.Git;
 using k8s;
 using k8s.Models;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
@@ -152,6 +154,10 @@ internal sealed partial class TenantWorld : IAsyncDisposable
 
     public ClusterReport? Report(string team, string name, string domain = "etcd") =>
         OperatorWorld.State(_host).Clusters.Find(team, new ClusterKey(domain, team, name));
+
+    /// <summary>Returns the running operator's plan for an etcd cluster of the first team.</summary>
+    public PlanView? Plan(string name) =>
+        _host.Services.GetServices<IClusterDomain>().Single(domain => domain.Domain == "etcd").Plan(new("etcd", TeamA, name));
 
     /// <summary>Creates objects as the administrator.</summary>
     public Task ApplyAsync(string yaml) => ApplyAsync("-f", _world.Write("objects.yaml", yaml));

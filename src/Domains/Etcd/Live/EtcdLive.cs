@@ -242,4 +242,8 @@ public sealed record MissingConnection(int Index, int To);
 
 /// <summary>A Service that Kubernetes refuses, such as one of a type that a quota forbids.</summary>
 /// <param name="Hash">Of the Service as it was to be.</param>
-public sealed record RefusedService(string Hash, Blocker Why);
+public sealed record RefusedService(string Hash, Blocker Why)
+{
+    /// <summary>Whether the repository's policy refuses it. Then it is not even tried.</summary>
+    internal bool IsForbidden => Why.Kind == ReconcileBlockers.AcceptedNotAllowed;
+}

@@ -172,7 +172,7 @@ public static class EtcdRecordJson
         where T : class => some?.Any(one => one is null) == true;
 
     /// <summary>All that members may come to be made by.</summary>
-    internal static IEnumerable<EtcdSpec> Specs(EtcdRecord record) =>
+    private static IEnumerable<EtcdSpec> Specs(EtcdRecord record) =>
         new[] { record.Accepted?.Spec, record.Waiting?.Run.Spec, record.Held?.Spec, record.Successor?.Accepted.Spec }.OfType<EtcdSpec>();
 
     /// <summary>What no reader of documents lets through; null where all may be.</summary>

@@ -1,67 +1,112 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Judges the steps of a cluster whose document was recalled from its record by the policy of its repository.</summary>
-/// <remarks>A takeover needs no rule here: nobody is called for a recalled document.</remarks>
-internal static class EtcdPolicy
+/// <summary>Applies the policy of its repository to a cluster whose document was recalled from its record.</summary>
+/// <remarks>
+/// It judges the record as it is now, which may have been edited since. A takeover needs no rule: nobody is called for a recalled document.
+/// </remarks>
+internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live)
 {
-    /// <summary>Returns why the step is forbidden. Null if it may run.</summary>
-    public static Finding? FindViolation(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live, EtcdStep step)
+    private readonly EtcdDesired _inForce = recalled.InForce(live);
+
+    /// <summary>Returns the live state with what the policy refuses marked as refused, so that the planner goes on without it.</summary>
+    public EtcdLive MarkRefused(EtcdHashes hashes)
     {
-        if (step is EtcdStep.IssueCertificate)
+        var violations = Judge(_inForce.Spec);
+        var service = $"Service/{new EtcdNames(live.Cluster).ClientService}";
+        var marked = live with
         {
-            return null;
+            AskedSnapshotFault = violations.Pods is { } pods ? Describe(pods) : live.AskedSnapshotFault,
+            Members = [.. live.Members.Select(member => IsFormerSetRefused(member) ? member with { IsSetRefused = true } : member)],
+            Drifts = [.. live.Drifts.Select(Mark)],
+        };
+        if (violations.OpenService is not { } open)
+        {
+            return marked;
         }
 
-        // Steps render from the record as it is now, which may have been edited since it was recalled.
-        var specs = live.Record is { } record ? EtcdRecordJson.Specs(record).Append(recalled.Spec) : [recalled.Spec];
-        var violations = new PolicyViolations(policy, "EtcdCluster", specs.Select(spec => ToDocument(recalled, spec)));
-        return violations.Cluster
-            ?? When(LeadsToPod(live, step), violations.Pods)
-            ?? When(OpensService(live, step), violations.OpenService)
-            ?? When(step is EtcdStep.DeleteClaim && recalled.Tombstone is not null, violations.VolumeDeletion);
+        var hash = hashes.Shared(_inForce, null).ClientServiceHash!;
+        var isIntact = live.Shared.ClientServiceHash == hash && !live.Drifts.Any(fact => fact.Reverts && fact.Target == service);
+        return isIntact ? marked : marked with { RefusedClientService = new(hash, ReconcileBlockers.NotAllowed(service, open)) };
+
+        DriftFact Mark(DriftFact fact) =>
+            fact.Reverts && (fact.Target == service ? violations.OpenService : JudgeSet(fact.Target, hashes)) is { } violation
+                ? fact with
+                {
+                    Reverts = false,
+                    Action = $"not reverted: {Describe(violation)}",
+                }
+                : fact;
     }
 
-    private static Finding? When(bool applies, Finding? violation) => applies ? violation : null;
-
-    /// <summary>Returns whether the step makes a pod, or takes away something that only a new pod brings back.</summary>
-    private static bool LeadsToPod(EtcdLive live, EtcdStep step) =>
-        step switch
-        {
-            EtcdStep.StartSeed or EtcdStep.StartMember or EtcdStep.RestoreMember or EtcdStep.UpdateMember => true,
-            EtcdStep.TakeSnapshot or EtcdStep.RestoreSnapshot => true,
-            EtcdStep.AddLearner or EtcdStep.OrphanStatefulSet => true,
-            EtcdStep.WriteRecord { Record.Intent: not null } => live.Record?.Intent is null,
-            EtcdStep.DeleteMember => live.Record?.Successor is not null,
-            EtcdStep.RevertDrift revert => revert.Target.StartsWith("StatefulSet/", StringComparison.Ordinal),
-            _ => false,
-        };
-
-    /// <summary>Returns whether the step creates the clients' Service, changes it, or reverts somebody's change of it.</summary>
-    private static bool OpensService(EtcdLive live, EtcdStep step)
+    /// <summary>Returns why the step is forbidden. Null if it may run.</summary>
+    public Finding? FindViolation(EtcdStep step)
     {
-        var service = $"Service/{new EtcdNames(live.Cluster).ClientService}";
+        var violations = Judge(_inForce.Spec);
         return step switch
         {
-            EtcdStep.ApplyShared { ClientServiceType: not null } => true,
-            EtcdStep.ApplyShared => live.Shared.ClientServiceHash is null || live.Drifts.Any(drift => drift.Target == service),
-            EtcdStep.RevertDrift revert => revert.Target == service,
-            _ => false,
+            EtcdStep.IssueCertificate => null,
+            _ when violations.Cluster is { } cluster => cluster,
+            EtcdStep.ApplyShared { SkipsClientService: false } when live.RefusedClientService is { IsForbidden: true } =>
+                violations.OpenService,
+            EtcdStep.DeleteClaim when recalled.Tombstone is not null => violations.VolumeDeletion ?? Judge(recalled.Spec).VolumeDeletion,
+            _ => FindPodSpec(step) is { } spec ? Judge(spec).Pods : null,
         };
     }
 
-    private static EtcdClusterDocument ToDocument(EtcdDesired recalled, EtcdSpec spec) =>
+    /// <summary>
+    /// Returns the spec of the pod that the step makes, or that has to bring back what the step takes away. Null if there is no such pod.
+    /// </summary>
+    private EtcdSpec? FindPodSpec(EtcdStep step) =>
+        step switch
+        {
+            EtcdStep.StartSeed seed => StartingSpec(seed.Index),
+            EtcdStep.StartMember start => StartingSpec(start.Index),
+            EtcdStep.AddLearner learner => StartingSpec(learner.Index),
+            EtcdStep.OrphanStatefulSet orphan => StartingSpec(orphan.Index),
+            EtcdStep.RestoreMember restore when !HasSet(restore.Index) => StartingSpec(restore.Index),
+            EtcdStep.UpdateMember or EtcdStep.TakeSnapshot => _inForce.Spec,
+            EtcdStep.WriteRecord { Record: { Intent: not null } next } when live.Record?.Intent is null => next.Accepted?.Spec,
+            EtcdStep.RestoreSnapshot => live.Record?.Successor?.Accepted.Spec ?? _inForce.Spec,
+            EtcdStep.DeleteMember => live.Record?.Successor?.Accepted.Spec,
+            _ => null,
+        };
+
+    private EtcdSpec StartingSpec(int index) => _inForce.Starting(live, index).Spec;
+
+    private bool HasSet(int index) => live.Members.Any(member => member.Index == index && member.StatefulSet is not null);
+
+    /// <summary>Returns whether a member that waits for its turn has no StatefulSet, and may not have its former one again.</summary>
+    private bool IsFormerSetRefused(MemberLive member) =>
+        member.StatefulSet is null && live.Record?.Waiting is not null && Judge(StartingSpec(member.Index)).Pods is not null;
+
+    /// <summary>Returns why a member's StatefulSet may not be put back. Null if it may, or if the target is something else.</summary>
+    private Finding? JudgeSet(string target, EtcdHashes hashes) =>
+        live.Members.FirstOrDefault(member => target == $"StatefulSet/{new EtcdNames(live.Cluster).Member(member.Index)}") is { } owner
+            ? Judge(MadeFrom.Document(_inForce, live, owner, hashes).Spec).Pods
+            : null;
+
+    private static string Describe(Finding violation) => $"{violation.Field}: {violation.Message}";
+
+    private PolicyViolations Judge(EtcdSpec spec) =>
         new(
-            recalled.Cluster,
-            new(recalled.Source.Path, recalled.Source.Line, 1),
-            recalled.Source.BlobId,
-            ImmutableSortedDictionary<string, string>.Empty,
-            ImmutableSortedDictionary<string, string>.Empty,
-            spec
+            policy,
+            "EtcdCluster",
+            new EtcdClusterDocument(
+                recalled.Cluster,
+                new(recalled.Source.Path, recalled.Source.Line, 1),
+                recalled.Source.BlobId,
+                ImmutableSortedDictionary<string, string>.Empty,
+                ImmutableSortedDictionary<string, string>.Empty,
+                spec
+            )
         );
 }

@@ -22,6 +22,11 @@ internal static class ObjectRules
             return null;
         }
 
+        if (RefusedClientService(context) is { IsForbidden: true })
+        {
+            return new Act(new EtcdStep.ApplyShared(context.MinAvailable) { SkipsClientService = true });
+        }
+
         var isServiceChanged = live.ClientServiceHash is { } hash && hash != wanted.ClientServiceHash;
         return new Act(
             new EtcdStep.ApplyShared(context.MinAvailable)

@@ -13,6 +13,9 @@ public abstract partial record EtcdStep
         /// <summary>The type of the Service that clients connect to, where that Service is there and changes; else null.</summary>
         public string? ClientServiceType { get; init; }
 
+        /// <summary>Whether the Service for clients is left as it is, since the repository's policy refuses it.</summary>
+        internal bool SkipsClientService { get; init; }
+
         public override StepDescription Describe(EtcdLive before) =>
             new()
             {
@@ -51,15 +54,20 @@ public abstract partial record EtcdStep
                 );
             }
 
+            if (SkipsClientService)
+            {
+                return Done;
+            }
+
             // A load balancer may be refused for good, which is to keep none of the others from being applied.
             await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.ClientService(execution.Desired), cancellationToken);
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live with
-            {
-                Shared = model.Hashes.Shared(model.Accepted(live), MinAvailable),
-            };
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
+        {
+            var shared = model.Hashes.Shared(model.Accepted(live), MinAvailable);
+            return live with { Shared = SkipsClientService ? shared with { ClientServiceHash = live.Shared.ClientServiceHash } : shared };
+        }
     }
 }

@@ -1,0 +1,122 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
+
+/// <summary>What a policy refuses of a recalled document does not keep the rest from being done.</summary>
+public sealed class EtcdPolicyTests
+{
+    private static readonly DocumentPolicy Narrow = new() { Images = ["registry.example.com"], OpenServices = [] };
+
+    private static readonly EtcdDesired Allowed = Scene
+        .Desired(3)
+        .Changed(spec => spec with { ImageRepository = "registry.example.com/etcd" });
+
+    private static readonly EtcdLive WithRefusedImage = Scene.AtRestAsRendered(Scene.Desired(3));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_wiped_member_is_replaced_while_a_refused_Service_stays_closed(bool isDeleted)
+    {
+        var open = Scene.AtRestAsRendered(
+            Allowed.Changed(spec => spec with { ClientService = EtcdClientService.Default with { Type = "NodePort" } })
+        );
+        var closed = isDeleted
+            ? open with
+            {
+                Shared = open.Shared with { ClientServiceHash = null },
+            }
+            : Edited(open, "Service/orders-client");
+
+        var (end, last) = Run(closed.With(1, member => member.Wiped()));
+
+        Assert.Equal([0, 2, 3], end.Voters.Select(member => member.Index));
+        Assert.Equal(closed.Shared.ClientServiceHash, end.Shared.ClientServiceHash);
+        Assert.Equal(closed.Drifts.Length, end.Drifts.Length);
+        Assert.Equal("accepted-not-allowed", last.Blocker?.Rule);
+    }
+
+    [Fact]
+    public void A_backup_that_needs_a_refused_pod_is_recorded_as_failed_and_Services_are_repaired()
+    {
+        var due = Edited(WithRefusedImage, "StatefulSet/orders-0") with
+        {
+            AskedSnapshot = "scheduled-20261221-0300.db",
+            Shared = WithRefusedImage.Shared with { ClientServiceHash = null },
+        };
+
+        var (end, _) = Run(due);
+
+        Assert.Contains("only images of registry.example.com", end.Record!.Scheduled!.Fault, StringComparison.Ordinal);
+        Assert.Equal(WithRefusedImage.Shared, end.Shared);
+        Assert.False(Assert.Single(end.Drifts).Reverts);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_change_to_an_allowed_image_is_finished(bool isSetLost)
+    {
+        var accepted = Scene.Accepting(Allowed, WithRefusedImage, EtcdHashes.Rendered);
+        Assert.NotNull(accepted.Record!.Waiting);
+
+        var (end, last) = Run(isSetLost ? accepted.With(1, WithoutSet) : accepted);
+
+        Assert.IsType<Decision<EtcdStep>.Converged>(last);
+        Assert.All(end.Members, member => Assert.Equal(Allowed.Spec.Image, member.StatefulSet!.Image));
+    }
+
+    [Fact]
+    public void With_a_refused_image_a_boot_configuration_is_restored_and_a_StatefulSet_is_not()
+    {
+        var (end, _) = Run(WithRefusedImage.With(1, member => member with { Boot = null }));
+        Assert.NotNull(end.Members[1].Boot);
+
+        var lost = WithRefusedImage.With(1, WithoutSet);
+        Assert.NotNull(new EtcdPolicy(Narrow, Recall(lost), lost).FindViolation(new EtcdStep.RestoreMember(1, VoterRole: true)));
+    }
+
+    private static MemberLive WithoutSet(MemberLive member) => member.Silent() with { StatefulSet = null, Pod = null };
+
+    private static EtcdLive Edited(EtcdLive live, string target) =>
+        live with
+        {
+            Drifts = [new DriftFact(target, "spec", DriftClass.Drift, "a", "b", Actor: null, Reverts: true, "reverted")],
+        };
+
+    private static EtcdDesired Recall(EtcdLive live) =>
+        EtcdDesired.FromRecord(Scene.Orders, Allowed.Owner, Allowed.Repository, live.Record!, wasSuspended: false, "incarnation-2")!;
+
+    /// <summary>Follows the recalled document until nothing is left to do. No step on the way may be forbidden.</summary>
+    private static (EtcdLive Live, Decision<EtcdStep> Last) Run(EtcdLive live)
+    {
+        var recalled = Recall(live);
+        var hashes = EtcdHashes.Rendered.Remembering();
+        var model = new EtcdModel(recalled, hashes);
+        for (var pass = 0; pass < 200; pass++)
+        {
+            live = new EtcdPolicy(Narrow, recalled, live).MarkRefused(hashes);
+            switch (EtcdPlanner.Decide(recalled, live, hashes).Decision)
+            {
+                case Decision<EtcdStep>.Act(var step):
+                    Assert.Null(new EtcdPolicy(Narrow, recalled, live).FindViolation(step));
+                    live = model.ApplyTo(live, step);
+                    break;
+                case Decision<EtcdStep>.Progress:
+                    live = model.Advance(live);
+                    break;
+                case var last:
+                    return (live, last);
+            }
+        }
+
+        throw new InvalidOperationException("The scene did not come to rest");
+    }
+}
