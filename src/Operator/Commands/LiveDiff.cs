@@ -1,8 +1,10 @@
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -25,8 +27,9 @@ internal static class LiveDiff
                 // Drift is measured against what was accepted. Only the plan tells whether the newest document is.
                 var domain = look.Domains[document.Key.Domain];
                 var plan = (await domain.PlanAsync(document, source, cancellationToken)).Forecast;
-                var isFollowed = plan.Verdict == PlanVerdict.NothingToDo || !IsNewer(plan, domain.IsChange(document));
-                answers.Add(AnswerRoutes.DriftOf(document.Key, await domain.DriftsAsync(document, source, cancellationToken), isFollowed));
+                var drifts = await domain.DriftsAsync(document, source, cancellationToken);
+                var isFollowed = IsFollowed(plan, domain.IsChange(document), hasDrift: drifts.Any(DriftFiles.IsOpen));
+                answers.Add(AnswerRoutes.DriftOf(document.Key, drifts, isFollowed));
                 leftOut.AddRange(plan.LeftOut);
                 if (isFollowed || document.IsSwitchedOff)
                 {
@@ -59,9 +62,25 @@ internal static class LiveDiff
     public static string DescribeRefusal(Blocker refusal) =>
         $"what git says is refused [{refusal.Rule}]: {refusal.Reason}. {refusal.Remediation}";
 
-    public static bool NeedsApproval(Blocker blocker) => blocker.Rule == ReconcileBlockers.NeedsApproval.Id;
+    /// <summary>Domains have their own rules for approvals, and a report that was written has the digest only in its remediation.</summary>
+    public static bool NeedsApproval(Blocker blocker) =>
+        blocker.Rule == ReconcileBlockers.NeedsApproval.Id
+        || blocker.Remediation.Contains(ClusterDocument.ApprovalAnnotation, StringComparison.Ordinal);
 
-    /// <summary>Returns whether git says something new. A plan also has steps or waits if only a member is down.</summary>
-    private static bool IsNewer(PlanForecast plan, bool isSpecChanged) =>
-        isSpecChanged || !plan.Change.IsEmpty || plan.Stop is { RefusesDocument: true };
+    /// <summary>Returns whether git's document is carried out. A plan also has steps for drift, or for a member that is down.</summary>
+    internal static bool IsFollowed(PlanForecast plan, bool isSpecChanged, bool hasDrift)
+    {
+        if (plan.Verdict == PlanVerdict.NothingToDo)
+        {
+            return true;
+        }
+
+        if (isSpecChanged || !plan.Change.IsEmpty || plan.NeedsCommit)
+        {
+            return false;
+        }
+
+        // A document is accepted before its restarts, which may wait for a window or be stuck.
+        return hasDrift || (plan.Summary.Restart == 0 && plan.Stop is null);
+    }
 }

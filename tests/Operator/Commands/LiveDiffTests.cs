@@ -1,0 +1,42 @@
+using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Tests.Commands;
+
+/// <summary><c>diff --config</c> tells a document that is accepted from one that is carried out.</summary>
+public sealed class LiveDiffTests
+{
+    [Theory]
+    [InlineData(PlanVerdict.NothingToDo, 0, null, false, true)]
+    [InlineData(PlanVerdict.Changes, 2, null, false, false)]
+    [InlineData(PlanVerdict.Changes, 1, null, true, true)]
+    [InlineData(PlanVerdict.Waits, 0, "update-failed", false, false)]
+    [InlineData(PlanVerdict.Refused, 0, "rendering-refused", true, false)]
+    public void An_accepted_document_is_followed_once_only_drift_is_left(
+        PlanVerdict verdict,
+        int restarts,
+        string? rule,
+        bool hasDrift,
+        bool isFollowed
+    )
+    {
+        var stop = rule is null ? null : new Blocker(new BlockerRule(rule), "reason", "remediation");
+        var plan = new PlanForecast(new("etcd", "default", "orders"), "", "", [], [], new(0, 0, 0, restarts), [], verdict, stop)
+        {
+            Noun = "member",
+        };
+
+        Assert.Equal(isFollowed, LiveDiff.IsFollowed(plan, isSpecChanged: false, hasDrift));
+    }
+
+    [Fact]
+    public void An_approval_is_recognized_under_the_rule_of_any_domain()
+    {
+        var rule = new BlockerRule("silences-in-pod");
+
+        Assert.True(LiveDiff.NeedsApproval(new(rule, "reason", $"Add {ClusterDocument.ApprovalAnnotation}: \"0123\"")));
+        Assert.False(LiveDiff.NeedsApproval(new(rule, "reason", "Wait")));
+    }
+}
