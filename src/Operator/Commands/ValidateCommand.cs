@@ -89,7 +89,7 @@ internal static class ValidateCommand
         var modules = configuration.Modules;
 
         // The operator's environment may enable a domain of which the file says nothing.
-        var written = SettingsTree.Read(config is null ? "" : await File.ReadAllTextAsync(config, cancellationToken));
+        var written = SettingsTree.Read(configuration.FileText);
         var kinds = Modules.KindsOf([
             .. modules.Where(module => module.IsEnabled || !SettingsTree.Has(written, $"{module.Options?.Section}", "enabled")),
         ]);

@@ -142,7 +142,10 @@ public static class ConfigurationReader
 
         try
         {
-            return ReaderOf(modules, isStrict: true).Deserialize<OperatorConfiguration?>(File.ReadAllText(path)) ?? new(modules());
+            var text = File.ReadAllText(path);
+            var configuration = ReaderOf(modules, isStrict: true).Deserialize<OperatorConfiguration?>(text) ?? new(modules());
+            configuration.FileText = text;
+            return configuration;
         }
         catch (YamlException error)
         {

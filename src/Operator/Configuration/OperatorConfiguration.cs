@@ -79,6 +79,10 @@ public sealed class OperatorConfiguration
     [YamlIgnore]
     internal string? File { get; set; }
 
+    /// <summary>The content of <see cref="File"/>. That may be a pipe, which can be read only once.</summary>
+    [YamlIgnore]
+    internal string FileText { get; set; } = "";
+
     /// <summary>Context of the kubeconfig; null for its current one. A command's flag alone says it.</summary>
     [YamlIgnore]
     internal string? Context { get; set; }
