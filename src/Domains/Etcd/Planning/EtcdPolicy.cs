@@ -58,6 +58,8 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
             EtcdStep.ApplyShared { SkipsClientService: false } when live.RefusedClientService is { IsForbidden: true } =>
                 violations.OpenService,
             EtcdStep.DeleteClaim when recalled.Tombstone is not null => violations.VolumeDeletion ?? Judge(recalled.Spec).VolumeDeletion,
+            EtcdStep.WriteRecord { Record: { Intent: EtcdIntent.Remove } next }
+                when live.Record?.Intent is null && Judge(StartingSpec(next.NextIndex)).Pods is { } replacement => replacement,
             _ => FindPodSpec(step) is { } spec ? Judge(spec).Pods : null,
         };
     }

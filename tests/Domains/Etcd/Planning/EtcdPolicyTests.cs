@@ -74,6 +74,18 @@ public sealed class EtcdPolicyTests
     }
 
     [Fact]
+    public void A_member_is_not_removed_while_its_replacement_would_need_the_refused_image()
+    {
+        var upgrade = Allowed.Changed(spec => spec with { Version = new(3, 5, 30) });
+        var live = Scene.Accepting(upgrade, WithRefusedImage, EtcdHashes.Rendered);
+        var removal = live.Record! with { Intent = new EtcdIntent.Remove(1, MemberId: 1, RemovalReason.Lost) };
+
+        var violation = new EtcdPolicy(Narrow, Recall(live), live).FindViolation(new EtcdStep.WriteRecord(removal, "remove"));
+
+        Assert.Contains("only images of registry.example.com", violation?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void With_a_refused_image_a_boot_configuration_is_restored_and_a_StatefulSet_is_not()
     {
         var (end, _) = Run(WithRefusedImage.With(1, member => member with { Boot = null }));
