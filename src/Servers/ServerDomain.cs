@@ -36,10 +36,10 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
 
         var document = Recall(cluster, accepted) with { Policy = source.Policy };
 
-        // A paused server stores nothing, not even its pause: only the status in git has that.
+        // A paused server stores nothing, not even its pause: only the status in git has that. What is not known wakes nobody.
         return DesiredOf(document, new(source.Repository, accepted.Commit, source.Mode), before: null) with
         {
-            WasPaused = source.Written()?.Phase == ClusterPhase.Suspended,
+            WasPaused = source.StatusUnread is not null || source.Written()?.Phase == ClusterPhase.Suspended,
         };
     }
 
