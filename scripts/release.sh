@@ -18,7 +18,7 @@ fail() {
   exit 1
 }
 
-version=${1:?VERSION is missing: make release VERSION=1.2.3 PINS=none}
+version=${1:?VERSION is missing: make release VERSION=1.2.3; PINS gives the digests of the tools, or is none for a trial}
 folder=${2:-out/release}
 project=$(sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
 [ "$version" = "$project" ] || fail "Directory.Build.props has version $project, not $version: the program would say another one than its release. Change it there first"
