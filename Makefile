@@ -36,7 +36,7 @@ demo-in-cluster: build tools binaries ## the operator as deploy/ deploys it: two
 check: ## what each commit needs: format, rules, shell scripts, and every quick test that starts no process; under two minutes once it was built
 	scripts/test.sh --check
 
-test: ## every test that one machine can run
+test: ## the tests of each mechanism at its smallest; make test-long has the rest
 	scripts/test.sh --fetch
 
 test-long: ## the tests, and those that take longer

@@ -6,8 +6,8 @@ namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
 /// Three replicas of deploy/ as pods, killed, paused past their lease and cut off from the API server at random while they change a
-/// cluster. Judged by the API server's audit: nothing may arrive from a replica after another has taken over. <c>make test</c> plays five
-/// rounds by a printed seed (TEST_SEED gives one), <c>make test-long</c> fifty.
+/// cluster. Judged by the API server's audit: nothing may arrive from a replica after another has taken over. <c>make test-long</c> plays
+/// fifty rounds by a printed seed (TEST_SEED gives one).
 /// </summary>
 public sealed class FencingTests
 {
