@@ -21,7 +21,7 @@ internal sealed record FolderDocuments(
         "A document is in a folder of the repository that the operator does not read (repositories[].path in its configuration)."
     );
 
-    /// <summary>Where the folder belongs. Null if that is no repository that is followed.</summary>
+    /// <summary>The place of the folder in a repository. Null if that repository is not followed.</summary>
     public FolderPlace? Place { get; init; }
 
     /// <summary>Names the clusters that the folder defines, whoever manages them.</summary>

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Where the expressions of a PrometheusRule are in its file, group by group.</summary>
+/// <summary>The locations of the expressions of a PrometheusRule in its file, group by group.</summary>
 public sealed record RulePlaces(ImmutableArray<ImmutableArray<SourceLocation>> Groups)
 {
     public static readonly RulePlaces None = new([]);
