@@ -30,10 +30,7 @@ internal sealed class EtcdAuthorities
         _outside = outside;
         _now = now;
         _stored = own is null ? null : OpenedAuthority.Open(own, now);
-        Signer =
-            outside is null ? _stored
-            : outside.Issuer?.Secret is { } issuer ? OpenedAuthority.Open(issuer, now)
-            : null;
+        Signer = outside is null ? _stored : OpenIssuer(outside, now);
     }
 
     /// <summary>Who signs new certificates. Null if somebody else makes them, or the Secret is missing.</summary>
@@ -72,6 +69,9 @@ internal sealed class EtcdAuthorities
             Rotation = _own.GetAnnotation(EtcdNames.RotationAnnotation) ?? use.History?.Rotation,
         };
     }
+
+    private static OpenedAuthority? OpenIssuer(OutsideSecrets outside, DateTimeOffset now) =>
+        outside.Issuer?.Secret is { } issuer ? OpenedAuthority.Open(issuer, now) : null;
 
     /// <summary>Members need certificates until the last address is plain text, and are restarted for nothing else until then.</summary>
     private AuthorityLive? OnTheWayToPlainText(TrustInUse use)

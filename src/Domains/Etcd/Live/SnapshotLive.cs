@@ -92,14 +92,7 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
         return new(
             pod.Metadata.Uid,
             pod.GetAnnotation(FileAnnotation),
-            proof is not null ? SnapshotState.Verified
-                : failed is not null ? SnapshotState.Failed
-                : pod.Status?.Phase switch
-                {
-                    "Succeeded" => SnapshotState.Verified,
-                    "Failed" => SnapshotState.Failed,
-                    _ => SnapshotState.UnderWay,
-                },
+            GetState(pod, hasProof: proof is not null, hasFailed: failed is not null),
             Terminating: pod.Metadata.DeletionTimestamp is not null,
             failed?.State.Terminated is { } ended ? $"{failed.Name}: {ended.Message?.Trim() ?? ended.Reason}" : pod.Status?.Message
         )
@@ -126,6 +119,26 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
         };
 
         V1ContainerStatus? StatusOf(string container) => statuses.FirstOrDefault(status => status.Name == container);
+    }
+
+    private static SnapshotState GetState(V1Pod pod, bool hasProof, bool hasFailed)
+    {
+        if (hasProof)
+        {
+            return SnapshotState.Verified;
+        }
+
+        if (hasFailed)
+        {
+            return SnapshotState.Failed;
+        }
+
+        return pod.Status?.Phase switch
+        {
+            "Succeeded" => SnapshotState.Verified,
+            "Failed" => SnapshotState.Failed,
+            _ => SnapshotState.UnderWay,
+        };
     }
 
     private static SnapshotProof? ReadProof(string words)

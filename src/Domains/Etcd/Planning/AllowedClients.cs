@@ -37,14 +37,20 @@ internal static class AllowedClients
             return wide["ipBlock"] is JsonObject outer && narrow["ipBlock"] is JsonObject inner && CoversBlock(outer, inner);
         }
 
-        // Without a selector for namespaces a peer is in the namespace of the cluster, and without one for pods it is any pod.
-        var spaces = wide["namespaceSelector"];
-        var others = narrow["namespaceSelector"];
-        var isInNamespaces =
-            spaces is null ? others is null
-            : others is null ? Terms(spaces).Count == 0
-            : IsSubset(spaces, others);
-        return isInNamespaces && IsSubset(wide["podSelector"], narrow["podSelector"]);
+        // Without a selector for pods a peer is any pod.
+        return CoversNamespaces(wide["namespaceSelector"], narrow["namespaceSelector"])
+            && IsSubset(wide["podSelector"], narrow["podSelector"]);
+    }
+
+    /// <summary>Compares two selectors of namespaces. A peer without one is in the namespace of the cluster.</summary>
+    private static bool CoversNamespaces(JsonNode? wide, JsonNode? narrow)
+    {
+        if (wide is null)
+        {
+            return narrow is null;
+        }
+
+        return narrow is null ? Terms(wide).Count == 0 : IsSubset(wide, narrow);
     }
 
     private static bool CoversBlock(JsonObject wide, JsonObject narrow)

@@ -124,13 +124,7 @@ internal sealed class CertificateNeeds
     }
 
     private EtcdStep.IssueCertificate Current(CertificateHolder holder) =>
-        new(holder)
-        {
-            From =
-                _given is null ? null
-                : holder is CertificateHolder.Member ? _given.MemberSecret
-                : _given.ClientSecret,
-        };
+        new(holder) { From = holder is CertificateHolder.Member ? _given?.MemberSecret : _given?.ClientSecret };
 
     private bool NeedsAnother(CertificateHolder holder)
     {

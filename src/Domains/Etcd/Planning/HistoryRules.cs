@@ -239,20 +239,39 @@ internal static class HistoryRules
     private static string Testimony(EtcdPlanningContext context, MemberLive member, MembershipLive membership)
     {
         var status = MemberHealth.Status(member)!;
-        var leader = context.Live.Members.FirstOrDefault(m => MemberHealth.Status(m)?.MemberId == status.LeaderId);
-        var follows =
-            status.LeaderId == 0 ? "follows nobody"
-            : status.LeaderId == status.MemberId ? "leads"
-            : $"follows {(leader is null ? status.LeaderId.ToString("x", CultureInfo.InvariantCulture) : context.Name(leader.Index))}";
-        var other = context.Live.OtherLists.FirstOrDefault(other => other.Index == member.Index);
-        var lists =
-            other is null && status.LinearizableRead ? $"lists {Listed(context, membership)}"
-            : other?.List is { } own ? $"lists {Listed(context, own)}"
-            : "gives no list";
+        var follows = DescribeLeader(context, status);
+        var lists = DescribeList(context, member, status, membership);
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{context.Name(member.Index)} {follows} in term {status.RaftTerm} at index {status.RaftIndex} and {lists}"
         );
+    }
+
+    private static string DescribeLeader(EtcdPlanningContext context, EndpointStatus status)
+    {
+        if (status.LeaderId == 0)
+        {
+            return "follows nobody";
+        }
+
+        if (status.LeaderId == status.MemberId)
+        {
+            return "leads";
+        }
+
+        var leader = context.Live.Members.FirstOrDefault(m => MemberHealth.Status(m)?.MemberId == status.LeaderId);
+        return $"follows {(leader is null ? status.LeaderId.ToString("x", CultureInfo.InvariantCulture) : context.Name(leader.Index))}";
+    }
+
+    private static string DescribeList(EtcdPlanningContext context, MemberLive member, EndpointStatus status, MembershipLive membership)
+    {
+        var other = context.Live.OtherLists.FirstOrDefault(other => other.Index == member.Index);
+        if (other is null && status.LinearizableRead)
+        {
+            return $"lists {Listed(context, membership)}";
+        }
+
+        return other?.List is { } own ? $"lists {Listed(context, own)}" : "gives no list";
     }
 
     private static string Listed(EtcdPlanningContext context, MembershipLive membership) =>

@@ -34,11 +34,20 @@ internal static class VersionChangeRules
     /// </summary>
     private static Refused? NotManaged(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
     {
-        var blocker =
-            was.Tls is null && desired.Tls is not null && context.Live.Certificates is null ? CertificateRules.NotManaged()
-            : was.Clients is null && desired.Clients is not null && context.Live.NetworkPolicy is null ? ObjectRules.PoliciesNotManaged()
-            : null;
+        var blocker = FindUnmanagedAddition(context, was, desired);
         return blocker is null ? null : new(blocker with { Reason = $"{blocker.Reason}; nothing of this commit is applied" });
+    }
+
+    private static Blocker? FindUnmanagedAddition(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
+    {
+        var addsTls = was.Tls is null && desired.Tls is not null;
+        if (addsTls && context.Live.Certificates is null)
+        {
+            return CertificateRules.NotManaged();
+        }
+
+        var addsClients = was.Clients is null && desired.Clients is not null;
+        return addsClients && context.Live.NetworkPolicy is null ? ObjectRules.PoliciesNotManaged() : null;
     }
 
     /// <summary>

@@ -149,11 +149,7 @@ public sealed partial record EtcdModel
         ];
         var up = voters.Where(m => m.Status is not null).ToArray();
         var quorum = voters.Length > 0 && up.Length >= Quorum.Majority(voters.Length);
-        var sitting = up.Select(m => m.Id).FirstOrDefault(id => up.Any(other => other.Status!.LeaderId == id));
-        var leader =
-            !quorum ? 0
-            : sitting == 0 ? up[0].Id
-            : sitting;
+        var leader = quorum ? ChooseLeader(up) : 0;
         return live with
         {
             Import = Lead(live, leader).Import is { } import
@@ -186,6 +182,13 @@ public sealed partial record EtcdModel
                     ),
             ],
         };
+    }
+
+    /// <summary>Returns the sitting leader if it is up, or else the first voter that is.</summary>
+    private static ulong ChooseLeader((ulong Id, EndpointStatus? Status)[] up)
+    {
+        var sitting = up.Select(m => m.Id).FirstOrDefault(id => up.Any(other => other.Status!.LeaderId == id));
+        return sitting == 0 ? up[0].Id : sitting;
     }
 
     /// <summary>A log comes in two halves: a member that has the first is not caught up.</summary>

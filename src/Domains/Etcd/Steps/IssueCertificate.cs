@@ -31,10 +31,7 @@ public abstract partial record EtcdStep
             {
                 Symbol = StepSymbol.Change,
                 Subject = Holder.Secret(Names(before)),
-                Sentence =
-                    TrustAlone ? $"tell {Holder.Describe(Names(before))} whom to trust, in Secret {Holder.Secret(Names(before))}"
-                    : From is not null ? $"give {Holder.Describe(Names(before))} the certificate in Secret {From}"
-                    : $"issue a certificate for {Holder.Describe(Names(before))} in Secret {Holder.Secret(Names(before))}",
+                Sentence = Sentence(Names(before)),
                 ClientImpact = "",
                 Risk = RiskClass.None,
                 Undo = "another certificate is issued",
@@ -42,15 +39,24 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
+        private string Sentence(EtcdNames names)
+        {
+            if (TrustAlone)
+            {
+                return $"tell {Holder.Describe(names)} whom to trust, in Secret {Holder.Secret(names)}";
+            }
+
+            return From is not null
+                ? $"give {Holder.Describe(names)} the certificate in Secret {From}"
+                : $"issue a certificate for {Holder.Describe(names)} in Secret {Holder.Secret(names)}";
+        }
+
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
             var names = execution.Names;
             var desired = execution.Desired;
-            var source =
-                TrustAlone ? Holder.Secret(names)
-                : ByFormer ? names.Authority
-                : From ?? execution.Authority;
+            var source = GetSourceSecret(execution);
             if (
                 await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.Key(source), cancellationToken) is not { } stored
                 || (ByFormer ? execution.FormerIn(stored) : CertificateSecret.PairIn(stored)) is not { } pair
@@ -81,6 +87,17 @@ public abstract partial record EtcdStep
                 cancellationToken
             );
             return Done;
+        }
+
+        /// <summary>Returns the name of the Secret with the certificate and key that are copied, or that sign.</summary>
+        private string GetSourceSecret(EtcdExecution execution)
+        {
+            if (TrustAlone)
+            {
+                return Holder.Secret(execution.Names);
+            }
+
+            return ByFormer ? execution.Names.Authority : From ?? execution.Authority;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)

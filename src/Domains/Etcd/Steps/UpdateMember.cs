@@ -43,13 +43,15 @@ public abstract partial record EtcdStep
                     _ => "open connections to it move to other members",
                 },
                 Risk = before.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
-                Undo =
-                    NoReturn ? null
-                    : EndsDowngrade(before) ? "an upgrade, as any other"
-                    : "put the former version or fields back in git, and it is restarted with them",
+                Undo = NoReturn ? null : DescribeUndo(before),
                 IsMinor = false,
                 IsDisruptive = true,
             };
+
+        private string DescribeUndo(EtcdLive before) =>
+            EndsDowngrade(before)
+                ? "an upgrade, as any other"
+                : "put the former version or fields back in git, and it is restarted with them";
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
