@@ -93,14 +93,7 @@ public static class AlertmanagerReport
                 "Each replica answers inside its pod alone (spec.listenLocal), so that nobody can ask it what it runs. It loads what is "
                     + "published by itself; where it refuses that, only its log says so"
             )
-            : new(
-                "Confirmed",
-                confirmed,
-                confirmed ? "AtWork" : "NotYet",
-                confirmed ? "Every replica says itself that it runs the configuration that git's documents come to"
-                    : s.Live.Confirmed is null ? "No configuration has been seen at work yet"
-                    : "What runs is what was confirmed before, or on its way to what git says"
-            );
+            : new("Confirmed", confirmed, confirmed ? "AtWork" : "NotYet", DescribeConfirmation(confirmed, s.Live.Confirmed is not null));
         var refused = decision as Decision<ServerStep>.Refused;
         yield return new(
             "Accepted",
@@ -108,6 +101,18 @@ public static class AlertmanagerReport
             refused?.By.Rule ?? "Accepted",
             refused?.By.Reason ?? "No rule is against what git says"
         );
+    }
+
+    private static string DescribeConfirmation(bool isConfirmed, bool wasAnyConfirmed)
+    {
+        if (isConfirmed)
+        {
+            return "Every replica says itself that it runs the configuration that git's documents come to";
+        }
+
+        return wasAnyConfirmed
+            ? "What runs is what was confirmed before, or on its way to what git says"
+            : "No configuration has been seen at work yet";
     }
 
     private static string Detail(AlertmanagerComparison s, ReplicaLive member) =>

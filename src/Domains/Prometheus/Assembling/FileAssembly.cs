@@ -138,19 +138,13 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             return await RenderOnceAsync(document, shards, live, former, replaced.AddRange(smaller), cancellationToken);
         }
 
-        var remediation = canDivide
-            ? "certificates, or the jobs of one monitor, are too large"
-            : "select fewer monitors, or give a newer version";
-        var refusal =
-            excess > 0
-                ? $"the configuration with its certificates is larger than {PrometheusLimits.ConfigurationBytes >> 10} KiB, which a Secret "
-                    + $"cannot hold; {remediation}"
-            : texts.Sum(text => (long)text.Text.Length + assetBytes) + jobs.Sum(one => (long)one.Text.Length) + rules.Sum(SizeOf)
-            > PrometheusLimits.AllFilesBytes
-                ? $"all files of its {shards} shards together are larger than {PrometheusLimits.AllFilesBytes >> 20} MiB, more than "
-                    + "is kept to go back to; give fewer shards or rules"
-            : fault is { IsUnknown: false } && !promtool.IsOlder(input.Version) ? $"promtool refuses the configuration: {fault.Text}"
-            : null;
+        var allBytes = texts.Sum(text => (long)text.Text.Length + assetBytes) + jobs.Sum(one => (long)one.Text.Length) + rules.Sum(SizeOf);
+        var refusal = RefuseSize(excess, allBytes, shards, canDivide);
+        if (refusal is null && fault is { IsUnknown: false } && !promtool.IsOlder(input.Version))
+        {
+            refusal = $"promtool refuses the configuration: {fault.Text}";
+        }
+
         if (fault is not null && refusal is null)
         {
             notes = notes.Add(
@@ -191,6 +185,28 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             };
     }
 
+    /// <summary>Returns why the files are too large. Null if they are not.</summary>
+    /// <param name="excess">Bytes by which the configuration exceeds what a Secret can contain.</param>
+    private static string? RefuseSize(long excess, long allBytes, int shards, bool canDivide)
+    {
+        if (excess > 0)
+        {
+            var remediation = canDivide
+                ? "certificates, or the jobs of one monitor, are too large"
+                : "select fewer monitors, or give a newer version";
+            return $"the configuration with its certificates is larger than {PrometheusLimits.ConfigurationBytes >> 10} KiB, which a "
+                + $"Secret cannot hold; {remediation}";
+        }
+
+        if (allBytes > PrometheusLimits.AllFilesBytes)
+        {
+            return $"all files of its {shards} shards together are larger than {PrometheusLimits.AllFilesBytes >> 20} MiB, more than "
+                + "is kept to go back to; give fewer shards or rules";
+        }
+
+        return null;
+    }
+
     /// <summary>Returns the monitors that a running Prometheus has refused as they are now.</summary>
     private static IEnumerable<KeyValuePair<string, Replacement>> SuspectsIn(PrometheusFiles files, PrometheusLive? live)
     {
@@ -210,11 +226,12 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
     /// <summary>Defers the text for people. It is a method of its own, so that the closure keeps nothing else alive.</summary>
     private static Lazy<string?> ShownLater(ConfigMapping? tree, bool isDivided, SpecNode spec) =>
-        new(() =>
-            tree is null ? null
-            : isDivided ? JobText.Join(tree.Without("scrape_configs"), (ConfigSequence)tree["scrape_configs"]!, spec)
-            : ShardConfiguration.TextOf(tree, 0, spec)
-        );
+        new(() => tree is null ? null : Show(tree, isDivided, spec));
+
+    private static string Show(ConfigMapping tree, bool isDivided, SpecNode spec) =>
+        isDivided
+            ? JobText.Join(tree.Without("scrape_configs"), (ConfigSequence)tree["scrape_configs"]!, spec)
+            : ShardConfiguration.TextOf(tree, 0, spec);
 
     /// <summary>A shard that there is to be no more is kept for its history, and scrapes nothing.</summary>
     private static MarkedText Mark(

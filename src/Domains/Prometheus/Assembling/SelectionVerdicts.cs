@@ -39,18 +39,23 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
     }
 
     /// <param name="rules">What is wrong with rules.</param>
-    public void Judge(MonitoringDocument item, SelectionResult verdict, SoundRules rules)
+    public void Judge(MonitoringDocument item, SelectionResult verdict, SoundRules rules) => _objects.Add(Evaluate(item, verdict, rules));
+
+    private SelectedObject Evaluate(MonitoringDocument item, SelectionResult verdict, SoundRules rules)
     {
         var name = $"{item.Kind} {item.Key.Namespace}/{item.Key.Name}";
         var place = candidates.PlaceOf(item);
-        _objects.Add(
-            !verdict.IsSelected ? new(name, place, false, verdict.Reason)
-            : rules.Faults.TryGetValue(item, out var found)
-                ? found.IsKept ? AsItWas(name, place, found.Fault)
-                    : LeftOut(new(name, place, false, ""), found.Fault)
-            : document.BrokenObjects.Contains(item.Key) ? AsItWas(name, place, Unreadable)
-            : new(name, place, true, verdict.Reason)
-        );
+        if (!verdict.IsSelected)
+        {
+            return new(name, place, false, verdict.Reason);
+        }
+
+        if (rules.Faults.TryGetValue(item, out var found))
+        {
+            return found.IsKept ? AsItWas(name, place, found.Fault) : LeftOut(new(name, place, false, ""), found.Fault);
+        }
+
+        return document.BrokenObjects.Contains(item.Key) ? AsItWas(name, place, Unreadable) : new(name, place, true, verdict.Reason);
     }
 
     /// <summary>Adds objects that are in although their documents cannot be read.</summary>

@@ -68,9 +68,7 @@ public sealed class PrometheusObserver(
                     desired,
                     names,
                     index,
-                    operated.TryGetValue(index, out var theirs) ? theirs.Set
-                        : sets.TryGetValue(index, out var set) && IsOurs(set, cluster, owner) ? set
-                        : null,
+                    operated.TryGetValue(index, out var theirs) ? theirs.Set : FindOwnSet(index),
                     theirs?.Pods,
                     secrets.GetValueOrDefault(names.Configuration(index)),
                     [.. ruleMaps.OfType<V1ConfigMap>()],
@@ -139,6 +137,8 @@ public sealed class PrometheusObserver(
             Kept = KeptHistory.Read(confirmed?.GetAnnotation(KeptHistory.Annotation)),
             Approval = ApprovalLive.Read(confirmed?.GetAnnotation(ApprovalLive.Annotation)),
         };
+
+        V1StatefulSet? FindOwnSet(int index) => sets.TryGetValue(index, out var set) && IsOurs(set, cluster, owner) ? set : null;
     }
 
     /// <inheritdoc/>

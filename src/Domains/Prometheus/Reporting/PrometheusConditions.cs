@@ -44,26 +44,31 @@ internal static class PrometheusConditions
                 "Confirmed",
                 confirmed,
                 confirmed ? "AtWork" : "NotYet",
-                confirmed ? $"Every replica says itself that it runs {files} that git's documents come to"
-                    : live.Confirmed is null ? "No configuration has been seen at work yet"
-                    : "What runs is what was confirmed before, or on its way to what git says"
+                DescribeConfirmation(confirmed, live.Confirmed is not null, files)
             );
         var isIn = live.Rendered.Selection.Count(item => item.IsIn);
         var all = live.Rendered.Selection.Length;
-        yield return new(
-            "Selected",
-            isIn > 0 && faults.Length == 0,
-            faults.Length > 0 ? "ObjectsWithFaults"
-                : isIn > 0 ? "Selected"
-                : "NothingSelected",
-            faults.Length > 0 ? Named(faults) : $"{isIn} of {all} {objects} in the repository are in"
-        );
+        yield return faults.Length > 0
+            ? new("Selected", false, "ObjectsWithFaults", Named(faults))
+            : new("Selected", isIn > 0, isIn > 0 ? "Selected" : "NothingSelected", $"{isIn} of {all} {objects} in the repository are in");
         yield return new(
             "Accepted",
             decision is not Decision<ServerStep>.Refused,
             decision is Decision<ServerStep>.Refused refused ? refused.By.Rule : "Accepted",
             decision is Decision<ServerStep>.Refused why ? why.By.Reason : "No rule is against what git says"
         );
+    }
+
+    private static string DescribeConfirmation(bool isConfirmed, bool wasAnyConfirmed, string files)
+    {
+        if (isConfirmed)
+        {
+            return $"Every replica says itself that it runs {files} that git's documents come to";
+        }
+
+        return wasAnyConfirmed
+            ? "What runs is what was confirmed before, or on its way to what git says"
+            : "No configuration has been seen at work yet";
     }
 
     /// <summary>Whether something is broken, be it that anybody misses a target or an alert or not.</summary>

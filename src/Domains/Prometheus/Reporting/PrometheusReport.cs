@@ -87,19 +87,23 @@ public static class PrometheusReport
             _ => "",
         };
 
-    private static MemberReport Member(PrometheusComparison situation, ShardLive shard, ReplicaLive replica)
-    {
-        var role =
-            shard.Index < situation.Desired.Shards ? "scraping"
-            : situation.Desired.IsAgent ? "leaving"
-            : "kept for queries";
-        return new(
+    private static MemberReport Member(PrometheusComparison situation, ShardLive shard, ReplicaLive replica) =>
+        new(
             situation.Replica(shard, replica),
-            role,
+            Role(situation, shard),
             replica.Server?.Version ?? "unknown",
             ServerComparison.IsReady(replica),
             Detail(situation, shard, replica)
         );
+
+    private static string Role(PrometheusComparison situation, ShardLive shard)
+    {
+        if (shard.Index < situation.Desired.Shards)
+        {
+            return "scraping";
+        }
+
+        return situation.Desired.IsAgent ? "leaving" : "kept for queries";
     }
 
     private static string Detail(PrometheusComparison situation, ShardLive shard, ReplicaLive replica) =>

@@ -23,18 +23,30 @@ internal static partial class SelectedParts
         {
             var isThere =
                 isAllAtWork || (TextOf(before, item) is { Length: > 0 } text && (isFallbackAtWork || text == TextOf(after, item)));
-            yield return new(
-                item.Name,
-                item.Place,
-                item is { IsIn: true, Fault: null } && isThere,
-                !item.IsIn ? $"{(item.Fault is null ? "not selected" : "left out")}: {item.Reason}"
-                    : item.Fault is not null ? item.Reason
-                    : !isThere ? "not at work yet"
-                    : desired.PartCommits.GetValueOrDefault(PathOf(item.Place)) is { } commit
-                        ? $"at work since {commit[..Math.Min(ShownDigits, commit.Length)]}"
-                    : "at work"
-            );
+            yield return new(item.Name, item.Place, item is { IsIn: true, Fault: null } && isThere, DescribeState(desired, item, isThere));
         }
+    }
+
+    private static string DescribeState(PrometheusDesired desired, SelectedObject item, bool isLoaded)
+    {
+        if (!item.IsIn)
+        {
+            return $"{(item.Fault is null ? "not selected" : "left out")}: {item.Reason}";
+        }
+
+        if (item.Fault is not null)
+        {
+            return item.Reason;
+        }
+
+        if (!isLoaded)
+        {
+            return "not at work yet";
+        }
+
+        return desired.PartCommits.GetValueOrDefault(PathOf(item.Place)) is { } commit
+            ? $"at work since {commit[..Math.Min(ShownDigits, commit.Length)]}"
+            : "at work";
     }
 
     /// <summary>Without the line.</summary>

@@ -51,12 +51,17 @@ internal static class PrometheusLosses
     {
         var beyond = desired.Time is { } time && held.Age > time ? held.Age - time : TimeSpan.Zero;
         var bytes = Math.Max((long)(held.Bytes * (beyond / held.Age)), desired.Bytes is { } most ? held.Bytes - most : 0);
-        return $"{replica} holds {Days(held.Age)} in {Size(held.Bytes)} now, of which "
-            + (
-                beyond > TimeSpan.Zero ? $"{Days(beyond)} and about {Size(bytes)} go"
-                : bytes > 0 ? $"about {Size(bytes)} go"
-                : "nothing goes yet"
-            );
+        return $"{replica} holds {Days(held.Age)} in {Size(held.Bytes)} now, of which {DescribeLoss(beyond, bytes)}";
+    }
+
+    private static string DescribeLoss(TimeSpan time, long bytes)
+    {
+        if (time > TimeSpan.Zero)
+        {
+            return $"{Days(time)} and about {Size(bytes)} go";
+        }
+
+        return bytes > 0 ? $"about {Size(bytes)} go" : "nothing goes yet";
     }
 
     /// <summary>Returns the retention as the processes report it, or else from their flags, or else from what is stored.</summary>
