@@ -78,14 +78,17 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
             _ => ExitCode.Changes,
         };
 
-    private IEnumerable<string> Json() =>
-        Review
-            .Clusters.Where(cluster => cluster.Error is null)
-            .Select(cluster =>
-                cluster.Change == DocumentChange.Removed ? PlanJson.WriteUnmanaged(cluster.Cluster)
-                : cluster.Plan is { } plan ? PlanJson.Write(plan)
-                : WriteFields(cluster)
-            );
+    private IEnumerable<string> Json() => Review.Clusters.Where(cluster => cluster.Error is null).Select(WriteJson);
+
+    private static string WriteJson(ClusterReview cluster)
+    {
+        if (cluster.Change == DocumentChange.Removed)
+        {
+            return PlanJson.WriteUnmanaged(cluster.Cluster);
+        }
+
+        return cluster.Plan is { } plan ? PlanJson.Write(plan) : WriteFields(cluster);
+    }
 
     /// <summary>How the documents of a cluster differ, where no plan was asked for.</summary>
     private static string WriteFields(ClusterReview cluster) =>
@@ -128,8 +131,11 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
 
     private static string Line(FieldChange field) =>
         MarkdownText.Printable(
-            field.Was is null ? $"{field.Path}: {field.Becomes}"
-            : field.Becomes is null ? $"{field.Path} goes, which was {field.Was}"
-            : $"{field.Path} {field.Was} -> {field.Becomes}"
+            field switch
+            {
+                { Was: null } => $"{field.Path}: {field.Becomes}",
+                { Becomes: null } => $"{field.Path} goes, which was {field.Was}",
+                _ => $"{field.Path} {field.Was} -> {field.Becomes}",
+            }
         );
 }

@@ -41,10 +41,8 @@ internal static partial class UsageError
         var known = isOption
             ? command.Options.SelectMany(option => option.Aliases.Append(option.Name))
             : command.Subcommands.Where(one => !one.Hidden).Select(one => one.Name);
-        var what =
-            isOption ? "option"
-            : command.Subcommands.Count > 0 ? "command"
-            : "argument";
+        var positional = command.Subcommands.Count > 0 ? "command" : "argument";
+        var what = isOption ? "option" : positional;
         return $"unknown {what} '{token}'"
             + (NearestName.Find(token, [.. known]) is { Length: > 0 } nearest ? $"; did you mean {nearest}?" : "");
     }

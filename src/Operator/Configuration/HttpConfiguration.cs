@@ -58,21 +58,9 @@ public sealed class HttpConfiguration
                 return null;
             }
 
-            if (
-                (
-                    HealthPort != 0 ? HealthPort
-                    : endpoint.Port == 0 ? 0
-                    : endpoint.Port + 1
-                )
-                is >= 0
-                    and <= IPEndPoint.MaxPort
-                    and var port
-            )
-            {
-                return new(endpoint.Address, port);
-            }
-
-            return null;
+            var next = endpoint.Port == 0 ? 0 : endpoint.Port + 1;
+            var port = HealthPort != 0 ? HealthPort : next;
+            return port is >= 0 and <= IPEndPoint.MaxPort ? new(endpoint.Address, port) : null;
         }
     }
 

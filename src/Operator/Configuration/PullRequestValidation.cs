@@ -85,11 +85,8 @@ internal static class PullRequestValidation
 
     internal static ForgeOptions? Options(RepositoryConfiguration repository, PullRequestConfiguration pulls, IForgeKind kind)
     {
-        var implied = Uri.TryCreate(repository.Url, UriKind.Absolute, out var url) ? kind.Implied(url) : null;
-        var api =
-            pulls.Api.Length == 0 ? implied?.Api
-            : Uri.TryCreate(pulls.Api, UriKind.Absolute, out var given) ? given
-            : null;
+        var implied = ParseUrl(repository.Url) is { } url ? kind.Implied(url) : null;
+        var api = pulls.Api.Length == 0 ? implied?.Api : ParseUrl(pulls.Api);
         var name = pulls.Repository.Length == 0 ? implied?.Repository : pulls.Repository;
         if (api is null || name is null)
         {
@@ -108,6 +105,8 @@ internal static class PullRequestValidation
             CaFile = repository.CaFile.Length > 0 ? repository.CaFile : null,
         };
     }
+
+    private static Uri? ParseUrl(string text) => Uri.TryCreate(text, UriKind.Absolute, out var url) ? url : null;
 
     private static IForgeKind? KindOf(PullRequestConfiguration pulls, IReadOnlyList<IForgeKind> kinds) =>
         kinds.FirstOrDefault(kind => kind.Name == pulls.Forge);

@@ -43,13 +43,7 @@ internal sealed partial class ReconcileRequests(
     {
         var all = state.Repositories.All.Select(repository => repository.Name).ToImmutableArray();
         var cluster = ClusterKey.TryParse(request.Target, out var key) ? key : (ClusterKey?)null;
-        ImmutableArray<string> repositories =
-            request.Target is not { } target ? all
-            : cluster is { } named
-                ? state.Clusters.RepositoryOf(named) is { } its ? [its]
-                    : []
-            : all.Contains(target) ? [target]
-            : [];
+        var repositories = FindRepositories(request.Target, cluster, all);
         if (repositories.IsEmpty)
         {
             return new(
@@ -81,6 +75,22 @@ internal sealed partial class ReconcileRequests(
                 GoesOn = true,
             };
         }
+    }
+
+    /// <summary>Returns the repositories that a request is about: all of them, that of a cluster, or the one with that name.</summary>
+    private ImmutableArray<string> FindRepositories(string? target, ClusterKey? cluster, ImmutableArray<string> all)
+    {
+        if (target is null)
+        {
+            return all;
+        }
+
+        if (cluster is { } key)
+        {
+            return state.Clusters.RepositoryOf(key) is { } repository ? [repository] : [];
+        }
+
+        return all.Contains(target) ? [target] : [];
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "asked to reconcile now: repositories {Repositories}; cluster {Cluster}")]

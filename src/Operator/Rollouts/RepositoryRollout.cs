@@ -107,15 +107,21 @@ internal sealed class RepositoryRollout(string repository, Waves waves, Reposito
             var followed = former is null ? document : document.After(former);
             var wanted = Digest(followed);
             var (outcome, since) = document.IsSwitchedOff ? (ClusterOutcome.SwitchedOff, null) : OutcomeOf(document.Key);
-            var before =
-                rollout.Base == revision ? wanted
-                : former is not null ? Digest(former)
-                : isLive(document) ? "unknown"
-                : null;
+            var before = rollout.Base == revision ? wanted : DigestBefore(document, former);
             return new(document.Key, waves.IndexOf(document, former), wanted, before, outcome, since)
             {
                 LacksPart = former is not null && (wanted != Digest(document) || LeavesOutChange(former, followed)),
             };
+        }
+
+        string? DigestBefore(ClusterDocument document, ClusterDocument? former)
+        {
+            if (former is not null)
+            {
+                return Digest(former);
+            }
+
+            return isLive(document) ? "unknown" : null;
         }
 
         // A slip in the name of a canary makes a new cluster of it, which begins at once. Others wait for it as they would have for the

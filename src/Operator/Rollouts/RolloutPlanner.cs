@@ -87,12 +87,7 @@ internal static class RolloutPlanner
             var free = wave.AtOnce == 0 ? int.MaxValue : wave.AtOnce - part.Count(member => member.IsUnderWay);
             foreach (var member in part.Where(member => member.IsPending))
             {
-                var why =
-                    member.IsFree(rollout.Former) ? null
-                    : isStopped ? Stopped(failed, revision)
-                    : waitsForEarlier is not null ? waitsForEarlier with { Reason = $"{place} waits for {waitsForEarlier.Reason}" }
-                    : free <= 0 ? Waits($"of {place} at most {wave.AtOnce} are changed at the same time")
-                    : null;
+                var why = member.IsFree(rollout.Former) ? null : FindBlocker(wave, place, free);
                 if (why is null)
                 {
                     begun.Add(member);
@@ -132,6 +127,21 @@ internal static class RolloutPlanner
                 .Where(due => due > now)
                 .Min()
         );
+
+        Blocker? FindBlocker(Wave wave, string place, int free)
+        {
+            if (isStopped)
+            {
+                return Stopped(failed, revision);
+            }
+
+            if (waitsForEarlier is not null)
+            {
+                return waitsForEarlier with { Reason = $"{place} waits for {waitsForEarlier.Reason}" };
+            }
+
+            return free <= 0 ? Waits($"of {place} at most {wave.AtOnce} are changed at the same time") : null;
+        }
     }
 
     private static Rollout Ended(Rollout rollout, string revision, List<Member> members) =>

@@ -70,18 +70,18 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
                 (part, index) =>
                     $"wave {index + 1} of {parts.Count} ({part.Wave.Name}): {Names(part.Clusters)}"
                     + (part.Wave.AtOnce > 0 && part.Wave.AtOnce < part.Clusters.Count ? $", {part.Wave.AtOnce} at the same time" : "")
-                    + (
-                        index == parts.Count - 1 ? ""
-                        : part.Wave.Soak > TimeSpan.Zero
-                            ? $"; the next begins when all of them have been healthy for {AgeText.Format(part.Wave.Soak)}"
-                        : "; the next begins when all of them have converged"
-                    )
+                    + (index == parts.Count - 1 ? "" : DescribeWait(part.Wave))
             ),
             stopAfterFailures == 1
                 ? "one cluster that fails keeps those from beginning that have not begun"
                 : $"{stopAfterFailures} clusters that fail keep those from beginning that have not begun",
         ];
     }
+
+    private static string DescribeWait(Wave wave) =>
+        wave.Soak > TimeSpan.Zero
+            ? $"; the next begins when all of them have been healthy for {AgeText.Format(wave.Soak)}"
+            : "; the next begins when all of them have converged";
 
     private static string Names(List<ClusterKey> clusters) =>
         string.Join(", ", clusters.Order().Take(MaxNames)) + (clusters.Count > MaxNames ? $" and {clusters.Count - MaxNames} more" : "");

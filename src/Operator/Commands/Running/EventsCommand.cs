@@ -47,9 +47,12 @@ internal static class EventsCommand
                     .OrderBy(one => DriftTime.Read(one.Entry.Time))
                     .ToList();
                 Console.WriteLine(
-                    parsed.GetRequiredValue(output) == "json" ? Json(events)
-                    : events.Count == 0 ? "No events."
-                    : Text(events, status.At, color.Read(parsed)).TrimEnd('\n')
+                    parsed.GetRequiredValue(output) switch
+                    {
+                        "json" => Json(events),
+                        _ when events.Count == 0 => "No events.",
+                        _ => Text(events, status.At, color.Read(parsed)).TrimEnd('\n'),
+                    }
                 );
                 if (DriftTime.Read(status.Operator?.Started) is { } started)
                 {

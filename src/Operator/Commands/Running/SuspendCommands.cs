@@ -127,12 +127,12 @@ internal static class SuspendCommands
                 return (ExitCode.Progressing, $"The ConfigMap {map} says that {said}. {unanswered}");
             }
 
-            return (
-                ExitCode.Success,
-                expected is not null ? $"Nothing is changed any more: {MarkdownText.Printable(expected)}"
-                : before?.Operator?.Stopped is null ? "The operator was not stopped"
-                : "The operator goes on"
-            );
+            if (expected is not null)
+            {
+                return (ExitCode.Success, $"Nothing is changed any more: {MarkdownText.Printable(expected)}");
+            }
+
+            return (ExitCode.Success, before?.Operator?.Stopped is null ? "The operator was not stopped" : "The operator goes on");
         }
         catch (CommandException refused)
         {

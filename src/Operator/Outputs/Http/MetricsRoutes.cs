@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Sync;
@@ -84,22 +85,30 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int>
 
     private Exporter Create(IApplicationBuilder web, int room)
     {
-        // A cluster has one series for each phase, and at most two or three of each other metric.
-        var phases = room * Enum.GetValues<ClusterPhase>().Length;
         var provider = Sdk.CreateMeterProviderBuilder()
             .AddMeter(_meters)
-            .AddView(instrument =>
-                instrument.Name == OperatorMetrics.PhaseName ? new MetricStreamConfiguration { CardinalityLimit = phases }
-                : instrument.Name.StartsWith(OperatorMetrics.ClusterPrefix, StringComparison.Ordinal)
-                    ? new MetricStreamConfiguration { CardinalityLimit = room * 2 }
-                : instrument.Unit == "s" && instrument.Name.EndsWith(".duration", StringComparison.Ordinal)
-                    ? new ExplicitBucketHistogramConfiguration { Boundaries = Seconds }
-                : null
-            )
+            .AddView(instrument => ConfigureStream(instrument, room))
             .AddPrometheusExporter(exporter => (exporter.ScopeInfoEnabled, exporter.TargetInfoEnabled) = (false, false))
             .Build();
         var answer = web.New().UseOpenTelemetryPrometheusScrapingEndpoint(provider, _ => true, null, null, null).Build();
         return new(room, provider, answer);
+    }
+
+    private static MetricStreamConfiguration? ConfigureStream(Instrument instrument, int clusters)
+    {
+        // A cluster has one series for each phase, and at most two or three of each other metric.
+        if (instrument.Name == OperatorMetrics.PhaseName)
+        {
+            return new() { CardinalityLimit = clusters * Enum.GetValues<ClusterPhase>().Length };
+        }
+
+        if (instrument.Name.StartsWith(OperatorMetrics.ClusterPrefix, StringComparison.Ordinal))
+        {
+            return new() { CardinalityLimit = clusters * 2 };
+        }
+
+        var isDuration = instrument.Unit == "s" && instrument.Name.EndsWith(".duration", StringComparison.Ordinal);
+        return isDuration ? new ExplicitBucketHistogramConfiguration { Boundaries = Seconds } : null;
     }
 
     /// <param name="Clusters">That there is room for.</param>

@@ -21,12 +21,19 @@ internal sealed class LiveStateCheck(OperatorState state) : IHealthCheck
 internal sealed class LeadershipCheck(OperatorState state) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(
-            state.Leadership.IsLeader
-                ? HealthCheckResult.Healthy(state.StoppedBecause is { } stopped ? $"active, and changes nothing: {stopped}" : "active")
-            : state.Leadership.WasAnySeen ? HealthCheckResult.Healthy("standby: another replica is active")
-            : HealthCheckResult.Unhealthy("no replica was seen to be active yet")
-        );
+        Task.FromResult(Check());
+
+    private HealthCheckResult Check()
+    {
+        if (state.Leadership.IsLeader)
+        {
+            return HealthCheckResult.Healthy(state.StoppedBecause is { } stopped ? $"active, and changes nothing: {stopped}" : "active");
+        }
+
+        return state.Leadership.WasAnySeen
+            ? HealthCheckResult.Healthy("standby: another replica is active")
+            : HealthCheckResult.Unhealthy("no replica was seen to be active yet");
+    }
 }
 
 /// <summary>
@@ -36,10 +43,17 @@ internal sealed class LeadershipCheck(OperatorState state) : IHealthCheck
 internal sealed class RepositoryCheck(OperatorState state, string repository) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        Task.FromResult(
-            !state.Leadership.IsLeader ? HealthCheckResult.Healthy("polled by the active replica")
-            : state.Repositories[repository] is { IsPolled: true } polled
-                ? HealthCheckResult.Healthy(polled.Report.Error is null ? null : "cannot be followed now; the page and the log say why")
-            : HealthCheckResult.Unhealthy("has not been polled yet")
-        );
+        Task.FromResult(Check());
+
+    private HealthCheckResult Check()
+    {
+        if (!state.Leadership.IsLeader)
+        {
+            return HealthCheckResult.Healthy("polled by the active replica");
+        }
+
+        return state.Repositories[repository] is { IsPolled: true } polled
+            ? HealthCheckResult.Healthy(polled.Report.Error is null ? null : "cannot be followed now; the page and the log say why")
+            : HealthCheckResult.Unhealthy("has not been polled yet");
+    }
 }

@@ -79,11 +79,14 @@ internal static class DriftFiles
     public static string Text(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
     {
         var text = new StringBuilder($"{cluster}: ");
-        var open = drifts.Count(IsOpen);
         text.Append(
-            open > 0 ? $"{open} {(open == 1 ? "difference" : "differences")} from git\n"
-            : isConverged ? "as desired\n"
-            : "nothing that somebody has changed\n"
+            drifts.Count(IsOpen) switch
+            {
+                0 when isConverged => "as desired\n",
+                0 => "nothing that somebody has changed\n",
+                1 => "1 difference from git\n",
+                var open => $"{open} differences from git\n",
+            }
         );
         foreach (var entry in Ordered(drifts))
         {
