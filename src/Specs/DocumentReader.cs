@@ -211,13 +211,16 @@ public sealed class DocumentReader
 
     private Finding? TooMuch(SourceFile[] files)
     {
+        if (files.Length > _limits.Files)
+        {
+            return Error($"{files.Length} YAML files; at most {_limits.Files} are read, watch a smaller path", DocumentRules.TooManyFiles);
+        }
+
         var bytes = files.Sum(file => (long)file.Content.Length);
-        var (message, rule) =
-            files.Length > _limits.Files
-                ? ($"{files.Length} YAML files; at most {_limits.Files} are read, watch a smaller path", DocumentRules.TooManyFiles)
-            : bytes > _limits.TotalBytes
-                ? ($"{bytes} bytes of YAML; at most {_limits.TotalBytes} are read, watch a smaller path", DocumentRules.TooManyBytes)
-            : ("", null);
-        return rule is null ? null : new(FindingSeverity.Error, new(".", 1, 1), "", message, rule.Id);
+        return bytes > _limits.TotalBytes
+            ? Error($"{bytes} bytes of YAML; at most {_limits.TotalBytes} are read, watch a smaller path", DocumentRules.TooManyBytes)
+            : null;
+
+        static Finding Error(string message, Rule rule) => new(FindingSeverity.Error, new(".", 1, 1), "", message, rule.Id);
     }
 }

@@ -139,15 +139,22 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
                 continue;
             }
 
-            var fault =
-                !VolumeName.IsLabel(name) ? $"{Shown.Quoted(name)} is no name of a volume; {Label}"
-                : !known.Add(name) ? $"{Shown.Quoted(name)} is the name of an earlier volume, too; give each its own"
-                : null;
-            if (fault is not null)
+            if (FindVolumeNameFault(name, known) is { } fault)
             {
                 spec.Findings.ErrorOf(at, at.Location, $"spec.volumes[{index}].name", fault, DocumentRules.FieldValue);
             }
         }
+    }
+
+    /// <param name="known">The names of earlier volumes. A valid name is added.</param>
+    private static string? FindVolumeNameFault(string name, HashSet<string> known)
+    {
+        if (!VolumeName.IsLabel(name))
+        {
+            return $"{Shown.Quoted(name)} is no name of a volume; {Label}";
+        }
+
+        return known.Add(name) ? null : $"{Shown.Quoted(name)} is the name of an earlier volume, too; give each its own";
     }
 
     [GeneratedRegex(@"\A(?=.*[a-z])[a-z0-9]+(?:-[a-z0-9]+)*\z", RegexOptions.CultureInvariant)]

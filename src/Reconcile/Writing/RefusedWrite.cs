@@ -33,16 +33,12 @@ public static class RefusedWrite
             HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized => new(
                 ReconcileBlockers.WriteForbidden,
                 refused.Message,
-                IsDeniedByAdmission(refused) ? DoAsThePolicySays
-                    : IsOfVolume(refused) ? GiveAnotherVolume
-                    : GiveTheRight
+                ChooseRemediation(refused, otherwise: GiveTheRight)
             ),
             HttpStatusCode.BadRequest or HttpStatusCode.UnprocessableEntity => new(
                 ReconcileBlockers.WriteRefused,
                 refused.Message,
-                IsDeniedByAdmission(refused) ? DoAsThePolicySays
-                    : IsOfVolume(refused) ? GiveAnotherVolume
-                    : CorrectTheField
+                ChooseRemediation(refused, otherwise: CorrectTheField)
             ),
             // Two entries with one key in a list answer a server-side apply so.
             HttpStatusCode.InternalServerError
@@ -53,6 +49,16 @@ public static class RefusedWrite
             ),
             _ => null,
         };
+
+    private static string ChooseRemediation(KubernetesCallException refused, string otherwise)
+    {
+        if (IsDeniedByAdmission(refused))
+        {
+            return DoAsThePolicySays;
+        }
+
+        return IsOfVolume(refused) ? GiveAnotherVolume : otherwise;
+    }
 
     public static Blocker MissingNamespace(string space) =>
         new(

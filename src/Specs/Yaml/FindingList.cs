@@ -17,12 +17,23 @@ public sealed class FindingList
     public void ErrorOf(YamlNode? value, SourceLocation location, string field, string message, Rule rule)
     {
         var text = (value as YamlScalar)?.Text ?? "";
-        var (explained, reason) =
-            text.StartsWith(Encrypted, StringComparison.Ordinal)
-                ? ("is encrypted by SOPS, and this operator decrypts nothing; keep the document readable", DocumentRules.Encrypted)
-            : Template.Explain(text) is { } template ? (template, DocumentRules.Template)
-            : (message, rule);
-        Error(location, field, explained, reason);
+        if (text.StartsWith(Encrypted, StringComparison.Ordinal))
+        {
+            Error(
+                location,
+                field,
+                "is encrypted by SOPS, and this operator decrypts nothing; keep the document readable",
+                DocumentRules.Encrypted
+            );
+        }
+        else if (Template.Explain(text) is { } template)
+        {
+            Error(location, field, template, DocumentRules.Template);
+        }
+        else
+        {
+            Error(location, field, message, rule);
+        }
     }
 
     public void Warn(SourceLocation location, string field, string message, Rule rule) =>

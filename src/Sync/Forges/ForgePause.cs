@@ -63,17 +63,7 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
         string Failed() => $"{host} answered {status}, an error of its own; it is tried again by itself";
 
         ForgePause For(TimeSpan length, ForgeErrorKind kind, string message, int count = 0) =>
-            new(
-                kind,
-                message,
-                now
-                    + (
-                        length < Min ? Min
-                        : length > Max ? Max
-                        : length
-                    ),
-                count
-            );
+            new(kind, message, now + TimeSpan.FromTicks(Math.Clamp(length.Ticks, Min.Ticks, Max.Ticks)), count);
     }
 
     public static ForgePause Unanswered(string message, int failures, DateTimeOffset now) =>

@@ -11,9 +11,7 @@ internal static class GitHubResponses
     public static PullRequest PullRequest(Octokit.PullRequest pull) =>
         new(
             pull.Number,
-            pull.State.Value == Octokit.ItemState.Open ? PullRequestState.Open
-                : pull.Merged || pull.MergedAt is not null ? PullRequestState.Merged
-                : PullRequestState.Closed,
+            GetState(pull),
             RefSelector.IsCommit(pull.Head?.Sha ?? "")
                 ? pull.Head!.Sha
                 : throw NotUsable($"pull request {pull.Number} without the commit of its head"),
@@ -26,6 +24,16 @@ internal static class GitHubResponses
         {
             Title = pull.Title ?? "",
         };
+
+    private static PullRequestState GetState(Octokit.PullRequest pull)
+    {
+        if (pull.State.Value == Octokit.ItemState.Open)
+        {
+            return PullRequestState.Open;
+        }
+
+        return pull.Merged || pull.MergedAt is not null ? PullRequestState.Merged : PullRequestState.Closed;
+    }
 
     /// <summary>Null for a ref of another form.</summary>
     public static QueuedMerge? Queued(Octokit.Reference reference, string target) =>

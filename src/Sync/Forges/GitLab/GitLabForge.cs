@@ -74,10 +74,8 @@ internal sealed class GitLabForge : IForge
                 return Comment(number, ours);
             }
 
-            query =
-                answer.NextQuery is null ? null
-                : page == 0 ? $"sort=desc&order_by=created_at&per_page={PageSize}"
-                : answer.NextQuery;
+            var continuesFromNewest = page == 0 && answer.NextQuery is not null;
+            query = continuesFromNewest ? $"sort=desc&order_by=created_at&per_page={PageSize}" : answer.NextQuery;
         }
 
         return null;

@@ -23,9 +23,7 @@ internal sealed record GiteaPull(
         RefSelector.IsCommit(Head?.Sha ?? "") && Base?.Ref is not null
             ? new(
                 Number,
-                State == "open" ? PullRequestState.Open
-                    : Merged ? PullRequestState.Merged
-                    : PullRequestState.Closed,
+                GetState(),
                 Head!.Sha!,
                 Base.Ref,
                 User?.Login ?? "",
@@ -37,6 +35,16 @@ internal sealed record GiteaPull(
                 Title = Title ?? "",
             }
             : null;
+
+    private PullRequestState GetState()
+    {
+        if (State == "open")
+        {
+            return PullRequestState.Open;
+        }
+
+        return Merged ? PullRequestState.Merged : PullRequestState.Closed;
+    }
 
     /// <summary>
     /// Also where no branch is behind it: by AGit (<c>git push origin HEAD:refs/for/main</c>) whoever may read the repository proposes

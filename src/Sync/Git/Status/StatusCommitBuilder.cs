@@ -59,11 +59,7 @@ internal static class StatusCommitBuilder
         var definition = tip is null ? new TreeDefinition() : TreeDefinition.From(tip.Tree);
         var there =
             ofTip is not null && ofTip.Owned.SequenceEqual(status.Owned) ? ofTip.Files : ImmutableSortedDictionary<string, string>.Empty;
-        foreach (
-            var gone in there.IsEmpty ? status.Owned
-            : status.Owned.IsEmpty ? []
-            : there.Keys.Where(path => !status.Files.ContainsKey(path))
-        )
+        foreach (var gone in FindPathsToRemove(status, there))
         {
             definition.Remove(gone);
         }
@@ -82,6 +78,17 @@ internal static class StatusCommitBuilder
 
         void Add(string path, string content) =>
             definition.Add(path, repository.ObjectDatabase.Write<Blob>(Encoding.UTF8.GetBytes(content)), Mode.NonExecutableFile);
+    }
+
+    /// <param name="there">The files of the tip. Empty if they are unknown; then all owned paths are written anew.</param>
+    private static IEnumerable<string> FindPathsToRemove(StatusCommit status, ImmutableSortedDictionary<string, string> there)
+    {
+        if (there.IsEmpty)
+        {
+            return status.Owned;
+        }
+
+        return status.Owned.IsEmpty ? [] : there.Keys.Where(path => !status.Files.ContainsKey(path));
     }
 
     // Never before its parent, whatever clock that was written by: git's walks rely on it.
