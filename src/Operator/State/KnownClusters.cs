@@ -301,6 +301,3 @@ internal sealed class KnownClusters
     private SortedDictionary<ClusterKey, ClusterReport> ReportsOf(string repository) =>
         _reports.TryGetValue(repository, out var reports) ? reports : _reports[repository] = [];
 }
-
-/// <summary>A cluster that a repository has made and does not define any more.</summary>
-internal sealed record Orphan(string Repository, ClusterKey Cluster);
