@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Net;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.Election;
@@ -18,7 +17,7 @@ internal static partial class ConfigurationValidation
 
     public static IEnumerable<string> Errors(OperatorConfiguration configuration)
     {
-        if (!NamePattern().IsMatch(configuration.OperatorId))
+        if (!IsName(configuration.OperatorId))
         {
             yield return $"operatorId: '{configuration.OperatorId}' is no name; allowed are lower-case letters, digits and '-', 63 at most";
         }
@@ -58,7 +57,7 @@ internal static partial class ConfigurationValidation
                 + $"{StatusBranch.Prefix}{same.Last().Name}";
         }
 
-        foreach (var name in configuration.Namespaces.Where(name => !NamePattern().IsMatch(name ?? "")))
+        foreach (var name in configuration.Namespaces.Where(name => !IsName(name ?? "")))
         {
             yield return $"namespaces: '{name}' is no name of a namespace; allowed are lower-case letters, digits and '-', 63 at most";
         }
@@ -71,7 +70,8 @@ internal static partial class ConfigurationValidation
         foreach (
             var error in configuration.Repositories.SelectMany(
                 (repository, index) =>
-                    Errors(repository, $"repositories[{index}]", configuration.Modules)
+                    RepositoryValidation
+                        .Errors(repository, $"repositories[{index}]", configuration.Modules)
                         .Concat(repository.Webhook?.Errors($"repositories[{index}].webhook", configuration.Http) ?? [])
             )
         )
@@ -166,123 +166,6 @@ internal static partial class ConfigurationValidation
         }
     }
 
-    private static IEnumerable<string> Errors(RepositoryConfiguration repository, string where, ImmutableArray<IDomainModule> modules)
-    {
-        if (!NamePattern().IsMatch(repository.Name))
-        {
-            yield return $"{where}.name: '{repository.Name}' is no name; allowed are lower-case letters, digits and '-', 63 at most";
-        }
-
-        foreach (var error in repository.Remote.Validate())
-        {
-            yield return $"{where}.{error}";
-        }
-
-        if (
-            repository.StatusBranch.Length > 0
-            && !(
-                repository.StatusBranch.StartsWith(StatusBranch.Prefix, StringComparison.Ordinal)
-                && NamePattern().IsMatch(repository.StatusBranch[StatusBranch.Prefix.Length..])
-            )
-        )
-        {
-            yield return $"{where}.statusBranch: '{repository.StatusBranch}' is not of the form {StatusBranch.Prefix}NAME, where NAME has "
-                + "lower-case letters, digits and '-'";
-        }
-
-        if (
-            repository.Impersonate.Length > 0
-            && !(
-                repository.Impersonate.Split('/') is [var @namespace, var account]
-                && NamePattern().IsMatch(@namespace)
-                && NamePattern().IsMatch(account)
-            )
-        )
-        {
-            yield return $"{where}.impersonate: '{repository.Impersonate}' is no service account; write NAMESPACE/NAME";
-        }
-
-        foreach (var former in repository.FormerUrls.Where(former => former is not { Length: > 0 }))
-        {
-            yield return $"{where}.formerUrls: '{former}' is no URL";
-        }
-
-        if (repository.TokenFile.Length > 0 && !File.Exists(repository.TokenFile))
-        {
-            yield return MissingFile.Error($"{where}.tokenFile", repository.TokenFile);
-        }
-
-        foreach (
-            var (option, file) in ((string, string)[])
-                [
-                    ("sshKeyFile", repository.SshKeyFile),
-                    ("knownHostsFile", repository.KnownHostsFile),
-                    ("caFile", repository.CaFile),
-                    ("statusAuthor.signingKeyFile", repository.StatusAuthor.SigningKeyFile),
-                    ("verify.keys", repository.Verify?.Keys ?? ""),
-                    ("verify.openPgpKeys", repository.Verify?.OpenPgpKeys ?? ""),
-                ]
-        )
-        {
-            if (file.Length > 0 && !File.Exists(file))
-            {
-                yield return MissingFile.Error($"{where}.{option}", file);
-            }
-        }
-
-        foreach (
-            var error in repository.PullRequests is { } pulls
-                ? PullRequestValidation.Errors(repository, pulls, $"{where}.pullRequests")
-                : []
-        )
-        {
-            yield return error;
-        }
-
-        foreach (var error in repository.Allow.Errors($"{where}.allow", Modules.KindsOf(modules)))
-        {
-            yield return error;
-        }
-
-        var groups = Modules.GroupsOfOthers(modules);
-        foreach (var group in repository.AlsoRead.Where(group => !groups.Contains(group)))
-        {
-            yield return $"{where}.alsoRead: documents of '{group}' cannot be read; known are {string.Join(", ", groups)}";
-        }
-
-        foreach (var error in repository.Waves.SelectMany((wave, index) => wave.Errors($"{where}.waves[{index}]")))
-        {
-            yield return error;
-        }
-
-        foreach (var same in repository.Waves.GroupBy(wave => wave.Name).Where(group => group.Count() > 1))
-        {
-            yield return $"{where}.waves: the name '{same.Key}' is given {same.Count()} times; each needs its own";
-        }
-
-        if (repository.StopAfterFailures < 1)
-        {
-            yield return $"{where}.stopAfterFailures: {repository.StopAfterFailures} would let nothing begin; give 1 or more";
-        }
-
-        foreach (
-            var error in repository.MaintenanceWindows.SelectMany((window, index) => window.Errors($"{where}.maintenanceWindows[{index}]"))
-        )
-        {
-            yield return error;
-        }
-
-        foreach (var error in AtLeast($"{where}.interval", repository.Interval, TimeSpan.FromSeconds(1)))
-        {
-            yield return error;
-        }
-
-        foreach (var error in AtLeast($"{where}.timeout", repository.Timeout, TimeSpan.FromSeconds(1)))
-        {
-            yield return error;
-        }
-    }
-
     private static IEnumerable<string> Errors(TimingConfiguration timing) =>
         [
             .. AtLeast("timing.statusWindow", timing.StatusWindow, TimeSpan.Zero),
@@ -316,12 +199,14 @@ internal static partial class ConfigurationValidation
         ];
 
     private static IEnumerable<string> Name(string where, string value) =>
-        value.Length == 0 || NamePattern().IsMatch(value)
+        value.Length == 0 || IsName(value)
             ? []
             : [$"{where}: '{value}' is no name; allowed are lower-case letters, digits and '-', 63 at most"];
 
     internal static IEnumerable<string> AtLeast(string where, TimeSpan value, TimeSpan floor) =>
         value >= floor ? [] : [$"{where}: {value.TotalSeconds} s is too short; at least {floor.TotalSeconds} s"];
+
+    internal static bool IsName(string text) => NamePattern().IsMatch(text);
 
     [GeneratedRegex(@"\A[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?\z")]
     private static partial Regex NamePattern();
