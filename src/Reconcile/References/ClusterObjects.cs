@@ -1,65 +1,16 @@
-using System.Buffers;
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Runtime.CompilerServices;
-using System.Text;
-using System.Text.Json;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.References;
 
-/// <summary>The objects in the cluster that selectors of documents can match, at one moment.</summary>
-/// <param name="Objects">The valid objects.</param>
-/// <param name="Findings">Findings in all objects, also in the invalid ones.</param>
-/// <param name="NamespaceLabels">Labels of each namespace.</param>
-public sealed record SelectableObjects(
-    ImmutableArray<ClusterDocument> Objects,
-    ImmutableArray<Finding> Findings,
-    ImmutableDictionary<string, IReadOnlyDictionary<string, string>> NamespaceLabels
-)
-{
-    /// <summary>The place of such an object, instead of a file and line.</summary>
-    public const string Place = "in the cluster";
-
-    public static readonly SelectableObjects None = new([], [], ImmutableDictionary<string, IReadOnlyDictionary<string, string>>.Empty);
-
-    /// <summary>
-    /// Returns those in namespaces that the document's repository may use. Whoever selects an object gets the Secrets that it names.
-    /// </summary>
-    public SelectableObjects For(ClusterDocument document) =>
-        this with
-        {
-            Objects = [.. Objects.Where(item => document.Policy.Reaches(item.Key.Namespace))],
-            Findings = [.. Findings.Where(finding => document.Policy.Reaches(NamespaceOf(finding)))],
-        };
-
-    /// <summary>The path under which an object is read. An object may be too broken to tell its namespace.</summary>
-    internal static string PathOf(string kind, string @namespace, string name) => $"{kind} {@namespace}/{name}.yaml";
-
-    private static string NamespaceOf(Finding finding) =>
-        finding.Subject?.Namespace ?? finding.Location.Path.Split(' ', '/').ElementAtOrDefault(1) ?? "";
-}
-
-/// <summary>Provides <see cref="SelectableObjects"/>.</summary>
-public interface ISelectableObjects
-{
-    /// <summary>Whether objects in the cluster are watched. If not, only documents in git can be selected.</summary>
-    bool WatchesObjects { get; }
-
-    /// <summary>Whether the labels of namespaces are known, not only their names.</summary>
-    bool KnowsNamespaces => true;
-
-    SelectableObjects Now { get; }
-}
-
 /// <summary>
 /// Watches selectable objects while a domain needs them. If Kubernetes cannot be reached, the last known objects stay selected, and nothing
 /// new is rendered.
 /// </summary>
-public sealed partial class ClusterObjects : ISelectableObjects
+public sealed class ClusterObjects : ISelectableObjects
 {
     /// <summary>
     /// No limits for all objects together, since the API server has its own. An object that exceeds the limits for one document is left
@@ -219,7 +170,7 @@ public sealed partial class ClusterObjects : ISelectableObjects
             },
             Status = item.Status,
         };
-        var text = TextOf(kind, item);
+        var text = CustomObjectYaml.Write(kind, item);
         if (Find(kind.Name, item) is { } shown && Files.TryGetValue(shown, out var known) && known.Content.Span.SequenceEqual(text.Span))
         {
             Files.Add(kept, known);
@@ -238,55 +189,6 @@ public sealed partial class ClusterObjects : ISelectableObjects
         return kept;
     }
 
-    /// <summary>
-    /// Returns the object as YAML. JSON is valid YAML, apart from escaped characters of more than 16 bits (YAML 1.2, section 5.7).
-    /// </summary>
-    private static ReadOnlyMemory<byte> TextOf(DocumentKind kind, CustomObject item)
-    {
-        var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer, new() { Indented = true }))
-        {
-            json.WriteStartObject();
-            json.WriteString("apiVersion", kind.ApiVersion);
-            json.WriteString("kind", kind.Name);
-            json.WriteStartObject("metadata");
-            json.WriteString("name", item.Metadata.Name);
-            json.WriteString("namespace", item.Metadata.NamespaceProperty);
-            json.WriteStartObject("labels");
-            foreach (var (label, value) in item.Metadata.Labels ?? new Dictionary<string, string>())
-            {
-                json.WriteString(label, value);
-            }
-
-            json.WriteEndObject();
-            json.WriteEndObject();
-            if (item.Spec is not null)
-            {
-                json.WritePropertyName("spec");
-                item.Spec.WriteTo(json);
-            }
-
-            json.WriteEndObject();
-        }
-
-        var text = Encoding.UTF8.GetString(buffer.WrittenSpan);
-        return Encoding.UTF8.GetBytes(
-            Escape()
-                .Replace(
-                    text,
-                    escape =>
-                        escape.Groups["high"] is not { Success: true, Value: var high }
-                            ? escape.Value
-                            : string.Create(
-                                CultureInfo.InvariantCulture,
-                                $"\\U{char.ConvertToUtf32(Unit(high), Unit(escape.Groups["low"].Value)):X8}"
-                            )
-                )
-        );
-
-        static char Unit(string digits) => (char)int.Parse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
-    }
-
     private sealed class Holds(ImmutableArray<IDisposable> holds) : IDisposable
     {
         public void Dispose()
@@ -297,8 +199,4 @@ public sealed partial class ClusterObjects : ISelectableObjects
             }
         }
     }
-
-    /// <summary>Matches every escape sequence, so that an escaped backslash is not read as the beginning of the next one.</summary>
-    [GeneratedRegex(@"\\(?:u(?<high>[dD][89abAB][0-9a-fA-F]{2})\\u(?<low>[dD][c-fC-F][0-9a-fA-F]{2})|.)", RegexOptions.CultureInvariant)]
-    private static partial Regex Escape();
 }

@@ -1,0 +1,66 @@
+using System.Buffers;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Reconcile.References;
+
+/// <summary>Writes an object of the API server as a document, so that it is read like a file in git.</summary>
+internal static partial class CustomObjectYaml
+{
+    /// <summary>
+    /// Returns the object as YAML. JSON is valid YAML, apart from escaped characters of more than 16 bits (YAML 1.2, section 5.7).
+    /// </summary>
+    public static ReadOnlyMemory<byte> Write(DocumentKind kind, CustomObject item)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(buffer, new() { Indented = true }))
+        {
+            json.WriteStartObject();
+            json.WriteString("apiVersion", kind.ApiVersion);
+            json.WriteString("kind", kind.Name);
+            json.WriteStartObject("metadata");
+            json.WriteString("name", item.Metadata.Name);
+            json.WriteString("namespace", item.Metadata.NamespaceProperty);
+            json.WriteStartObject("labels");
+            foreach (var (label, value) in item.Metadata.Labels ?? new Dictionary<string, string>())
+            {
+                json.WriteString(label, value);
+            }
+
+            json.WriteEndObject();
+            json.WriteEndObject();
+            if (item.Spec is not null)
+            {
+                json.WritePropertyName("spec");
+                item.Spec.WriteTo(json);
+            }
+
+            json.WriteEndObject();
+        }
+
+        var text = Encoding.UTF8.GetString(buffer.WrittenSpan);
+        return Encoding.UTF8.GetBytes(
+            Escape()
+                .Replace(
+                    text,
+                    escape =>
+                        escape.Groups["high"] is not { Success: true, Value: var high }
+                            ? escape.Value
+                            : string.Create(
+                                CultureInfo.InvariantCulture,
+                                $"\\U{char.ConvertToUtf32(Unit(high), Unit(escape.Groups["low"].Value)):X8}"
+                            )
+                )
+        );
+
+        static char Unit(string digits) => (char)int.Parse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Matches every escape sequence, so that an escaped backslash is not read as the beginning of the next one.</summary>
+    [GeneratedRegex(@"\\(?:u(?<high>[dD][89abAB][0-9a-fA-F]{2})\\u(?<low>[dD][c-fC-F][0-9a-fA-F]{2})|.)", RegexOptions.CultureInvariant)]
+    private static partial Regex Escape();
+}
