@@ -1,0 +1,179 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Domains.Prometheus.Spec;
+
+/// <summary>Checks the document of a Prometheus or an agent for what the types of its fields do not rule out.</summary>
+internal static partial class PrometheusFaults
+{
+    /// <summary>From here on releases may be built with a Go that has no ciphers without it.</summary>
+    private static readonly PrometheusVersion ForwardSecrecyOnly = PrometheusVersion.Parse("2.50.0");
+
+    public static void Check(Metadata? metadata, Fields spec, SpecNode read, bool isAgent)
+    {
+        CheckVersion(spec, read);
+        OwnArguments.Check(spec, read, isAgent);
+        ZeroLimits.Check(spec);
+        FlagFaults.Check(spec, read);
+        ServerTlsFaults.CheckWeb(spec, TlsProgram(read["version"].Text));
+        if (ZoneShards.Fault(read) is { } fault)
+        {
+            spec.Error("shardingStrategy", fault, DocumentRules.FieldValue);
+        }
+
+        string[] containers = [.. ContainersOf(read)];
+        new PodFaults(containers, [], PrometheusRules.UnsupportedField).Check(spec, read);
+        LogFiles.Check(spec, read);
+        CheckTimeout(spec, read);
+        if (metadata is not null)
+        {
+            ShardNames.Check(spec, read, metadata.Key);
+        }
+
+        if (!spec.Findings.HasErrors)
+        {
+            new MountFaults(spec.Findings, read, containers, name => IsOwnVolume(name, read, metadata?.Key)).Check(spec.Mapping);
+        }
+
+        CheckServiceAccount(spec, read);
+        PartlyFollowed.Check(spec, read);
+        if (isAgent)
+        {
+            AgentFaults.Check(spec, read);
+        }
+    }
+
+    /// <summary>Some of them are there only with many rules or monitors.</summary>
+    private static bool IsOwnVolume(string name, SpecNode spec, ClusterKey? cluster) =>
+        name switch
+        {
+            "config" or "jobs" => true,
+            LogFiles.Volume => LogFiles.HaveVolume(spec),
+            "web-config" => !spec["web"].IsBlank,
+            "config-out" => spec["mode"].Text == "DaemonSet",
+            _ => cluster is { } key && (name == $"{ShardNames.StatefulSet(key, 0)}-db" || IsOfRules(name, key)),
+        };
+
+    /// <summary>
+    /// Returns whether the name is that of a ConfigMap of rules. For a Prometheus with a long name, these have a short name without it.
+    /// </summary>
+    private static bool IsOfRules(string name, ClusterKey cluster)
+    {
+        var start = $"{ShardNames.StatefulSet(cluster, 0)}-";
+        return RuleVolume().IsMatch(name.StartsWith(start, StringComparison.Ordinal) ? name[start.Length..] : name);
+    }
+
+    private static IEnumerable<string> ContainersOf(SpecNode spec)
+    {
+        var runsOnEachNode = spec["mode"].Text == "DaemonSet";
+        yield return "prometheus";
+        if (spec["thanos"].Exists)
+        {
+            yield return "thanos-sidecar";
+        }
+
+        if (runsOnEachNode || spec["listenLocal"].Boolean == true)
+        {
+            yield return "config-reloader";
+        }
+
+        if (runsOnEachNode)
+        {
+            yield return "init-config-reloader";
+        }
+    }
+
+    private static TlsProgram TlsProgram(string? version) =>
+        new(
+            "Prometheus",
+            PrometheusRules.RefusedByPrometheus,
+            HasOlderCiphers: PrometheusVersion.TryParse(version, out var known) && known < ForwardSecrecyOnly
+        );
+
+    /// <summary>The namespace's default account has no rights, unless somebody has given it some.</summary>
+    private static void CheckServiceAccount(Fields spec, SpecNode read)
+    {
+        if (read["serviceAccountName"].NonEmptyText is null && read["serviceMonitorSelector"].Exists)
+        {
+            spec.Findings.Warn(
+                spec.LocationOf("serviceMonitorSelector"),
+                spec.PathOf("serviceAccountName"),
+                "missing; the namespace's default ServiceAccount has no right to find targets unless somebody gave it one; name one that "
+                    + "may list services, endpoints and pods (examples/prometheus has one)",
+                PrometheusRules.ServiceAccount
+            );
+        }
+    }
+
+    /// <summary>Against the interval by default; one that the document gives is compared by <see cref="MonitorFaults"/>.</summary>
+    private static void CheckTimeout(Fields spec, SpecNode read)
+    {
+        if (
+            !spec.Has("scrapeInterval")
+            && PrometheusDuration.TryParse(read["scrapeTimeout"].Text, out var within)
+            && PrometheusDuration.TryParse(read["scrapeInterval"].Text, out var each)
+            && within > each
+        )
+        {
+            spec.Error(
+                "scrapeTimeout",
+                $"{read["scrapeTimeout"].Text} is longer than the interval, which is {read["scrapeInterval"].Text} by default; give "
+                    + "scrapeInterval, too",
+                PrometheusRules.RefusedByPrometheus
+            );
+        }
+    }
+
+    private static void CheckVersion(Fields spec, SpecNode read)
+    {
+        if (read["version"].NonEmptyText is { } text && !(PrometheusVersion.TryParse(text, out var version) && version.Major is 2 or 3))
+        {
+            spec.Error(
+                "version",
+                $"{Shown.Quoted(text)} is no supported version of Prometheus; give a release of 2 or 3, such as v3.5.0",
+                PrometheusRules.PrometheusVersion
+            );
+        }
+
+        if (PrometheusVersion.TryParse(read["version"].Text, out var release) && release.Major == 2)
+        {
+            foreach (var label in read["externalLabels"].SortedFields.Select(entry => entry.Key).Where(name => !LabelOf2().IsMatch(name)))
+            {
+                spec.Error(
+                    "externalLabels",
+                    $"{Shown.Quoted(label)} is no name of a label before Prometheus 3; give letters, digits and underscores",
+                    PrometheusRules.RefusedByPrometheus
+                );
+            }
+
+            if (read["enforcedNamespaceLabel"].NonEmptyText is { } enforced && !LabelOf2().IsMatch(enforced))
+            {
+                spec.Warn(
+                    "enforcedNamespaceLabel",
+                    $"{Shown.Quoted(enforced)} is no name of a label before Prometheus 3, so that monitors and rules are left out; give "
+                        + "letters, digits and underscores",
+                    PrometheusRules.RefusedByPrometheus
+                );
+            }
+        }
+
+        if (read["thanos"]["version"].NonEmptyText is { } sidecar && !PrometheusVersion.TryParse(sidecar, out _))
+        {
+            spec.Error(
+                "thanos",
+                $"version {Shown.Quoted(sidecar)} is no release of Thanos; give one such as v0.42.4",
+                DocumentRules.FieldValue
+            );
+        }
+    }
+
+    [GeneratedRegex(@"\Arulefiles-[0-9]+\z", RegexOptions.CultureInvariant)]
+    private static partial Regex RuleVolume();
+
+    [GeneratedRegex(@"\A[a-zA-Z_][a-zA-Z0-9_]*\z", RegexOptions.CultureInvariant)]
+    private static partial Regex LabelOf2();
+}
