@@ -115,7 +115,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         var after = _reader.ReadBeside(read.Files, read.Refused, read.Skipped, meter);
         var findings = read.Findings.AddRange(after.Findings);
         findings = findings.AddRange(Lost(before, after, findings, read));
-        var introduced = Introduced(Read(target).Known, findings, read.Files);
+        var introduced = Read(target).Existing.FindIntroduced(findings, read.Files);
 
         // An unreadable file that the target has already only postpones that a cluster is let go.
         var deciding = findings.RemoveAll(finding => finding.Subject is null && !introduced.Contains(finding));
@@ -230,32 +230,6 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     private static bool IsError(Finding finding) => finding.Severity == FindingSeverity.Error;
 
-    /// <summary>Returns the findings that the target does not have, or has less often.</summary>
-    /// <param name="known">How often the target has each.</param>
-    private static ImmutableArray<Finding> Introduced(
-        IReadOnlyDictionary<FindingIdentity, int> known,
-        ImmutableArray<Finding> after,
-        IEnumerable<SourceFile> files
-    ) => [.. GroupByIdentity(after, files).SelectMany(same => same.Skip(known.GetValueOrDefault(same.Key)))];
-
-    private static IEnumerable<IGrouping<FindingIdentity, Finding>> GroupByIdentity(
-        IEnumerable<Finding> findings,
-        IEnumerable<SourceFile> files
-    )
-    {
-        var texts = new DocumentTexts(files);
-        return findings.GroupBy(finding => new FindingIdentity(
-            finding.Severity,
-            finding.Location.Path,
-            finding.Subject,
-            finding.Field,
-            finding.Message,
-            finding.Rule,
-            // Whoever edits a broken document and leaves it broken changes nothing by that, and has to know it.
-            IsError(finding) ? texts.At(finding.Location) : ""
-        ));
-    }
-
     private static ReviewBlocker TooLarge(string message) => new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Make it smaller", []);
 
     private DesiredState Target(string revision) => Read(revision).State;
@@ -269,8 +243,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             var files = mirror.ReadFiles(revision, meter is null ? null : meter.Spend) as RevisionFiles.Read;
             var state = _reader.Read(files?.Files ?? [], files?.Refused, meter: meter);
             state = state with { Findings = (files?.Findings ?? []).AddRange(state.Findings) };
-            var known = GroupByIdentity(state.Findings, files?.Files ?? []).ToDictionary(same => same.Key, same => same.Count());
-            _target = new(revision, state, known);
+            _target = new(revision, state, new(state.Findings, files?.Files ?? []));
         }
 
         return _target;
@@ -309,18 +282,5 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return new(key, becomes.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, document) { Former = was };
     }
 
-    /// <summary>What makes two findings the same. The line is no part of it: what moved down by an edit above it is no news.</summary>
-    /// <param name="Document">Text of the document that has the error. Empty for warnings.</param>
-    private sealed record FindingIdentity(
-        FindingSeverity Severity,
-        string Path,
-        ClusterKey? Subject,
-        string Field,
-        string Message,
-        string Rule,
-        string Document
-    );
-
-    /// <param name="Known">How often it has each finding.</param>
-    private sealed record TargetState(string Revision, DesiredState State, IReadOnlyDictionary<FindingIdentity, int> Known);
+    private sealed record TargetState(string Revision, DesiredState State, ExistingFindings Existing);
 }

@@ -25,9 +25,6 @@ internal sealed partial class PullRequestPass(
     ILogger<PullRequestPass> logger
 )
 {
-    /// <summary>Merges that are looked up after a start; older ones keep the comment they have.</summary>
-    private const int MaxResumed = 10;
-
     private static readonly TimeSpan OverBudgetPause = TimeSpan.FromMinutes(10);
 
     private readonly KnownPulls _known = new(settings.Repository, time, logger);
@@ -37,14 +34,10 @@ internal sealed partial class PullRequestPass(
     private string? _error;
     private bool _isListCut;
 
-    /// <summary>Whether each merge of before the start was taken up, or has nothing left to tell.</summary>
-    private bool _resumed;
-
-    /// <summary>The revision at which merges of before the start were last looked up.</summary>
-    private string? _resumedAt;
-
     /// <summary>Name of the repository in the configuration.</summary>
     public string Repository => settings.Repository;
+
+    private MergedPulls Merged => field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _known, _comments);
 
     /// <summary>Looks at every pull request once. Passes never overlap.</summary>
     public async Task PassAsync(CancellationToken cancellationToken)
@@ -78,7 +71,7 @@ internal sealed partial class PullRequestPass(
         }
 
         await _queue.LookAsync(target, cancellationToken);
-        await ResumeAsync(target, cancellationToken);
+        await Merged.ResumeAsync(target, cancellationToken);
         var open = await ListOpenAsync(cancellationToken);
         if (
             open.Where(pull => _known.Find(pull.Number) is { } known && _comments.IsToBeChecked(known))
@@ -108,7 +101,7 @@ internal sealed partial class PullRequestPass(
         );
         foreach (var number in _known.Except(open.Select(pull => pull.Number)))
         {
-            await _known.LookAsync(number, null, known => FollowUpAsync(number, known, cancellationToken));
+            await _known.LookAsync(number, null, known => Merged.FollowUpAsync(number, known, cancellationToken));
         }
     }
 
@@ -122,57 +115,6 @@ internal sealed partial class PullRequestPass(
 
         _isListCut = listed.IsCut;
         return listed.Into(settings.Branch);
-    }
-
-    /// <summary>After a start, takes up the merges whose comment does not tell their end yet.</summary>
-    private async Task ResumeAsync(string target, CancellationToken cancellationToken)
-    {
-        if (_resumed || _resumedAt == target)
-        {
-            return;
-        }
-
-        var isAnyMissing = false;
-
-        var merged = (await forge.RecentlyClosedAsync(cancellationToken))
-            .Where(pull => pull is { State: PullRequestState.Merged, MergeCommit: not null } && pull.Target == settings.Branch)
-            .Take(MaxResumed);
-        foreach (var pull in merged.Where(pull => _known.Find(pull.Number) is null))
-        {
-            if (mirror.ParentOf(pull.MergeCommit!) is not { } before)
-            {
-                // Merged a moment ago: the copy gets the commit with the next poll.
-                isAnyMissing = true;
-                continue;
-            }
-
-            if (
-                await _comments.FindAsync(pull.Number, cancellationToken) is { } comment
-                && !ProgressMarkdown.IsDone(PlanComment.TextOf(comment.Body))
-            )
-            {
-                var digest = _comments.DigestOf(comment);
-                var made = CompareMerge(before, pull.MergeCommit!);
-                _known.Set(
-                    pull.Number,
-                    new()
-                    {
-                        Searched = true,
-                        Comment = comment,
-                        Digest = digest,
-
-                        // Edited by somebody, it is no longer what was reviewed.
-                        Reviewed = digest is null ? null : ProgressMarkdown.ReviewedIn(PlanComment.TextOf(comment.Body)),
-                        Merged = pull,
-                        Proposal = made,
-                        IsAsMerged = !made.IsOverBudget,
-                    }
-                );
-            }
-        }
-
-        _resumed = !isAnyMissing;
-        _resumedAt = target;
     }
 
     private async Task ReviewAsync(PullRequest pull, KnownPull known, string target, CancellationToken cancellationToken)
@@ -266,70 +208,6 @@ internal sealed partial class PullRequestPass(
         proposal.Blocker is null && await clusters.FindHeldAtAsync(cancellationToken) is { } inForce && mirror.Has(inForce)
             ? proposals.Since(inForce, proposal)
             : proposal;
-
-    private async Task FollowUpAsync(int number, KnownPull known, CancellationToken cancellationToken)
-    {
-        if (known.Merged is null && known.Proposal is not null)
-        {
-            var now = await forge.FindAsync(number, cancellationToken);
-            if (now is { State: PullRequestState.Open } && now.Target == settings.Branch)
-            {
-                // Opened again, being merged, or missed by a list that changed while it was read.
-                return;
-            }
-
-            known.Merged = now is { State: PullRequestState.Merged } ? now : null;
-        }
-
-        if (known is not { Merged: { MergeCommit: { } commit } merged, Proposal: { } proposal, Comment: not null })
-        {
-            await ForgetAsync(number, cancellationToken);
-            return;
-        }
-
-        var isReviewed = proposal.Head == merged.Head && proposal.Blocker is null;
-        if (!known.IsAsMerged && mirror.ParentOf(commit) is { } before)
-        {
-            proposal = isReviewed ? proposals.AsMerged(known.WithHeld ?? proposal, commit) : CompareMerge(before, commit);
-            if (proposal.IsOverBudget)
-            {
-                // It lists no changes, which would read as done. It is compared again after a pause.
-                throw new IOException(proposal.Blocker!.By.Reason);
-            }
-
-            known.Proposal = proposal;
-            known.WithHeld = null;
-            known.IsAsMerged = true;
-        }
-
-        if (!known.IsAsMerged && !isReviewed)
-        {
-            // Something else was merged than was reviewed. What it changes is known once the commit is fetched.
-            return;
-        }
-
-        var progress = new Progress(mirror, proposals, clusters, known.Review).Evaluate(commit, known.WithHeld ?? proposal);
-        await _comments.SayAsync(
-            number,
-            known,
-            _comments.Render(room => ProgressMarkdown.Write(progress, known.Reviewed, room)),
-            orMakeOne: true,
-            cancellationToken
-        );
-        if (progress.Done)
-        {
-            await ForgetAsync(number, cancellationToken);
-        }
-    }
-
-    private Proposal CompareMerge(string before, string commit) => proposals.Admit(proposals.Compare(before, commit), isTrusted: true);
-
-    private async Task ForgetAsync(int number, CancellationToken cancellationToken)
-    {
-        _known.Forget(number);
-        reviewedPlans.Forget(number);
-        await mirror.RemoveProposalAsync($"{number}", cancellationToken);
-    }
 
     private void Tell(string? error)
     {
