@@ -18,7 +18,7 @@ internal sealed class HttpListing : IDisposable
     private const int MaxRedirects = 5;
     private const int MaxWords = 1000;
 
-    private readonly ConcurrentDictionary<(string? CaFile, string? Proxy), HttpClient> _clients = [];
+    private readonly GitHttpClients _clients = new();
 
     /// <summary>The real locations of repositories, keyed by the configured URL. A renamed repository is redirected.</summary>
     private readonly ConcurrentDictionary<string, HttpPlace> _places = [];
@@ -64,13 +64,7 @@ internal sealed class HttpListing : IDisposable
         }
     }
 
-    public void Dispose()
-    {
-        foreach (var client in _clients.Values)
-        {
-            client.Dispose();
-        }
-    }
+    public void Dispose() => _clients.Dispose();
 
     private async Task<GitNetworkReply> SearchAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
     {
@@ -231,7 +225,7 @@ internal sealed class HttpListing : IDisposable
             request.Headers.TryAddWithoutValidation("Authorization", login);
         }
 
-        var client = ClientFor(call.Options, url);
+        var client = _clients.Get(call.Options, url);
         var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
         if (response.StatusCode != HttpStatusCode.Unauthorized || login == call.Login)
         {
@@ -291,33 +285,6 @@ internal sealed class HttpListing : IDisposable
     }
 
     private static GitNetworkReply Failed(SyncErrorKind kind, string message) => new() { Error = kind, Message = message };
-
-    private HttpClient ClientFor(RepositoryOptions options, Uri url)
-    {
-        var proxy = ProxyChoice.For(url, options.Proxy, Environment.GetEnvironmentVariable);
-        return _clients.GetOrAdd((options.CaFile, proxy?.AbsoluteUri), _ => Open(options, url));
-    }
-
-    private static HttpClient Open(RepositoryOptions options, Uri url)
-    {
-        var proxy = ProxyChoice.ClientFor(url, options.Proxy);
-        var handler = new SocketsHttpHandler
-        {
-            SslOptions = options.CaFile is null
-                ? new()
-                : new() { RemoteCertificateValidationCallback = new PrivateAuthority(options.CaFile, isBesideOthers: false).Accepts },
-
-            // It would take the token along.
-            AllowAutoRedirect = false,
-            UseCookies = false,
-            UseProxy = proxy is not null,
-            Proxy = proxy,
-            AutomaticDecompression = DecompressionMethods.GZip,
-            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-            MaxResponseHeadersLength = 64,
-        };
-        return new(handler, disposeHandler: true) { Timeout = Timeout.InfiniteTimeSpan };
-    }
 
     /// <summary>What the requests of one listing have in common.</summary>
     private sealed record Call(RepositoryOptions Options, string? Login, Action<string> Heard)

@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+using System.Net;
+
+namespace GitOpsOperator.Sync.Git.Network;
+
+/// <summary>The HTTP clients for git servers. Repositories with the same authorities and proxy share connections.</summary>
+internal sealed class GitHttpClients : IDisposable
+{
+    private readonly ConcurrentDictionary<(string? CaFile, string? Proxy), HttpClient> _clients = [];
+
+    public HttpClient Get(RepositoryOptions options, Uri url)
+    {
+        var proxy = ProxyChoice.For(url, options.Proxy, Environment.GetEnvironmentVariable);
+        return _clients.GetOrAdd((options.CaFile, proxy?.AbsoluteUri), _ => Open(options, url));
+    }
+
+    public void Dispose()
+    {
+        foreach (var client in _clients.Values)
+        {
+            client.Dispose();
+        }
+    }
+
+    private static HttpClient Open(RepositoryOptions options, Uri url)
+    {
+        var proxy = ProxyChoice.ClientFor(url, options.Proxy);
+        var handler = new SocketsHttpHandler
+        {
+            SslOptions = options.CaFile is null
+                ? new()
+                : new() { RemoteCertificateValidationCallback = new PrivateAuthority(options.CaFile, isBesideOthers: false).Accepts },
+
+            // It would take the token along.
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            UseProxy = proxy is not null,
+            Proxy = proxy,
+            AutomaticDecompression = DecompressionMethods.GZip,
+            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+            MaxResponseHeadersLength = 64,
+        };
+        return new(handler, disposeHandler: true) { Timeout = Timeout.InfiniteTimeSpan };
+    }
+}
