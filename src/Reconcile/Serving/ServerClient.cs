@@ -5,6 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Connecting;
+using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Reconcile.Serving;
 
@@ -22,24 +23,15 @@ public sealed class ServerClient : IDisposable
     /// <summary>Limit for a reload, which answers only when everything is applied. That waits for rules that are being evaluated.</summary>
     public static readonly TimeSpan ReloadDeadline = TimeSpan.FromMinutes(10);
 
-    /// <summary>
-    /// Limit for answers that are kept: several times a large configuration. A pod may run any program, and all of them are asked at the
-    /// same time.
-    /// </summary>
-    public const int MaxAnswerLength = 8 << 20;
-
-    /// <summary>
-    /// Limit for one answer at a time, such as that of a Prometheus with tens of thousands of rules; and for metrics, of which only single
-    /// lines are kept.
-    /// </summary>
-    public const int MaxLargeAnswerLength = 64 << 20;
+    /// <summary>Limit for the answer to a reload, which is one error message at most.</summary>
+    private const int MaxReloadAnswerLength = 256 << 10;
 
     private const int MaxErrorLength = 2000;
 
     /// <summary>The expected certificates by address.</summary>
     private readonly ConcurrentDictionary<string, ServerTrust> _trusted = [];
 
-    private readonly SemaphoreSlim _large = new(1, 1);
+    private readonly AnswerMemory _memory;
     private readonly TimeProvider _time;
     private readonly PodConnections? _connections;
     private readonly TimeSpan _deadline;
@@ -49,6 +41,7 @@ public sealed class ServerClient : IDisposable
     public ServerClient(TimeProvider time, PodConnections? connections = null)
     {
         _time = time;
+        _memory = new(time);
         _connections = connections;
         _deadline = connections is null ? DirectDeadline : RemoteDeadline;
         _http = new(
@@ -64,20 +57,24 @@ public sealed class ServerClient : IDisposable
         )
         {
             Timeout = Timeout.InfiniteTimeSpan,
-            MaxResponseContentBufferSize = MaxAnswerLength,
+            MaxResponseContentBufferSize = MaxReloadAnswerLength,
         };
     }
 
     /// <summary>Sends some requests within a few seconds. Returns null if the process does not answer.</summary>
-    /// <param name="ask">Sends the requests. Its argument is the server's base address.</param>
-    public Task<T?> AskAsync<T>(ServerAddress server, Func<Uri, CancellationToken, Task<T?>> ask, CancellationToken cancellationToken)
+    /// <param name="ask">Sends the requests, and returns what is needed of their answers.</param>
+    public Task<T?> AskAsync<T>(
+        ServerAddress server,
+        Func<ServerSession, CancellationToken, Task<T?>> ask,
+        CancellationToken cancellationToken
+    )
         where T : class => AskAsync(server, _deadline, ask, cancellationToken);
 
     /// <summary>The same within another time.</summary>
     public async Task<T?> AskAsync<T>(
         ServerAddress server,
         TimeSpan deadline,
-        Func<Uri, CancellationToken, Task<T?>> ask,
+        Func<ServerSession, CancellationToken, Task<T?>> ask,
         CancellationToken cancellationToken
     )
         where T : class
@@ -85,13 +82,18 @@ public sealed class ServerClient : IDisposable
         var root = Expect(server);
         using var limit = new CancellationTokenSource(deadline, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        var claim = new AnswerMemory.Claim(Impersonation.Account ?? "", either);
         try
         {
-            return await ask(root, either.Token);
+            return await ask(new(_http, root, _memory, claim), either.Token);
         }
         catch (Exception e) when (IsSilence(e, cancellationToken))
         {
             return null;
+        }
+        finally
+        {
+            _memory.Release(claim);
         }
     }
 
@@ -119,75 +121,7 @@ public sealed class ServerClient : IDisposable
         }
     }
 
-    public async Task<bool> IsOkAsync(Uri root, string path, CancellationToken cancellationToken)
-    {
-        using var answer = await _http.GetAsync(new Uri(root, path), HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        return answer.StatusCode == HttpStatusCode.OK;
-    }
-
-    public async Task<JsonElement> GetJsonAsync(Uri root, string path, CancellationToken cancellationToken)
-    {
-        using var answer = await _http.GetAsync(new Uri(root, path), HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        answer.EnsureSuccessStatusCode();
-        await using var stream = await answer.Content.ReadAsStreamAsync(cancellationToken);
-        using var text = new MemoryStream();
-        if (await IsReadAsync(stream, text, MaxAnswerLength, cancellationToken))
-        {
-            return Parse(text);
-        }
-
-        await _large.WaitAsync(cancellationToken);
-        try
-        {
-            return await IsReadAsync(stream, text, MaxLargeAnswerLength, cancellationToken)
-                ? Parse(text)
-                : throw new IOException($"{root}{path} answers with more than {MaxLargeAnswerLength >> 20} MiB");
-        }
-        finally
-        {
-            _large.Release();
-        }
-    }
-
-    /// <summary>Reads on until the stream ends. Returns false if the text would become longer than a limit.</summary>
-    private static async Task<bool> IsReadAsync(Stream stream, MemoryStream text, int limit, CancellationToken cancellationToken)
-    {
-        var buffer = new byte[64 * 1024];
-        while (text.Length < limit)
-        {
-            var length = await stream.ReadAsync(buffer, cancellationToken);
-            if (length == 0)
-            {
-                return true;
-            }
-
-            text.Write(buffer, 0, length);
-        }
-
-        return false;
-    }
-
-    private static JsonElement Parse(MemoryStream text)
-    {
-        using var document = JsonDocument.Parse(text.GetBuffer().AsMemory(0, (int)text.Length));
-        return document.RootElement.Clone();
-    }
-
-    /// <summary>Reads some of the server's metrics.</summary>
-    /// <param name="names">Metrics without labels.</param>
-    public async Task<ServerMetrics> MetricsAsync(Uri root, IReadOnlyCollection<string> names, CancellationToken cancellationToken)
-    {
-        using var answer = await _http.GetAsync(new Uri(root, "metrics"), HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        answer.EnsureSuccessStatusCode();
-        await using var text = await answer.Content.ReadAsStreamAsync(cancellationToken);
-        return await ServerMetrics.ReadAsync(text, names, MaxLargeAnswerLength, cancellationToken);
-    }
-
-    public void Dispose()
-    {
-        _http.Dispose();
-        _large.Dispose();
-    }
+    public void Dispose() => _http.Dispose();
 
     private Uri Expect(ServerAddress server)
     {

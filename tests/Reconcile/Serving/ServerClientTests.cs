@@ -1,5 +1,6 @@
 using System.Text;
 using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Reconcile.Tests.Serving;
 
@@ -15,14 +16,32 @@ public sealed class ServerClientTests
         await using var disposed = server = new ServerAnswers(response => server!.RepeatAsync(response, new byte[1 << 20], 1000));
         using var client = new ServerClient(TimeProvider.System);
 
-        var answer = await client.AskAsync<object>(
-            new(server.Root, null),
-            async (root, token) => await client.GetJsonAsync(root, "api/v1/status/config", token),
-            Token
+        Assert.Null(await AskAsync(client, server, async (session, token) => await session.GetJsonAsync("api/v1/status/config", token)));
+        Assert.InRange(server.Written, ServerSession.MaxBytes, 2L * ServerSession.MaxBytes);
+    }
+
+    /// <summary>Each answer has 6 MB, and takes 36 MB once it is parsed.</summary>
+    [Fact]
+    public async Task Answers_that_are_kept_together_are_counted_together_as_they_are_when_parsed()
+    {
+        var zeros = Encoding.UTF8.GetBytes($"[{string.Concat(Enumerable.Repeat("0,", 3_000_000))}0]");
+        ServerAnswers? server = null;
+        await using var disposed = server = new ServerAnswers(response => server!.RepeatAsync(response, zeros, 1));
+        using var client = new ServerClient(TimeProvider.System);
+        var read = 0;
+
+        var answer = await AskAsync(
+            client,
+            server,
+            async (session, token) =>
+            {
+                read = (await session.GetJsonAsync("first", token)).GetArrayLength();
+                return await session.GetJsonAsync("second", token);
+            }
         );
 
+        Assert.Equal(3_000_001, read);
         Assert.Null(answer);
-        Assert.InRange(server.Written, 0, 2L * ServerClient.MaxLargeAnswerLength);
     }
 
     /// <summary>Tens of thousands of rules are some.</summary>
@@ -38,7 +57,13 @@ public sealed class ServerClientTests
         });
         using var client = new ServerClient(TimeProvider.System);
 
-        Assert.Equal(2_000_001, (await client.GetJsonAsync(server.Root, "api/v1/rules", Token)).GetArrayLength());
+        var length = await AskAsync(
+            client,
+            server,
+            async (session, token) => (await session.GetJsonAsync("api/v1/rules", token)).GetArrayLength()
+        );
+
+        Assert.Equal(2_000_001, length);
     }
 
     [Fact]
@@ -55,7 +80,9 @@ public sealed class ServerClientTests
         });
         using var client = new ServerClient(TimeProvider.System);
 
-        var metrics = await client.MetricsAsync(server.Root, ["hash", "last", "missing"], Token);
+        var metrics = Assert.IsType<ServerMetrics>(
+            await AskAsync(client, server, async (session, token) => await session.MetricsAsync(["hash", "last", "missing"], token))
+        );
 
         Assert.Equal((2.5e14, 1d, null), (metrics["hash"], metrics["last"], metrics["missing"]));
         Assert.True(server.Written > 10 << 20);
@@ -78,6 +105,12 @@ public sealed class ServerClientTests
             Assert.Equal((a, b), (metrics["a"], metrics["b"]));
         }
     }
+
+    private static Task<object?> AskAsync(
+        ServerClient client,
+        ServerAnswers server,
+        Func<ServerSession, CancellationToken, Task<object?>> ask
+    ) => client.AskAsync(new(server.Root, null), Patience.Left, ask, Token);
 
     /// <summary>It gives some bytes at a time.</summary>
     private sealed class SlowStream(byte[] content, int size) : MemoryStream(content)

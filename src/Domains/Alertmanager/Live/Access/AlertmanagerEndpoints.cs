@@ -24,10 +24,10 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
 
     public void Dispose() => _client.Dispose();
 
-    private async Task<AlertmanagerProcess?> StatusAsync(Uri root, CancellationToken cancellationToken)
+    private static async Task<AlertmanagerProcess?> StatusAsync(ServerSession session, CancellationToken cancellationToken)
     {
-        var status = await _client.GetJsonAsync(root, "api/v2/status", cancellationToken);
-        var metrics = await _client.MetricsAsync(root, [LoadedHash, HasLoaded], cancellationToken);
+        var status = await session.GetJsonAsync("api/v2/status", cancellationToken);
+        var metrics = await session.MetricsAsync([LoadedHash, HasLoaded], cancellationToken);
         var cluster = status.GetProperty("cluster");
         return new(
             status.GetProperty("versionInfo").GetProperty("version").GetString() ?? "unknown",

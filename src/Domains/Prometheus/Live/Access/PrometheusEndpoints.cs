@@ -28,14 +28,14 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     {
         var answer = await _client.AskAsync<object>(
             server,
-            async (root, stop) => await _client.IsOkAsync(root, "-/ready", stop),
+            async (session, stop) => await session.IsOkAsync("-/ready", stop),
             cancellationToken
         );
         return answer is bool ready
             ? await _client.AskAsync<PrometheusProcess>(
                 server,
                 ServerClient.BusyDeadline,
-                (root, stop) => StatusAsync(root, ready, stop),
+                (session, stop) => StatusAsync(session, ready, stop),
                 cancellationToken
             )
             : null;
@@ -46,16 +46,16 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     {
         return _client.AskAsync<ScrapedTargets>(
             server,
-            async (root, stop) =>
+            async (session, stop) =>
                 areAgents
-                    ? ScrapedByAgent(await GetAsync(root, "api/v1/targets?state=active", stop))
-                    : new(await ValueAsync(root, "count(up)", stop), await ValueAsync(root, "sum(up)", stop)),
+                    ? ScrapedByAgent(await GetAsync(session, "api/v1/targets?state=active", stop))
+                    : new(await ValueAsync(session, "count(up)", stop), await ValueAsync(session, "sum(up)", stop)),
             cancellationToken
         );
 
         // No series at all is no answer, which is none that are up.
-        async Task<int> ValueAsync(Uri root, string query, CancellationToken cancellationToken) =>
-            (await GetAsync(root, $"api/v1/query?query={Uri.EscapeDataString(query)}", cancellationToken))
+        static async Task<int> ValueAsync(ServerSession session, string query, CancellationToken cancellationToken) =>
+            (await GetAsync(session, $"api/v1/query?query={Uri.EscapeDataString(query)}", cancellationToken))
                 .GetProperty("result")
                 .EnumerateArray()
                 .Select(sample =>
@@ -70,10 +70,10 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     public Task<HistoryLive?> HistoryAsync(ServerAddress server, CancellationToken cancellationToken) =>
         _client.AskAsync<HistoryLive>(
             server,
-            async (root, stop) =>
+            async (session, stop) =>
             {
                 // Of the process' own metrics, since no query finds what is older than the lookback.
-                var metrics = await _client.MetricsAsync(root, [Oldest, Stored], stop);
+                var metrics = await session.MetricsAsync([Oldest, Stored], stop);
                 return
                     metrics[Oldest] is { } seconds
                     && seconds is > 0 and < 1e11
@@ -91,14 +91,14 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     public void Dispose() => _client.Dispose();
 
-    private async Task<PrometheusProcess?> StatusAsync(Uri root, bool ready, CancellationToken cancellationToken)
+    private async Task<PrometheusProcess?> StatusAsync(ServerSession session, bool ready, CancellationToken cancellationToken)
     {
-        var build = await GetAsync(root, "api/v1/status/buildinfo", cancellationToken);
-        var runtime = await GetAsync(root, "api/v1/status/runtimeinfo", cancellationToken);
-        var configuration = await GetAsync(root, "api/v1/status/config", cancellationToken);
+        var build = await GetAsync(session, "api/v1/status/buildinfo", cancellationToken);
+        var runtime = await GetAsync(session, "api/v1/status/runtimeinfo", cancellationToken);
+        var configuration = await GetAsync(session, "api/v1/status/config", cancellationToken);
 
         // While it replays its history the rules are not served yet.
-        var groups = ready && !areAgents ? Groups(await GetAsync(root, "api/v1/rules?exclude_alerts=true", cancellationToken)) : [];
+        var groups = ready && !areAgents ? Groups(await GetAsync(session, "api/v1/rules?exclude_alerts=true", cancellationToken)) : [];
         var ruleMarks = groups
             .Where(IsMarker)
             .SelectMany(group => group.GetProperty("rules").EnumerateArray())
@@ -122,7 +122,9 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             Retention = Retention.OfRuntime(Text(runtime, "storageRetention")),
             FailingRules = groups.Sum(group => group.GetProperty("rules").EnumerateArray().Count(rule => Text(rule, "health") == "err")),
             ConfigurationGeneration = GenerationMarker().Match(marks) is { Success: true } generation ? generation.Groups[1].Value : null,
-            JobMarks = text.Contains("scrape_config_files:", StringComparison.Ordinal) ? await JobMarksAsync(root, cancellationToken) : [],
+            JobMarks = text.Contains("scrape_config_files:", StringComparison.Ordinal)
+                ? await JobMarksAsync(session, cancellationToken)
+                : [],
             ScrapeInterval = LongestInterval(text),
             Shown = ready ? ShownFiles.DigestOf(configuration, groups) : null,
             ScrapingShards = marker.Groups[2].Success ? int.Parse(marker.Groups[2].ValueSpan, CultureInfo.InvariantCulture) : 0,
@@ -133,9 +135,9 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     /// A configuration is shown without the files of jobs that it names, and a name that matches none is no error: what was read is told by
     /// the jobs that there are.
     /// </summary>
-    private async Task<ImmutableSortedSet<string>> JobMarksAsync(Uri root, CancellationToken cancellationToken) =>
+    private static async Task<ImmutableSortedSet<string>> JobMarksAsync(ServerSession session, CancellationToken cancellationToken) =>
         [
-            .. (await GetAsync(root, "api/v1/scrape_pools", cancellationToken))
+            .. (await GetAsync(session, "api/v1/scrape_pools", cancellationToken))
                 .GetProperty("scrapePools")
                 .EnumerateArray()
                 .Select(pool => pool.GetString()!)
@@ -152,8 +154,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         return all.Skip(1).DefaultIfEmpty(all.FirstOrDefault()).Max();
     }
 
-    private async Task<JsonElement> GetAsync(Uri root, string path, CancellationToken cancellationToken) =>
-        (await _client.GetJsonAsync(root, path, cancellationToken)).GetProperty("data");
+    private static async Task<JsonElement> GetAsync(ServerSession session, string path, CancellationToken cancellationToken) =>
+        (await session.GetJsonAsync(path, cancellationToken)).GetProperty("data");
 
     private static ScrapedTargets ScrapedByAgent(JsonElement targets)
     {

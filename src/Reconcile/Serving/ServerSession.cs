@@ -1,0 +1,91 @@
+using System.Net;
+using System.Text.Json;
+
+namespace GitOpsOperator.Reconcile.Serving;
+
+/// <summary>A series of requests to one server process. Their answers count together, since the caller keeps them all.</summary>
+public sealed class ServerSession
+{
+    /// <summary>
+    /// Limit for all answers together, enough for a Prometheus with tens of thousands of rules; and for metrics, of which only single lines
+    /// are kept.
+    /// </summary>
+    public const int MaxBytes = 64 << 20;
+
+    /// <summary>What <see cref="JsonDocument"/> keeps for each token.</summary>
+    private const int BytesPerToken = 12;
+
+    private readonly HttpClient _http;
+    private readonly Uri _root;
+    private readonly AnswerMemory _memory;
+    private readonly AnswerMemory.Claim _claim;
+    private long _bytes;
+
+    internal ServerSession(HttpClient http, Uri root, AnswerMemory memory, AnswerMemory.Claim claim)
+    {
+        _http = http;
+        _root = root;
+        _memory = memory;
+        _claim = claim;
+    }
+
+    public async Task<bool> IsOkAsync(string path, CancellationToken cancellationToken)
+    {
+        using var answer = await GetAsync(path, cancellationToken);
+        return answer.StatusCode == HttpStatusCode.OK;
+    }
+
+    /// <exception cref="IOException">The answers are too large.</exception>
+    public async Task<JsonElement> GetJsonAsync(string path, CancellationToken cancellationToken)
+    {
+        using var answer = await GetAsync(path, cancellationToken);
+        answer.EnsureSuccessStatusCode();
+        await using var stream = await answer.Content.ReadAsStreamAsync(cancellationToken);
+        using var text = new MemoryStream();
+        var buffer = new byte[64 * 1024];
+        while (await stream.ReadAsync(buffer, cancellationToken) is > 0 and var length)
+        {
+            await CountAsync(length, cancellationToken);
+            text.Write(buffer, 0, length);
+        }
+
+        // A text such as [0,0,0] takes several times its length once it is parsed.
+        var json = text.GetBuffer().AsMemory(0, (int)text.Length);
+        await CountAsync(Math.Max(0, (CountTokens(json.Span) * BytesPerToken) - json.Length), cancellationToken);
+        using var document = JsonDocument.Parse(json);
+        return document.RootElement.Clone();
+    }
+
+    /// <summary>Reads some of the server's metrics.</summary>
+    /// <param name="names">Metrics without labels.</param>
+    public async Task<ServerMetrics> MetricsAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
+    {
+        using var answer = await GetAsync("metrics", cancellationToken);
+        answer.EnsureSuccessStatusCode();
+        await using var text = await answer.Content.ReadAsStreamAsync(cancellationToken);
+        return await ServerMetrics.ReadAsync(text, names, MaxBytes, cancellationToken);
+    }
+
+    private Task<HttpResponseMessage> GetAsync(string path, CancellationToken cancellationToken) =>
+        _http.GetAsync(new Uri(_root, path), HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+
+    private Task CountAsync(long more, CancellationToken cancellationToken)
+    {
+        _bytes += more;
+        return _bytes <= MaxBytes
+            ? _memory.GrowAsync(_claim, _bytes, cancellationToken)
+            : throw new IOException($"{_root} answers with more than {MaxBytes >> 20} MiB");
+    }
+
+    private static long CountTokens(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json);
+        var tokens = 0L;
+        while (reader.Read())
+        {
+            tokens++;
+        }
+
+        return tokens;
+    }
+}

@@ -1,0 +1,80 @@
+using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.TestKit;
+using Microsoft.Extensions.Time.Testing;
+
+namespace GitOpsOperator.Reconcile.Tests.Serving;
+
+/// <summary>However many pods of one team answer without end, they take a limited memory, and another team's answers are read.</summary>
+public sealed class AnswerMemoryTests : IDisposable
+{
+    private const int Usual = AnswerMemory.MaxUsualBytes;
+    private const int Large = Usual + 1;
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly List<CancellationTokenSource> _sessions = [];
+    private readonly AnswerMemory _memory;
+
+    public AnswerMemoryTests() => _memory = new(_time);
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_team_has_its_share_and_the_turn_and_the_rest_of_its_pods_wait()
+    {
+        var ofA = Enumerable.Range(0, 100).Select(_ => Grow("a", Usual)).ToList();
+
+        Assert.Equal((AnswerMemory.ShareBytes / Usual) + 1, ofA.Count(one => one.Granted.IsCompleted));
+        Assert.True(Grow("a", AnswerMemory.FreeBytes).Granted.IsCompleted);
+        Assert.True(Grow("b", Usual).Granted.IsCompleted);
+
+        _memory.Release(ofA[0].Claim);
+        await Task.WhenAny(ofA.Skip(3).Select(one => one.Granted)).WaitAsync(Patience.Left, Token);
+    }
+
+    [Fact]
+    public async Task A_team_waits_for_one_large_answer_of_another_and_not_for_all_of_them()
+    {
+        var first = Grow("a", Large);
+        var second = Grow("a", Large);
+        var other = Grow("b", Large);
+        Assert.False(other.Granted.IsCompleted);
+
+        _memory.Release(first.Claim);
+        await other.Granted.WaitAsync(Patience.Left, Token);
+        Assert.False(second.Granted.IsCompleted);
+
+        _memory.Release(other.Claim);
+        await second.Granted.WaitAsync(Patience.Left, Token);
+    }
+
+    [Fact]
+    public async Task A_slow_answer_is_ended_once_it_has_kept_another_team_waiting()
+    {
+        var slow = Grow("a", Large).Claim.Session;
+        Grow("b", Large);
+        Assert.False(slow.IsCancellationRequested);
+
+        _time.Advance(AnswerMemory.LongestTurn);
+
+        await Eventually.TrueAsync(() => slow.IsCancellationRequested, "the slow answer is ended", Token);
+    }
+
+    [Fact]
+    public void A_slow_answer_is_not_ended_for_its_own_team()
+    {
+        var slow = Grow("a", Large).Claim.Session;
+        _time.Advance(AnswerMemory.LongestTurn);
+
+        Assert.False(Grow("a", Large).Granted.IsCompleted);
+        Assert.False(slow.IsCancellationRequested);
+    }
+
+    public void Dispose() => _sessions.ForEach(session => session.Dispose());
+
+    private (AnswerMemory.Claim Claim, Task Granted) Grow(string account, int bytes)
+    {
+        _sessions.Add(new());
+        var claim = new AnswerMemory.Claim(account, _sessions[^1]);
+        return (claim, _memory.GrowAsync(claim, bytes, _sessions[^1].Token));
+    }
+}
