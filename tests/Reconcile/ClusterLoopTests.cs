@@ -32,6 +32,7 @@ public sealed class ClusterLoopTests
 
     private Func<string, string> _read = wanted => wanted;
     private string? _recorded;
+    private Func<int, int> _mark = number => number;
     private Func<int, Decision<NumberStep>?> _meanwhile = _ => null;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -55,6 +56,29 @@ public sealed class ClusterLoopTests
         live = 2;
         loop.Change();
         await ExpectAsync("0+1", "1+1", "2+1", "3 ok", "2+1", "3 ok");
+    }
+
+    [Fact]
+    public async Task What_the_policy_marks_for_a_recalled_document_is_not_in_the_plan_of_another()
+    {
+        _recorded = "3";
+        _mark = number => -number;
+        var decidedOn = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var loop = Start(
+            (_, _) => Task.FromResult(3),
+            (_, now) =>
+            {
+                decidedOn.TrySetResult(now);
+                return new Converged();
+            },
+            _ => Done
+        );
+
+        loop.Keep(Unusable);
+        await loop.LookAgainAsync().WaitAsync(Token);
+
+        Assert.Equal(-3, await decidedOn.Task);
+        Assert.Equal(PlanVerdict.NothingToDo, (await loop.PlanAsync("3")).Forecast.Verdict);
     }
 
     [Fact]
@@ -661,6 +685,7 @@ public sealed class ClusterLoopTests
                     Due = dueIn ?? (_ => null),
                     Read = wanted => _read(wanted),
                     Recorded = _recorded,
+                    Mark = number => _mark(number),
                     Meanwhile = now => _meanwhile(now),
                 },
             report =>
@@ -743,6 +768,8 @@ public sealed class ClusterLoopTests
         public Task LookAgainAsync() => _control.LookAgainAsync();
 
         public PlanView? Plan() => _domain.Plan(World);
+
+        public Task<PlanView> PlanAsync(string wanted) => _domain.PlanAsync(NumberDomain.Document(wanted), new("", "c0ffee"), Token);
 
         /// <summary>Compares a document with the cluster, as <c>diff</c> does.</summary>
         public async Task CompareAsync(string wanted) => await _domain.DriftsAsync(NumberDomain.Document(wanted), new("", "c0ffee"), Token);

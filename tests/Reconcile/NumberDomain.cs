@@ -34,6 +34,9 @@ internal sealed class NumberDomain(DomainServices services)
     /// <summary>What stands beside the cluster of the document that was accepted last. Null if nothing does.</summary>
     public string? Recorded { get; init; }
 
+    /// <summary>What the policy makes of the number while the document is a recalled one.</summary>
+    public Func<int, int> Mark { get; init; } = number => number;
+
     /// <summary>Reads a document.</summary>
     public Func<string, string> Read { get; init; } = wanted => wanted;
 
@@ -60,6 +63,15 @@ internal sealed class NumberDomain(DomainServices services)
 
     protected internal override async Task<NumberLive> ObserveAsync(NumberDesired desired, CancellationToken cancellationToken) =>
         new(await Observe(desired.Wanted, cancellationToken));
+
+    protected internal override NumberLive MarkRefused(DocumentPolicy policy, NumberDesired recalled, NumberLive live) =>
+        new(Mark(live.Number));
+
+    protected override async Task<NumberLive> ObserveForPlanAsync(
+        NumberDesired desired,
+        NumberLive? seen,
+        CancellationToken cancellationToken
+    ) => seen ?? await ObserveAsync(desired, cancellationToken);
 
     protected internal override ImmutableArray<DriftFact> DriftsOf(NumberLive live) => [];
 

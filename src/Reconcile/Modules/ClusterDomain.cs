@@ -336,7 +336,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     private TDesired DesiredAfterCurrent(ClusterDocument document, DocumentSource source) =>
         DesiredOf(document, source, FindControl(document.Key)?.Desired);
 
-    private TLive? Seen(ClusterKey cluster) => FindControl(cluster)?.Live;
+    private TLive? Seen(ClusterKey cluster) => FindControl(cluster)?.Observed;
 
     private ClusterLoop<TDesired, TLive, TStep>? FindControl(ClusterKey cluster)
     {

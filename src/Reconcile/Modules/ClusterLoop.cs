@@ -73,8 +73,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// <summary>The desired state that the loop follows. Null before the first.</summary>
     public TDesired? Desired => _target?.Desired;
 
-    /// <summary>The live state that the last pass observed. Null while there is none that can be relied on.</summary>
-    public TLive? Live => _last?.Live;
+    /// <summary>What the last pass observed, for plans of other documents. Null while there is nothing that can be relied on.</summary>
+    public TLive? Observed => _last?.Observed;
 
     /// <inheritdoc/>
     public bool Desire(ClusterDocument document, DocumentSource source)
@@ -245,17 +245,14 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         var desired = target.Desired;
         var observedAt = _services.Time.GetTimestamp();
         _domain.EnsureReadable(_cluster);
-        var live = await _domain.ObserveAsync(desired, cancellationToken);
+        var observed = await _domain.ObserveAsync(desired, cancellationToken);
         _services.Connections?.EnsureWay();
-        if (target.Policy is { } policy)
-        {
-            live = _domain.MarkRefused(policy, desired, live);
-        }
+        var live = target.Policy is { } policy ? _domain.MarkRefused(policy, desired, observed) : observed;
 
         // Drift is part of the live state, so that the planner decides on it as on everything else.
         live = _domain.WithDrifts(live, _drifts.Take(_domain.DriftsOf(live)));
         var (decision, rule) = _domain.Decide(desired, live);
-        var pass = new Pass(target, observedAt, live, decision);
+        var pass = new Pass(target, observedAt, live, decision) { Observed = observed };
         Record(pass, rule);
         return pass;
     }
@@ -654,6 +651,9 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// <param name="ObservedAt">Monotonic time just before the cluster was observed.</param>
     private sealed record Pass(Target Target, long ObservedAt, TLive Live, Decision<TStep> Decision)
     {
+        /// <summary>The live state before the policy has marked what it refuses of this pass's document.</summary>
+        public required TLive Observed { get; init; }
+
         /// <summary>The step that admission or the policy does not let run now. Null if there is none.</summary>
         public TStep? Postponed { get; init; }
 
