@@ -12,6 +12,7 @@ using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Specs;

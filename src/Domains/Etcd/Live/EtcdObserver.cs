@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
 using k8s.Models;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 

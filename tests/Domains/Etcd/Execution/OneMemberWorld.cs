@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Specs;

@@ -2,7 +2,7 @@ using System.Reflection;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;

@@ -7,6 +7,7 @@ using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Sandbox.Api;
 using k8s;

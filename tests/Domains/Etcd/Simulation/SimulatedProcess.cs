@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -3,7 +3,7 @@ using k8s;
 using k8s.Autorest;
 using k8s.Models;
 
-namespace GitOpsOperator.Drift.Cache;
+namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>Reads Secrets of others by the names that documents contain. It never lists or watches them.</summary>
 public sealed class SecretReader(IKubernetes client)
@@ -27,7 +27,7 @@ public sealed class SecretReader(IKubernetes client)
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            return (null, $"Secret {name} may not be read by this operator");
+            return (null, $"Secret {name} {DeniedRead.Words}");
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException)
         {
