@@ -233,6 +233,37 @@ public sealed class ProposalTests : IDisposable
                 """;
     }
 
+    /// <summary>An Alertmanager keeps a reference to every config. Its fields are made on demand, and take no memory.</summary>
+    [Fact]
+    public async Task A_changed_Alertmanager_is_charged_for_the_configs_that_it_refers_to()
+    {
+        const string Selecting = """
+            apiVersion: monitoring.coreos.com/v1
+            kind: Alertmanager
+            metadata: {name: main}
+            spec: {version: v0.28.1, replicas: 1, alertmanagerConfigSelector: {}}
+            """;
+        var changed = ("main.yaml", Selecting.Replace("replicas: 1", "replicas: 2", StringComparison.Ordinal));
+        var memory = new ProposalMemory(new RepositoryBudgets(["a"], 512 << 20).Memory["a"], TimeSpan.FromHours(1));
+        _git.Commit("An Alertmanager", ("main.yaml", Selecting));
+        var alone = memory.Admit(await CompareAsync(changed), isTrusted: true);
+        _git.Commit("Configs", ("configs.yaml", string.Join("\n---\n", Enumerable.Range(1, 100).Select(Config))));
+
+        var withConfigs = memory.Admit(await CompareAsync(changed), isTrusted: true);
+
+        Assert.Equal(100 * IntPtr.Size, withConfigs.Bytes - alone.Bytes);
+        var document = Assert.Single(withConfigs.Changes).Document!;
+        Assert.NotSame(document.Fields, document.Fields);
+
+        static string Config(int number) =>
+            $$"""
+                apiVersion: monitoring.coreos.com/v1alpha1
+                kind: AlertmanagerConfig
+                metadata: {name: c{{number}} }
+                spec: {route: {receiver: nobody}, receivers: [{name: nobody}]}
+                """;
+    }
+
     private static string Etcd(string name) =>
         $$"""
             apiVersion: gitops-operator.dev/v1alpha1

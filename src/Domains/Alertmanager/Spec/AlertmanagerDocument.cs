@@ -48,6 +48,8 @@ public sealed record AlertmanagerDocument(
                 .Select(config => KeyValuePair.Create($"{AlertmanagerConfigKind.KindName} {config.Name}", (ClusterDocument)config))
         );
 
+    public override IEnumerable<string> PartFiles => Configs.Select(config => config.Location.Path);
+
     public override IEnumerable<string> SetNames => [SetName(Key)];
 
     public override IEnumerable<(string Field, string Image)> Images =>
