@@ -131,6 +131,18 @@ public sealed partial class DeployTests : IDisposable
         );
     }
 
+    [Fact]
+    public async Task The_account_for_plans_only_reads_and_forwards_ports()
+    {
+        var roles = KubernetesYaml
+            .LoadAllFromString(await File.ReadAllTextAsync(Checkout.File("deploy", "plan", "rbac.yaml"), Token))
+            .OfType<V1ClusterRole>();
+
+        var writing = Assert.Single(Assert.Single(roles).Rules, rule => rule.Verbs.Except(["get", "list", "watch"]).Any());
+
+        Assert.Equal(["pods/portforward"], writing.Resources);
+    }
+
     [Theory]
     [InlineData("prometheus", "list, watch, get, create, patch")]
     [InlineData("etcd-tls", "list, watch, get, create, patch, delete")]

@@ -1,9 +1,11 @@
+using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
@@ -104,6 +106,42 @@ public sealed class RecalledPolicyTests
         Assert.DoesNotContain(await ListSetsAsync(world), IsPrometheus);
 
         static bool IsPrometheus(V1StatefulSet set) => set.Name() == "prometheus-main";
+    }
+
+    [Theory]
+    [InlineData("image: other.example.com/alertmanager", "spec.image")]
+    [InlineData("securityContext: {sysctls: [{name: kernel.msgmax, value: '1'}]}", "spec.securityContext")]
+    [InlineData("serviceAccountName: admin", "spec.serviceAccountName")]
+    public async Task An_Alertmanager_whose_pods_are_refused_now_gets_its_Service_and_no_new_pods(string setting, string field)
+    {
+        LongTests.Only();
+        _allow = allow => allow.Privileges = ["sysctls"];
+        await using var world = await StartAsync(allow => _allow(allow), withAlertmanager: true);
+        await world.GrantAsync(TeamA, "alertmanager");
+        var document = Alertmanager(TeamA, setting);
+        world.Commit(TeamA, ("main.yaml", document));
+        await world.AlertmanagerBeginsAsync(TeamA);
+
+        _allow = allow =>
+        {
+            allow.Images = ["quay.io", "gcr.io"];
+            allow.ServiceAccounts = ["default"];
+        };
+        await world.RestartAsync(async () =>
+        {
+            var read = Assert.IsType<AlertmanagerDocument>(Read(document));
+            var followed = FollowedDocument.Create("Alertmanager", read, read.Spec, new string('c', 40));
+            await world.ConfirmAsync("alertmanager-main-generated", "alertmanager-main-confirmed", followed);
+            await world.Client.AppsV1.DeleteNamespacedStatefulSetAsync("alertmanager-main", TeamA, cancellationToken: Token);
+            await world.Client.CoreV1.DeleteNamespacedServiceAsync("alertmanager-operated", TeamA, cancellationToken: Token);
+        });
+
+        Assert.Contains(field, (await world.BlockedAsync("main", "alertmanager", NotAllowed)).Reason, StringComparison.Ordinal);
+        Assert.DoesNotContain(await ListSetsAsync(world), set => set.Name() == "alertmanager-main");
+        Assert.NotNull(await FindServiceAsync(world, "alertmanager-operated"));
+
+        world.Commit(TeamA, ("main.yaml", Alertmanager(TeamA)));
+        await world.AlertmanagerBeginsAsync(TeamA);
     }
 
     [Fact]

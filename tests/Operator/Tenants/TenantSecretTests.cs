@@ -55,6 +55,7 @@ public sealed class TenantSecretTests
             ("own.yaml", Monitor("own", TeamA))
         );
         await ReadableAsync(world, PasswordOfA);
+        await world.TeamBIsServedAsync();
 
         Assert.DoesNotContain(PasswordOfB, comment + await world.ReadAsTeamAAsync(), StringComparison.Ordinal);
     }

@@ -1,6 +1,5 @@
 using System.Text.Json;
-using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
@@ -13,30 +12,14 @@ public sealed class TenantServerTests
 {
     private const string Base = "route: {receiver: nobody}\nreceivers: [{name: nobody}]\n";
 
-    private const string AlertmanagerRights = $$"""
-        apiVersion: rbac.authorization.k8s.io/v1
-        kind: RoleBinding
-        metadata: {name: deployer-alertmanager, namespace: {{TeamA}} }
-        roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: gitops-operator-alertmanager}
-        subjects: [{kind: ServiceAccount, name: deployer, namespace: {{TeamA}} }]
-        """;
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
-
-    private static string Alertmanager =>
-        $$"""
-            apiVersion: monitoring.coreos.com/v1
-            kind: Alertmanager
-            metadata: {name: main, namespace: {{TeamA}} }
-            spec: {version: v{{Binaries.Alertmanager(Binaries.Newest)}} }
-            """;
 
     [Fact]
     public async Task A_team_whose_account_may_not_read_Secrets_is_told_the_right_and_the_account()
     {
         await using var world = await StartAsync(withAlertmanager: true);
 
-        world.Commit(TeamA, ("main.yaml", Alertmanager));
+        world.Commit(TeamA, ("main.yaml", Alertmanager(TeamA)));
 
         Assert.StartsWith(
             "Give the service account team-a/deployer the right to get secrets in the namespace team-a, as the ClusterRole "
@@ -62,12 +45,28 @@ public sealed class TenantServerTests
     }
 
     [Fact]
+    public async Task A_Secret_of_an_etcd_cluster_that_is_denied_is_reported_with_the_teams_account()
+    {
+        LongTests.Only();
+        await using var world = await StartAsync();
+
+        world.Commit(TeamA, ("taken.yaml", Importing(world.Server.Url, "own")));
+
+        Assert.Contains(
+            "Secret own may not be read by the service account team-a/deployer",
+            (await world.BlockedAsync("taken", "etcd", "may not be read")).Reason,
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
     public async Task A_Secret_that_is_nested_without_end_stops_only_its_own_Alertmanager()
     {
         await using var world = await StartAsync(withAlertmanager: true);
-        await world.ApplyAsync($"{AlertmanagerRights}\n---\n{BaseSecret($"route: {new string('[', 200_000)}")}");
+        await world.GrantAsync(TeamA, "alertmanager");
+        await world.ApplyAsync(BaseSecret($"route: {new string('[', 200_000)}"));
 
-        world.Commit(TeamA, ("main.yaml", Alertmanager));
+        world.Commit(TeamA, ("main.yaml", Alertmanager(TeamA)));
 
         await world.BlockedAsync("main", "alertmanager", "alertmanager-configuration");
         await world.TeamBIsServedAsync();
@@ -79,17 +78,12 @@ public sealed class TenantServerTests
     {
         await using var world = await StartAsync(withAlertmanager: true);
         var file = world.Write("of-another-team.tmpl", "{{ notForTheFirstTeam }}");
-        await world.ApplyAsync($"{AlertmanagerRights}\n---\n{BaseSecret($"templates: ['{file}']\n{Base}")}");
+        await world.GrantAsync(TeamA, "alertmanager");
+        await world.ApplyAsync(BaseSecret($"templates: ['{file}']\n{Base}"));
 
-        world.Commit(TeamA, ("main.yaml", Alertmanager));
+        world.Commit(TeamA, ("main.yaml", Alertmanager(TeamA)));
 
-        await OperatorWorld.UntilAsync(
-            async () =>
-                (await world.Client.AppsV1.ListNamespacedStatefulSetAsync(TeamA, cancellationToken: Token)).Items.Any(set =>
-                    set.Metadata.Name == "alertmanager-main"
-                ),
-            () => $"the Alertmanager has its StatefulSet: {world.Report(TeamA, "main", "alertmanager")}"
-        );
+        await world.AlertmanagerBeginsAsync(TeamA);
         Assert.DoesNotContain("notForTheFirstTeam", await world.ReadAsTeamAAsync(), StringComparison.Ordinal);
         await world.TeamBIsServedAsync();
     }

@@ -87,6 +87,7 @@ public sealed class TenantTests
         world.Propose(2, fork: true, ("taken.yaml", document));
         var colleagues = await world.CommentAsync(1);
         var strangers = await world.CommentAsync(2);
+        await world.TeamBIsServedAsync();
 
         Assert.Equal(0, world.Server.Calls);
         Assert.Contains("asked only after the merge", colleagues, StringComparison.Ordinal);
@@ -117,8 +118,8 @@ public sealed class TenantTests
     public async Task A_record_that_names_somebody_elses_etcd_has_nobody_called()
     {
         await using var world = await StartAsync();
-        await world.BeginsAsync(TeamB, "orders");
-        var map = await world.Client.CoreV1.ReadNamespacedConfigMapAsync("orders-record", TeamB, cancellationToken: Token);
+        await world.BeginsAsync(TeamA, "orders");
+        var map = await world.Client.CoreV1.ReadNamespacedConfigMapAsync("orders-record", TeamA, cancellationToken: Token);
         var forged = EtcdRecordJson.Read(map).Record! with
         {
             ClusterId = 0xf,
@@ -127,12 +128,13 @@ public sealed class TenantTests
         };
 
         map.Data[EtcdRecordJson.Key] = EtcdRecordJson.Write(forged);
-        await world.Client.CoreV1.ReplaceNamespacedConfigMapAsync(map, "orders-record", TeamB, cancellationToken: Token);
+        await world.Client.CoreV1.ReplaceNamespacedConfigMapAsync(map, "orders-record", TeamA, cancellationToken: Token);
 
         await OperatorWorld.UntilAsync(
-            () => Task.FromResult(world.Report(TeamB, "orders")?.Blocker?.Rule == "import-not-asked"),
-            () => $"the status says so: {world.Report(TeamB, "orders")}"
+            () => Task.FromResult(world.Report(TeamA, "orders")?.Blocker?.Rule == "import-not-asked"),
+            () => $"the status says so: {world.Report(TeamA, "orders")}"
         );
+        await world.TeamBIsServedAsync();
         Assert.Equal(0, world.Server.Calls);
     }
 

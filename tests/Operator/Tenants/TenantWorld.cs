@@ -1,3 +1,4 @@
+using System.Text;
 using GitOpsOperator.Domains.Alertmanager;
 using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Prometheus;
@@ -5,8 +6,10 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Operator.Tests.Toy;
+using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
@@ -35,6 +38,7 @@ internal sealed partial class TenantWorld : IAsyncDisposable
     private readonly Dictionary<string, TestRepository> _repositories = new() { [TeamA] = new(), [TeamB] = new() };
     private readonly Dictionary<string, GitLabStandIn> _forges = [];
     private readonly ToySystem _toys = [];
+    private readonly PodConnections _connections;
     private Func<Task<IHost>> _start = null!;
     private IHost _host = null!;
 
@@ -42,6 +46,9 @@ internal sealed partial class TenantWorld : IAsyncDisposable
     {
         _world = world;
         Client = new(world.Api.ClientConfiguration());
+        Pods = new(Client);
+        world.Api.Reach(Pods);
+        _connections = new(Client, serverName: null, isInPod: false, TimeProvider.System);
     }
 
     /// <summary>The repository of the first team.</summary>
@@ -52,6 +59,9 @@ internal sealed partial class TenantWorld : IAsyncDisposable
 
     /// <summary>Of the administrator.</summary>
     public Kubernetes Client { get; }
+
+    /// <summary>No pod runs but those that a test starts here.</summary>
+    public StandInPods Pods { get; }
 
     /// <summary>A server that neither team runs.</summary>
     public CalledServer Server { get; } = new();
@@ -115,7 +125,8 @@ internal sealed partial class TenantWorld : IAsyncDisposable
                         prometheus.Promtool = promtool;
                     }
                 },
-                modules: () => [.. Modules.Create(), new ToyModule(world._toys)]
+                modules: () =>
+                    [.. Modules.Create().Select(module => new ForwardedModule(module, world._connections)), new ToyModule(world._toys)]
             );
         world._host = await world._start();
         return world;
@@ -136,6 +147,10 @@ internal sealed partial class TenantWorld : IAsyncDisposable
             metadata: {name: {{name}}, namespace: {{@namespace}}}
             spec: {size: 3, version: 3.5.33, storage: {size: 1Gi}{{(more.Length > 0 ? $", {more}" : "")}}}
             """;
+
+    /// <summary>The first team's cluster <c>taken</c>, which takes over an etcd with the certificate of a Secret.</summary>
+    public static string Importing(string endpoint, string secret) =>
+        Cluster("taken", TeamA, $"importFrom: {{endpoint: \"{endpoint}\", clientSecret: {secret}}}");
 
     public void Commit(string team, params (string Path, string? Content)[] files) => _repositories[team].Commit("A change", files);
 
@@ -178,20 +193,72 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         return blocker!;
     }
 
+    public static ClusterDocument Read(string document) =>
+        Assert.Single(new DocumentReader(Modules.AllKinds).Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(document))]).Documents);
+
+    /// <summary>Writes down the document of the first team's server as the operator does once pods have loaded it.</summary>
+    /// <param name="published">The Secret with the server's configuration.</param>
+    /// <param name="confirmed">The Secret to write.</param>
+    public async Task ConfirmAsync(string published, string confirmed, FollowedDocument document)
+    {
+        var labels = (await Client.CoreV1.ReadNamespacedSecretAsync(published, TeamA, cancellationToken: Token)).Metadata.Labels;
+        var secret = new V1Secret
+        {
+            Metadata = new()
+            {
+                Name = confirmed,
+                NamespaceProperty = TeamA,
+                Labels = labels,
+            },
+            Data = new Dictionary<string, byte[]> { [FollowedDocument.Entry] = document.Write() },
+        };
+        await ApplyAsync(KubernetesJson.Serialize(secret.Initialize()));
+    }
+
     /// <summary>Writes a file on the operator's machine, and returns its path.</summary>
     public string Write(string name, string content) => _world.Write(name, content);
 
     public IEnumerable<Finding> Findings(string team) => OperatorWorld.State(_host).Repositories[team].Report.Findings;
 
     /// <summary>Waits until the first member of a cluster is started.</summary>
-    public Task BeginsAsync(string @namespace, string name) =>
+    public Task BeginsAsync(string @namespace, string name) => HasSetAsync(new("etcd", @namespace, name), $"{name}-0");
+
+    /// <summary>Waits until a cluster has a StatefulSet.</summary>
+    public Task HasSetAsync(ClusterKey cluster, string name) =>
         OperatorWorld.UntilAsync(
             async () =>
-                (await Client.AppsV1.ListNamespacedStatefulSetAsync(@namespace, cancellationToken: Token)).Items.Any(set =>
-                    set.Metadata.Name == $"{name}-0"
+                (await Client.AppsV1.ListNamespacedStatefulSetAsync(cluster.Namespace, cancellationToken: Token)).Items.Any(set =>
+                    set.Metadata.Name == name
                 ),
-            () => $"{@namespace}/{name} has its first member: {Report(@namespace, name)}"
+            () =>
+                $"{cluster} has the StatefulSet {name}: {Report(cluster.Namespace, cluster.Name, cluster.Domain)} "
+                + string.Join('\n', Findings(cluster.Namespace))
         );
+
+    /// <summary>Gives a team's account a ClusterRole of deploy/ in its namespace.</summary>
+    /// <param name="role">Its name after <c>gitops-operator-</c>.</param>
+    public Task GrantAsync(string team, string role) =>
+        ApplyAsync(
+            $$"""
+            apiVersion: rbac.authorization.k8s.io/v1
+            kind: RoleBinding
+            metadata: {name: deployer-{{role}}, namespace: {{team}} }
+            roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: gitops-operator-{{role}} }
+            subjects: [{kind: ServiceAccount, name: deployer, namespace: {{team}} }]
+            """
+        );
+
+    /// <param name="more">Further fields of the spec.</param>
+    public static string Alertmanager(string team, string more = "") =>
+        $$"""
+            apiVersion: monitoring.coreos.com/v1
+            kind: Alertmanager
+            metadata: {name: main, namespace: {{team}} }
+            spec: {version: v{{Binaries.Alertmanager(Binaries.Newest)}}{{(more.Length > 0 ? $", {more}" : "")}} }
+            """;
+
+    /// <summary>Waits until a team's Alertmanager has its StatefulSet.</summary>
+    public Task AlertmanagerBeginsAsync(string team) => HasSetAsync(new("alertmanager", team, "main"), "alertmanager-main");
 
     public async ValueTask DisposeAsync()
     {
@@ -202,6 +269,7 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         }
 
         await Server.DisposeAsync();
+        _connections.Dispose();
         Client.Dispose();
         foreach (var repository in _repositories.Values)
         {

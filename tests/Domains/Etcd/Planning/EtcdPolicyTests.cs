@@ -12,11 +12,20 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// <summary>What a policy refuses of a recalled document does not keep the rest from being done.</summary>
 public sealed class EtcdPolicyTests
 {
-    private static readonly DocumentPolicy Narrow = new() { Images = ["registry.example.com"], OpenServices = [] };
+    private static readonly DocumentPolicy Narrow = new()
+    {
+        Images = ["registry.example.com"],
+        OpenServices = [],
+        Privileges = [],
+        ServiceAccounts = ["default"],
+        VolumeDeletion = false,
+    };
 
     private static readonly EtcdDesired Allowed = Scene
         .Desired(3)
         .Changed(spec => spec with { ImageRepository = "registry.example.com/etcd" });
+
+    private static readonly EtcdDesired WithDeletion = Allowed.Changed(spec => spec with { MayBeDeleted = true, DeleteVolumes = true });
 
     private static readonly EtcdLive WithRefusedImage = Scene.AtRestAsRendered(Scene.Desired(3));
 
@@ -93,6 +102,55 @@ public sealed class EtcdPolicyTests
 
         var lost = WithRefusedImage.With(1, WithoutSet);
         Assert.NotNull(new EtcdPolicy(Narrow, Recall(lost), lost).FindViolation(new EtcdStep.RestoreMember(1, VoterRole: true)));
+    }
+
+    [Theory]
+    [InlineData("""{"hostNetwork":true}""", "privilege-not-allowed")]
+    [InlineData("""{"serviceAccountName":"admin"}""", "service-account-not-allowed")]
+    public void No_pod_is_made_with_a_privilege_or_an_account_that_is_refused_now(string template, string rule)
+    {
+        var live = Scene.AtRestAsRendered(Allowed.Changed(spec => spec with { Pods = spec.Pods with { Template = template } }));
+        var lost = live.With(1, WithoutSet);
+        var restore = new EtcdStep.RestoreMember(1, VoterRole: true);
+
+        Assert.Equal(rule, new EtcdPolicy(Narrow, Recall(lost), lost).FindViolation(restore)?.Rule);
+        Assert.Null(new EtcdPolicy(DocumentPolicy.Everything, Recall(lost), lost).FindViolation(restore));
+        Assert.Equal(live.Shared, Run(live with { Shared = live.Shared with { ClientServiceHash = null } }).Live.Shared);
+    }
+
+    [Fact]
+    public void Of_a_cluster_whose_kind_is_refused_now_only_certificates_are_renewed()
+    {
+        var policy = new EtcdPolicy(new() { Kinds = ["Prometheus"] }, Recall(WithRefusedImage), WithRefusedImage);
+
+        Assert.Null(policy.FindViolation(new EtcdStep.IssueCertificate(new CertificateHolder.Member(1))));
+        Assert.Equal("kind-not-allowed", policy.FindViolation(new EtcdStep.RestoreMember(1, VoterRole: true))?.Rule);
+    }
+
+    [Fact]
+    public void A_deletion_that_was_under_way_ends_without_the_volumes()
+    {
+        var live = Scene.AtRestAsRendered(WithDeletion);
+        var dead = WithDeletion with { Tombstone = live.Record!.Incarnation };
+
+        var (end, _) = Run(Scene.Until(dead, live, at => at.Record!.Deleted is not null, EtcdHashes.Rendered));
+
+        Assert.All(end.Members, member => Assert.Null(member.StatefulSet));
+        Assert.Equal(3, end.Members.Count(member => member.Claim is { Terminating: false }));
+    }
+
+    [Fact]
+    public void A_tombstone_of_the_record_deletes_no_volume_where_that_is_refused_now()
+    {
+        var live = Scene.AtRestAsRendered(WithDeletion);
+        var dead = Recall(live) with { Tombstone = live.Record!.Incarnation };
+        var delete = new EtcdStep.DeleteClaim(0, live.Members[0].Claim!.Uid);
+
+        Assert.Equal("deletion-not-allowed", new EtcdPolicy(Narrow, dead, live).FindViolation(delete)?.Rule);
+        Assert.Null(new EtcdPolicy(DocumentPolicy.Everything, dead, live).FindViolation(delete));
+
+        // The volume of a member that was replaced is no deletion of the cluster's data.
+        Assert.Null(new EtcdPolicy(Narrow, Recall(live), live).FindViolation(delete));
     }
 
     private static MemberLive WithoutSet(MemberLive member) => member.Silent() with { StatefulSet = null, Pod = null };

@@ -1,0 +1,24 @@
+using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Domains.Etcd.Tests.Planning;
+
+namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
+
+/// <summary>What the pod that uploads a backup is given.</summary>
+public sealed class BackupPodTests
+{
+    [Fact]
+    public void It_has_no_token_of_Kubernetes_and_gets_the_credentials_from_their_Secret()
+    {
+        var desired = Scene
+            .Desired(3)
+            .Changed(spec => spec with { Backup = new(new("0 3 * * *"), Keep: 7) { Store = new("backups") { Secret = "store" } } });
+        var prover = new SnapshotProver("operator", desired.Spec.Image, "incarnation-1");
+
+        var pod = EtcdRendering.SnapshotPod(desired, "why", "snapshot-1.db", 0, desired.Spec.Version, desired.Spec.Image, prover: prover);
+
+        Assert.Equal(desired.Cluster.Namespace, pod.Metadata.NamespaceProperty);
+        Assert.False(pod.Spec.AutomountServiceAccountToken);
+        var uploading = Assert.Single(pod.Spec.Containers, container => container.Image == prover.Image);
+        Assert.Equal("store", Assert.Single(uploading.EnvFrom).SecretRef.Name);
+    }
+}

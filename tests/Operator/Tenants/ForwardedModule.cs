@@ -1,0 +1,28 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Reconcile.Connecting;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Tests.Tenants;
+
+/// <summary>A module whose domain reaches pods by the given connections, so that this machine's resolver is not asked for pods.</summary>
+internal sealed class ForwardedModule(IDomainModule module, PodConnections connections) : IDomainModule
+{
+    public ImmutableArray<DocumentKind> Kinds => module.Kinds;
+
+    public ImmutableArray<DocumentKind> KindsOfOthers => module.KindsOfOthers;
+
+    public DomainOptions? Options => module.Options;
+
+    public bool IsEnabled => module.IsEnabled;
+
+    public bool NeedsSecrets => module.NeedsSecrets;
+
+    public ImmutableArray<DomainTool> Tools => module.Tools;
+
+    public IDocumentCheck? Check => module.Check;
+
+    public IClusterDomain Open(DocumentKind clusters, DomainServices services) =>
+        module.Open(clusters, services with { Connections = connections });
+}

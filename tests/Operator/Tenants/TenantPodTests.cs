@@ -1,0 +1,151 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Operator.Tests.Running;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Etcd;
+using GitOpsOperator.TestKit.Git;
+using GitOpsOperator.TestKit.Runs;
+using Microsoft.AspNetCore.Http;
+using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
+
+namespace GitOpsOperator.Operator.Tests.Tenants;
+
+/// <summary>The operator talks to pods that run. What the first team does there changes nothing for the second.</summary>
+[Trait("starts", "processes")]
+public sealed class TenantPodTests
+{
+    /// <summary>Too large for a team's share, so that it needs the turn that all teams have in common.</summary>
+    private const int LargeBytes = 9 << 20;
+
+    private static readonly byte[] Spaces = Encoding.UTF8.GetBytes(new string(' ', 1 << 20));
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    /// <summary>The first pod sends as fast as it can, and the others send much and then next to nothing.</summary>
+    [Fact]
+    public async Task Pods_that_answer_without_end_are_left_and_the_other_teams_large_answer_is_read()
+    {
+        LongTests.Only();
+        const string Version = "0.99.1";
+        var floods = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var trickles = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var flooding = await PodServer.StartAsync(async context =>
+            floods.TrySetResult(await SendWithoutEndAsync(context, long.MaxValue))
+        );
+        await using var trickling = await PodServer.StartAsync(async context =>
+            trickles.TrySetResult(await SendWithoutEndAsync(context, LargeBytes))
+        );
+        var status = new string(' ', LargeBytes) + $$"""{"cluster": {"status": "ready"}, "versionInfo": {"version": "{{Version}}"} }""";
+        await using var large = await PodServer.StartAsync(context =>
+            context.Response.WriteAsync(context.Request.Path == "/api/v2/status" ? status : "", context.RequestAborted)
+        );
+        await using var world = await StartAsync(withAlertmanager: true);
+        await BeginAlertmanagerAsync(world, TeamA, replicas: 4);
+        await BeginAlertmanagerAsync(world, TeamB, replicas: 1);
+
+        await world.Pods.RunAsync(TeamA, "alertmanager-main", 0, flooding.Port);
+        Assert.InRange(await floods.Task.WaitAsync(Patience.Left, Token), 0, 2L * ServerSession.MaxBytes);
+        foreach (var ordinal in (int[])[1, 2, 3])
+        {
+            await world.Pods.RunAsync(TeamA, "alertmanager-main", ordinal, trickling.Port);
+        }
+
+        await trickles.Task.WaitAsync(Patience.Left, Token);
+        await world.Pods.RunAsync(TeamB, "alertmanager-main", 0, large.Port);
+
+        await OperatorWorld.UntilAsync(
+            () => Task.FromResult(world.Report(TeamB, "main", "alertmanager")?.Members is [{ Version: Version }]),
+            () => $"the second team's answer is read: {world.Report(TeamB, "main", "alertmanager")}"
+        );
+        await world.TeamBIsServedAsync();
+        Assert.All(world.Report(TeamA, "main", "alertmanager")!.Members, member => Assert.False(member.Healthy));
+        Assert.DoesNotContain(Version, await world.ReadAsTeamAAsync(), StringComparison.Ordinal);
+    }
+
+    /// <summary>
+    /// The first team has the second one's member called with a certificate, which that member does not speak. If both had one connection
+    /// to that address, each of these calls would end the second team's.
+    /// </summary>
+    [Fact]
+    public async Task An_import_that_names_a_member_of_another_team_changes_nothing_of_how_that_is_reached()
+    {
+        LongTests.Only();
+        var version = Binaries.Etcd(Binaries.Newest);
+        var names = new EtcdNames(new("etcd", TeamB, "single"));
+        await using var etcd = new EtcdProcess(version, names.Member(0), names.PeerUrl(0));
+        etcd.Start("new", $"{etcd.Name}={etcd.AdvertisedPeerUrl}");
+        await etcd.WaitReadyAsync(Token);
+        await using var world = await StartAsync();
+        var single = Cluster("single", TeamB).Replace("size: 3, version: 3.5.33", $"size: 1, version: {version}", StringComparison.Ordinal);
+        world.Commit(TeamB, ("single.yaml", single));
+        await world.BeginsAsync(TeamB, "single");
+        var pod = await world.Pods.RunAsync(TeamB, names.Member(0), 0, etcd.ClientPort);
+
+        await world.ApplyAsync(ClientSecret("own"));
+        await world.GrantAsync(TeamA, "etcd-tls");
+        world.Commit(TeamA, ("taken.yaml", Importing(names.ClientUrl(0), "own")));
+        await world.BlockedAsync("taken", "etcd", "import-unreachable");
+
+        // The first team's connections fail at once, so one that outlasts several later ones is the second team's.
+        await OperatorWorld.UntilAsync(
+            () => Task.FromResult(pod.Connections.ToArray().SkipLast(4).Any(connection => !connection.SafeHandle.IsClosed)),
+            () => $"one of {pod.Connections.Count} connections lasts"
+        );
+        await OperatorWorld.UntilAsync(
+            () => Task.FromResult(world.Report(TeamB, "single") is { Phase: ClusterPhase.Converged, Members: [{ Healthy: true }] }),
+            () => $"the second team's cluster converges: {world.Report(TeamB, "single")}"
+        );
+        await world.TeamBIsServedAsync();
+        Assert.DoesNotContain(names.PeerUrl(0), await world.ReadAsTeamAAsync(), StringComparison.Ordinal);
+    }
+
+    private static async Task BeginAlertmanagerAsync(TenantWorld world, string team, int replicas)
+    {
+        await world.GrantAsync(team, "alertmanager");
+        world.Commit(team, ("main.yaml", Alertmanager(team, $"replicas: {replicas}")));
+        await world.AlertmanagerBeginsAsync(team);
+    }
+
+    /// <summary>Sends until the operator hangs up, and returns how many bytes that were.</summary>
+    /// <param name="fastBytes">After so many bytes, one follows every 100 ms.</param>
+    private static async Task<long> SendWithoutEndAsync(HttpContext context, long fastBytes)
+    {
+        using var slowly = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        var sent = 0L;
+        while (!context.RequestAborted.IsCancellationRequested)
+        {
+            var length = sent < fastBytes ? Spaces.Length : 1;
+
+            // Writes to a closed connection succeed at once, and the request is aborted only later.
+            if ((await context.Response.BodyWriter.WriteAsync(Spaces.AsMemory(0, length), CancellationToken.None)).IsCompleted)
+            {
+                break;
+            }
+
+            sent += length;
+            if (sent >= fastBytes)
+            {
+                await slowly.WaitForNextTickAsync(CancellationToken.None);
+            }
+        }
+
+        return sent;
+    }
+
+    private static string ClientSecret(string name)
+    {
+        using var certificate = SelfSignedCertificate.Create();
+        using var key = certificate.GetECDsaPrivateKey()!;
+        var pem = JsonSerializer.Serialize(certificate.ExportCertificatePem());
+        return $$"""
+            apiVersion: v1
+            kind: Secret
+            metadata: {name: {{name}}, namespace: {{TeamA}} }
+            stringData: {tls.crt: {{pem}}, ca.crt: {{pem}}, tls.key: {{JsonSerializer.Serialize(key.ExportPkcs8PrivateKeyPem())}} }
+            """;
+    }
+}
