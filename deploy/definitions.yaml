@@ -40,13 +40,14 @@ spec:
             spec:
               type: object
               description: What git says of the cluster, with the defaults of what it leaves out.
+              # From src/Domains/Etcd/Spec/fields.txt, written by a test; see CONTRIBUTING.md.
               required: [size, version, storage]
               properties:
-                size: {type: integer, minimum: 1, maximum: 7, description: Voting members. Odd numbers tolerate more failures for their cost.}
+                size: {type: integer, minimum: 1, maximum: 7, description: "Voting members. Odd numbers tolerate more failures for their cost."}
                 version: {type: string, description: "A release of etcd, such as 3.6.17. Upgrades go one minor version at a time."}
                 image:
                   type: object
-                  description: Where members' image comes from, if not from etcd's own registry.
+                  description: "Where members' image comes from, if not from etcd's own registry."
                   properties:
                     repository: {type: string, description: "Registry and path, without tag. Default: gcr.io/etcd-development/etcd."}
                     tag: {type: string, description: "Where images are not tagged as etcd's own. If it names a version, that of spec.version. Default: v and spec.version."}
@@ -54,28 +55,25 @@ spec:
                     path: {type: string, description: "Folder of etcd, etcdctl and etcdutl in the image. Default: /usr/local/bin."}
                 storage:
                   type: object
-                  description: Where each member keeps its data.
+                  description: "Where each member keeps its data."
                   properties:
                     size: {type: string, description: "Of the claim that each member gets, such as 8Gi."}
                     storageClassName: {type: string, description: "Of the claims. Default: the cluster's default StorageClass."}
                     ephemeral: {type: boolean, description: "Members keep their data in their pods, and lose it with them. Excludes size. Default: false."}
                 resources:
                   type: object
-                  description: Of etcd's container.
+                  description: "Of etcd's container."
                   properties:
                     requests: {type: object, additionalProperties: {type: string}, description: "Such as {cpu: 500m, memory: 512Mi}."}
                     limits: {type: object, additionalProperties: {type: string}, description: "Such as {memory: 2Gi}."}
                 options:
                   type: object
-                  description: etcd's settings.
+                  description: "etcd's settings."
                   properties:
-                    quotaBackendBytes:
-                      type: integer
-                      format: int64
-                      description: "Data that a member stores at most, as a number or a quantity such as 4Gi. Without it: 2Gi, and less on a volume that has no room for that."
+                    quotaBackendBytes: {type: integer, format: int64, description: "Data that a member stores at most, as a number or a quantity such as 4Gi. Without it: 2Gi, and less on a volume that has no room for that."}
                     autoCompaction:
                       type: object
-                      description: When old values are dropped. Without it they are kept until the quota is reached.
+                      description: "When old values are dropped. Without it they are kept until the quota is reached."
                       properties:
                         mode: {type: string, enum: [periodic, revision], description: "By age, or by number of revisions."}
                         retention: {type: string, description: "What is kept: a duration such as 1h, or a number of revisions."}
@@ -83,43 +81,28 @@ spec:
                     heartbeatInterval: {type: integer, minimum: 1, maximum: 10000, description: "In milliseconds. Default: 100."}
                     electionTimeout: {type: integer, minimum: 5, maximum: 50000, description: "In milliseconds; at least five heartbeats. Default: 1000."}
                     extraFlags: {type: object, additionalProperties: {type: string}, description: "Any other flag of etcd, without dashes, that the operator does not set itself."}
-                nodeSelector: {type: object, additionalProperties: {type: string}, description: As of pods.}
-                affinity:
-                  type: object
-                  x-kubernetes-preserve-unknown-fields: true
-                  description: As of pods. Without podAntiAffinity members stay apart from each other where they can.
-                tolerations:
-                  type: array
-                  description: As of pods.
-                  items: {type: object, x-kubernetes-preserve-unknown-fields: true}
-                topologySpreadConstraints:
-                  type: array
-                  description: As of pods.
-                  items: {type: object, x-kubernetes-preserve-unknown-fields: true}
-                priorityClassName: {type: string, description: As of pods.}
-                imagePullSecrets:
-                  type: array
-                  description: As of pods.
-                  items: {type: object, properties: {name: {type: string}}}
-                podLabels: {type: object, additionalProperties: {type: string}, description: Further labels of members' pods.}
-                podAnnotations: {type: object, additionalProperties: {type: string}, description: Further annotations of members' pods.}
+                nodeSelector: {type: object, additionalProperties: {type: string}, description: "As of pods."}
+                affinity: {type: object, x-kubernetes-preserve-unknown-fields: true, description: "As of pods. Without podAntiAffinity members stay apart from each other where they can."}
+                tolerations: {type: array, description: "As of pods.", items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+                topologySpreadConstraints: {type: array, description: "As of pods.", items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
+                priorityClassName: {type: string, description: "As of pods."}
+                imagePullSecrets: {type: array, description: "As of pods.", items: {type: object, properties: {name: {type: string}}}}
+                podLabels: {type: object, additionalProperties: {type: string}, description: "Further labels of members' pods."}
+                podAnnotations: {type: object, additionalProperties: {type: string}, description: "Further annotations of members' pods."}
                 podTemplate:
                   type: object
-                  description: Any other field of a pod.
+                  description: "Any other field of a pod."
                   properties:
-                    spec:
-                      type: object
-                      x-kubernetes-preserve-unknown-fields: true
-                      description: A part of a PodSpec, laid over members' pods as Kubernetes' strategic merge does. What the operator relies on is refused.
+                    spec: {type: object, x-kubernetes-preserve-unknown-fields: true, description: "A part of a PodSpec, laid over members' pods as Kubernetes' strategic merge does. What the operator relies on is refused."}
                 clientService:
                   type: object
-                  description: The Service NAME-client, to which clients connect.
+                  description: "The Service NAME-client, to which clients connect."
                   properties:
                     type: {type: string, enum: [ClusterIP, NodePort, LoadBalancer], description: "How it can be reached. Default: ClusterIP."}
-                    annotations: {type: object, additionalProperties: {type: string}, description: Such as those by which a cloud makes a load balancer.}
+                    annotations: {type: object, additionalProperties: {type: string}, description: "Such as those by which a cloud makes a load balancer."}
                 networkPolicy:
                   type: object
-                  description: Who may connect to members, where the operator makes NetworkPolicies.
+                  description: "Who may connect to members, where the operator makes NetworkPolicies."
                   properties:
                     clients: {type: array, items: {type: object, x-kubernetes-preserve-unknown-fields: true}, description: "Who may connect as a client, as the peers of a NetworkPolicy. Without it everybody may."}
                 tls:
@@ -128,17 +111,17 @@ spec:
                   properties:
                     peer:
                       type: object
-                      description: Connections between members.
+                      description: "Connections between members."
                       properties:
                         mode: {type: string, enum: [Required, Allowed, Disabled], description: "Allowed: members have certificates, and are still reached in plain text. Default: Required."}
                     client:
                       type: object
-                      description: Connections of clients.
+                      description: "Connections of clients."
                       properties:
                         mode: {type: string, enum: [Required, Allowed, Disabled], description: "Allowed: both kinds of connections are taken, at one port. Default: Required."}
                     issuer:
                       type: object
-                      description: Who signs the certificates, where that is not an authority that the operator makes.
+                      description: "Who signs the certificates, where that is not an authority that the operator makes."
                       properties:
                         secret: {type: string, description: "Secret with tls.crt and tls.key of an authority that has signed itself, as cert-manager makes it with isCA: true."}
                     certificates:
@@ -237,19 +220,11 @@ spec:
                   properties:
                     endpoint: {type: string, description: "URL of a member, or of a Service in front of them."}
                     clientSecret: {type: string, description: "Secret with tls.crt, tls.key and ca.crt to connect to that etcd with. Without it: plain text."}
-                grace:
-                  type: string
-                  description: "How long a member may be silent before it is replaced, from 10s to 24h. Without it: timing.grace of the operator's configuration."
+                grace: {type: string, description: "How long a member may be silent before it is replaced, from 10s to 24h. Without it: timing.grace of the operator's configuration."}
                 suspend: {type: boolean, description: "The operator observes the cluster and changes nothing. Default: false."}
                 hibernate: {type: boolean, description: "The members are stopped, after a snapshot, and come back with their volumes once this is false. Default: false."}
-                mode:
-                  type: string
-                  enum: [correct, report]
-                  description: "Whether drift is reverted, or only reported. Without it: what the operator's configuration says of the repository."
-                rolloutPolicy:
-                  type: string
-                  enum: [OnChange, Always]
-                  description: "When members are restarted: for what git asks, or also where a new version of the operator renders the same differently. Default: OnChange."
+                mode: {type: string, enum: [correct, report], description: "Whether drift is reverted, or only reported. Without it: what the operator's configuration says of the repository."}
+                rolloutPolicy: {type: string, enum: [OnChange, Always], description: "When members are restarted: for what git asks, or also where a new version of the operator renders the same differently. Default: OnChange."}
                 deletionPolicy: {type: string, enum: [Retain, Delete], description: "Whether a tombstone in git deletes the cluster. Default: Retain."}
                 deleteVolumes: {type: boolean, description: "Whether its volumes are deleted with it. Default: false."}
             status:

@@ -6,6 +6,8 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// Kubernetes'.</summary>
 public sealed class FieldTable
 {
+    private const string DetailIndent = "    ";
+
     private static readonly Lazy<FieldTable> OfKubernetes = new(() => Embedded(typeof(FieldTable), "fields.txt"));
 
     private readonly ImmutableDictionary<string, ImmutableArray<FieldDefinition>> _types;
@@ -39,9 +41,13 @@ public sealed class FieldTable
         types.AddRange(below?._types ?? ImmutableDictionary<string, ImmutableArray<FieldDefinition>>.Empty);
         var name = "";
         var fields = ImmutableArray.CreateBuilder<FieldDefinition>();
-        while (reader.ReadLine() is { } line)
+        foreach (var line in JoinContinued(reader.ReadToEnd()))
         {
-            if (line.StartsWith(' '))
+            if (line.StartsWith(DetailIndent, StringComparison.Ordinal))
+            {
+                fields[^1] = fields[^1] with { Details = fields[^1].Details.With(line.Trim()) };
+            }
+            else if (line.StartsWith(' '))
             {
                 fields.Add(Field(line.Trim(), formats));
             }
@@ -59,6 +65,10 @@ public sealed class FieldTable
         types.Add(name, fields.DrainToImmutable());
         return new(types.ToImmutable());
     }
+
+    /// <summary>Returns the lines of a table; one that is indented further than a detail continues the line before.</summary>
+    private static string[] JoinContinued(string table) =>
+        table.ReplaceLineEndings("\n").TrimEnd().Replace($"\n{DetailIndent}  ", " ", StringComparison.Ordinal).Split('\n');
 
     private static FieldDefinition Field(string line, ImmutableArray<TextFormat> formats)
     {

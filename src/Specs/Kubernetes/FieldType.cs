@@ -41,6 +41,12 @@ public enum SimpleType
 
     /// <summary>Anything; nobody looks inside.</summary>
     Any,
+
+    /// <summary>A <see cref="Specs.Duration"/> within a range. Only in fields of this operator's own.</summary>
+    Duration,
+
+    /// <summary>A quantity of bytes above zero. Only in fields of this operator's own.</summary>
+    Bytes,
 }
 
 /// <summary>A kind of text.</summary>
@@ -51,10 +57,22 @@ public sealed record TextFormat(string Name, Func<string, bool> IsValid, string 
 {
     /// <summary>An empty text is taken for none, as Kubernetes does where a field may be absent.</summary>
     public bool TakesEmpty { get; init; } = true;
+
+    /// <summary>A number is taken as the text that it is written in. Only in fields of this operator's own.</summary>
+    public bool TakesNumbers { get; init; }
+
+    /// <summary>Words the finding from the text and the field's advice, where <see cref="FieldDetails.Fault"/> cannot.</summary>
+    public Func<string, string, string>? Explain { get; init; }
 }
 
 /// <param name="Default">As JSON: what the API server puts where the field is absent.</param>
-public sealed record FieldDefinition(string Name, FieldType Type, bool IsRequired, string? Default);
+public sealed record FieldDefinition(string Name, FieldType Type, bool IsRequired, string? Default)
+{
+    public FieldDetails Details { get; init; } = FieldDetails.None;
+
+    /// <summary>What to give in a field of this operator's own, as an imperative.</summary>
+    public string Advice => Details.Advice ?? (Type as FieldType.Formatted)?.Format.Allowed ?? "";
+}
 
 /// <summary>What to tell about a field that stands in a document and has no effect.</summary>
 /// <param name="Severity">An error where the document must not be carried out without it.</param>

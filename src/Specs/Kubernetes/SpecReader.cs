@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -14,7 +13,7 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// <param name="advise">What to tell about a field at a path, as findings name it; null where nothing.</param>
 /// <param name="unknown">What a field is that the table does not know; it is passed over either way.</param>
 /// <param name="isPatch">It is laid over something else: null takes a field away, and no defaults are put in.</param>
-public sealed class SpecReader(
+public sealed partial class SpecReader(
     FindingList findings,
     FieldTable table,
     Func<string, FieldAdvice?>? advise = null,
@@ -27,41 +26,9 @@ public sealed class SpecReader(
     /// <summary>What an unknown field at a path is known from, as the end of a message; null: nothing known.</summary>
     public Func<string, string?>? WordsOfOthers { get; init; }
 
-    public SpecNode Read(YamlMapping spec, string type)
-    {
-        using var document = JsonDocument.Parse(Write(json => Structure(json, spec, type, "spec")).WrittenMemory);
-        return new(document.RootElement.Clone());
-    }
+    public SpecNode Read(YamlMapping spec, string type) => Write(json => Structure(json, spec, type, "spec"));
 
-    /// <summary>Returns the fields that a type lists as a JSON object, in its order. The caller reads the mapping's others.</summary>
-    public string ReadListed(Fields fields, string type)
-    {
-        var listed = table.GetFields(type);
-        fields.Ignore(listed.Select(field => field.Name));
-        return WriteText(json =>
-        {
-            json.WriteStartObject();
-            foreach (var field in listed.Where(field => fields.Has(field.Name)))
-            {
-                json.WritePropertyName(field.Name);
-                Value(json, fields.Mapping[field.Name]!, field.Type, fields.PathOf(field.Name));
-            }
-
-            json.WriteEndObject();
-        });
-    }
-
-    /// <summary>Returns one field of a type as JSON; null where it is absent. The caller reads the mapping's other fields.</summary>
-    public string? ReadField(Fields fields, string type, string name)
-    {
-        var field = table.GetFields(type).Single(field => field.Name == name);
-        fields.Ignore([name]);
-        return fields.Has(name) ? WriteText(json => Value(json, fields.Mapping[name]!, field.Type, fields.PathOf(name))) : null;
-    }
-
-    private static string WriteText(Action<Utf8JsonWriter> write) => Encoding.UTF8.GetString(Write(write).WrittenSpan);
-
-    private static ArrayBufferWriter<byte> Write(Action<Utf8JsonWriter> write)
+    private static SpecNode Write(Action<Utf8JsonWriter> write)
     {
         var buffer = new ArrayBufferWriter<byte>();
         using (var json = new Utf8JsonWriter(buffer))
@@ -69,7 +36,8 @@ public sealed class SpecReader(
             write(json);
         }
 
-        return buffer;
+        using var document = JsonDocument.Parse(buffer.WrittenMemory);
+        return new(document.RootElement.Clone());
     }
 
     private void Structure(Utf8JsonWriter json, YamlMapping mapping, string type, string path)

@@ -4,14 +4,16 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>
-/// Reads the fields of one mapping by name and type. A field is known once it was asked for, so what a kind accepts is written down
-/// once, in its reader; <see cref="Close"/> complains of the rest.
+/// One mapping of a document: reports findings at its fields, and takes single values out of it by their YAML type. A field is known once
+/// it was asked for; <see cref="Close"/> reports the rest. Which fields a spec has, and what they may hold, is in its kind's table.
 /// </summary>
-public sealed class Fields(YamlMapping mapping, string path, FindingList findings)
+public class Fields(YamlMapping mapping, string path, FindingList findings)
 {
     private readonly HashSet<string> _known = new(StringComparer.Ordinal);
 
     public YamlMapping Mapping => mapping;
+
+    public string Path => path;
 
     public SourceLocation Location => mapping.Location;
 
@@ -30,15 +32,6 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
 
     public void Missing(string name, string allowed) =>
         findings.Error(LocationOf(name), PathOf(name), $"missing; {allowed}", DocumentRules.MissingField);
-
-    /// <summary>Reports a field that is not written; one that is there and wrong has its finding already.</summary>
-    public void Require(string name, string allowed)
-    {
-        if (mapping[name] is null)
-        {
-            Missing(name, allowed);
-        }
-    }
 
     public BigInteger? Integer(string name, string allowed)
     {
@@ -64,40 +57,6 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
         return null;
     }
 
-    /// <summary>An integer within bounds; null where it is absent or has a finding.</summary>
-    public int? IntegerFrom(int least, int most, string name, string allowed, Rule rule)
-    {
-        if (Integer(name, allowed) is not { } number)
-        {
-            return null;
-        }
-
-        if (number >= least && number <= most)
-        {
-            return (int)number;
-        }
-
-        Error(name, $"{Shown.Shorten(number.ToString())} is out of range; {allowed}", rule);
-        return null;
-    }
-
-    /// <summary>Reads a duration within bounds; null where it is absent or has a finding.</summary>
-    public TimeSpan? DurationFrom(TimeSpan least, TimeSpan most, string name, string allowed, Rule rule)
-    {
-        if (Text(name, allowed) is not { } text)
-        {
-            return null;
-        }
-
-        if (Duration.TryParse(text, out var duration) && duration >= least && duration <= most)
-        {
-            return duration;
-        }
-
-        Error(name, $"{Shown.Quoted(text)} is no such duration; {allowed}", rule);
-        return null;
-    }
-
     public bool? Boolean(string name)
     {
         const string Allowed = "write true or false, without quotes";
@@ -114,26 +73,6 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
     }
 
     public string? Text(string name, string allowed) => Scalar(name, allowed) is { } scalar ? TextOf(scalar, PathOf(name), allowed) : null;
-
-    /// <summary>Reads a text and checks it. One that is not valid is reported, and returned all the same.</summary>
-    /// <param name="fault">What the finding says after the text, such as <c>is no name of a Secret</c>.</param>
-    public string? Text(string name, string allowed, Predicate<string> isValid, string fault, Rule rule) =>
-        Check(name, Text(name, allowed), isValid, $"{fault}; {allowed}", rule);
-
-    /// <summary>Text that has to be there: null is a finding, whatever the reason.</summary>
-    public string? RequiredText(string name, string allowed)
-    {
-        var text = Text(name, allowed);
-        if (text is null && !Has(name))
-        {
-            Missing(name, allowed);
-        }
-
-        return text;
-    }
-
-    public string? RequiredText(string name, string allowed, Predicate<string> isValid, string fault, Rule rule) =>
-        Check(name, RequiredText(name, allowed), isValid, $"{fault}; {allowed}", rule);
 
     /// <summary>As written, where numbers are as good as text: versions and quantities, which their own syntax checks.</summary>
     public string? NumberOrText(string name, string allowed)
@@ -152,17 +91,6 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
         return null;
     }
 
-    public string? NumberOrText(string name, string allowed, Predicate<string> isValid, string fault, Rule rule) =>
-        Check(name, NumberOrText(name, allowed), isValid, $"{fault}; {allowed}", rule);
-
-    /// <summary>Reads the name of a member of an enumeration, spelt as in the code; null where it is absent or has a finding.</summary>
-    public T? Choice<T>(string name, string allowed, string fault, Rule rule)
-        where T : struct, Enum
-    {
-        var names = Enum.GetNames<T>();
-        return Text(name, allowed, names.Contains, fault, rule) is { } text && names.Contains(text) ? Enum.Parse<T>(text) : null;
-    }
-
     /// <summary>Null where it is absent, has no value, or is something else (which is a finding).</summary>
     public Fields? Nested(string name, string allowed)
     {
@@ -179,21 +107,17 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
         }
     }
 
-    /// <summary>The items of a list, each with its path; none where it is absent, has no value, or is something else (which is a
-    /// finding).</summary>
-    public IEnumerable<(YamlNode Item, string Path)> Items(string name, string allowed)
+    /// <summary>Null where it is absent, has no value, or is something else (which is a finding).</summary>
+    public YamlSequence? List(string name, string allowed)
     {
         _known.Add(name);
-        switch (mapping[name])
+        var node = mapping[name];
+        if (node is not (null or YamlSequence or YamlRefused or YamlScalar { Type: ScalarType.Null }))
         {
-            case YamlSequence sequence:
-                return sequence.Items.Select((item, index) => (item, $"{PathOf(name)}[{index}]"));
-            case null or YamlRefused or YamlScalar { Type: ScalarType.Null }:
-                return [];
-            case var other:
-                WrongType(other, PathOf(name), allowed);
-                return [];
+            WrongType(node, PathOf(name), allowed);
         }
+
+        return node as YamlSequence;
     }
 
     public string? TextOf(YamlNode node, string field, string allowed)
@@ -238,16 +162,6 @@ public sealed class Fields(YamlMapping mapping, string path, FindingList finding
                 );
             }
         }
-    }
-
-    private string? Check(string name, string? text, Predicate<string> isValid, string message, Rule rule)
-    {
-        if (text is not null && !isValid(text))
-        {
-            Error(name, $"{Shown.Quoted(text)} {message}", rule);
-        }
-
-        return text;
     }
 
     private SourceLocation ValueLocation(string name) => mapping[name]?.Location ?? Location;

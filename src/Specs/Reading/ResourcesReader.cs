@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Specs.Reading;
 
@@ -8,7 +9,7 @@ public static class ResourcesReader
     private static readonly string[] Known = ["cpu", "memory", "ephemeral-storage"];
 
     /// <param name="ofBytes">It counts bytes, so a fraction of one is a slip of the pen.</param>
-    public static Quantity? ReadQuantity(Fields fields, string name, bool ofBytes, bool zeroAllowed)
+    internal static Quantity? ReadQuantity(Fields fields, string name, bool ofBytes, bool zeroAllowed)
     {
         if (fields.NumberOrText(name, QuantityFault.Allowed) is not { } text)
         {
@@ -24,16 +25,15 @@ public static class ResourcesReader
         return quantity;
     }
 
-    public static ResourceRequirements Read(Fields spec)
+    public static ResourceRequirements Read(SpecSection spec)
     {
-        if (spec.Nested("resources", "give a mapping of requests and limits") is not { } resources)
+        if (spec.GetSection("resources") is not { } resources)
         {
             return ResourceRequirements.None;
         }
 
         var requests = ReadList(resources, "requests");
         var limits = ReadList(resources, "limits");
-        resources.Close();
         foreach (var (name, request) in requests)
         {
             if (limits.TryGetValue(name, out var limit) && QuantityFault.OfRequest(name, request, limit) is var (message, rule))
@@ -45,10 +45,10 @@ public static class ResourcesReader
         return new(requests, limits);
     }
 
-    private static ImmutableSortedDictionary<string, Quantity> ReadList(Fields resources, string field)
+    private static ImmutableSortedDictionary<string, Quantity> ReadList(SpecSection resources, string field)
     {
         var read = ImmutableSortedDictionary.CreateBuilder<string, Quantity>(StringComparer.Ordinal);
-        if (resources.Nested(field, "give a mapping of resource names to quantities") is { } list)
+        if (resources.GetEntries(field) is { } list)
         {
             foreach (var name in list.Mapping.Entries.Select(entry => entry.Key.Text))
             {

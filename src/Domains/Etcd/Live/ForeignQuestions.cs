@@ -187,9 +187,7 @@ internal sealed class ForeignQuestions(
 
     /// <summary>Addresses at which a member is asked. Others are left out, since a member may list anything.</summary>
     private IEnumerable<string> Urls(ForeignMember member) =>
-        (addresses.GetValueOrDefault(member.Id) ?? "")
-            .Split(',', StringSplitOptions.RemoveEmptyEntries)
-            .Where(EtcdObjectStoreReader.IsServer);
+        (addresses.GetValueOrDefault(member.Id) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Where(EtcdFormats.IsServer);
 
     private static ForeignMember Member(MemberEntry entry) => new(entry.Id, entry.Name, entry.PeerUrl, entry.ClientUrls);
 

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;
@@ -16,8 +16,6 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
 
     private const string DefaultRepository = "quay.io/coreos/etcd";
     private const string DefaultVersion = "3.2.13";
-    private const string EnvironmentAllowed = "give a list of {name: ETCD_…, value: …}";
-    private const string ClaimAllowed = "give {resources: {requests: {storage: 8Gi}}}";
 
     public override string ApiGroup => CoreOsGroup;
 
@@ -25,7 +23,9 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
 
     protected override string Project => "CoreOS' etcd-operator";
 
-    protected override void Translate(Fields spec, TranslatedSpec translated, string cluster)
+    protected override string SpecType => "CoreOsSpec";
+
+    protected override void Translate(SpecSection spec, TranslatedSpec translated, string cluster)
     {
         translated.Put(TranslatedSpec.Text(spec.Location, DefaultRepository), spec.PathOf("repository"), "image", "repository");
         translated.Take(spec, "repository", "image", "repository");
@@ -42,7 +42,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
             translated.Put(new YamlRefused(spec.Location), spec.PathOf("version"), "version");
         }
 
-        if (spec.Nested("TLS", "give {static: {…}}") is { } tls)
+        if (spec.GetSection("TLS") is { } tls)
         {
             Refuse(
                 tls,
@@ -51,18 +51,16 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
                     + $"{OwnApiVersion}, with spec.tls: {{}} for certificates that the operator makes, or spec.tls.certificates for yours "
                     + "(docs/tls.md)"
             );
-            tls.Close();
         }
 
         translated.Put(TranslatedSpec.Value(spec.Location, "true"), spec.PathOf("pod"), "storage", "ephemeral");
-        if (spec.Nested("pod", "give a mapping with what is said of the members' pods") is { } pod)
+        if (spec.GetSection("pod") is { } pod)
         {
             TranslatePod(pod, translated, cluster);
-            pod.Close();
         }
     }
 
-    private static void TranslatePod(Fields pod, TranslatedSpec translated, string cluster)
+    private static void TranslatePod(SpecSection pod, TranslatedSpec translated, string cluster)
     {
         translated.Take(pod, "labels", "podLabels");
         translated.Take(pod, "annotations", "podAnnotations");
@@ -78,10 +76,9 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         PassOver(pod, "ClusterDomain", "says nothing here, where members are found without it");
     }
 
-    private static void TranslateAffinity(Fields pod, TranslatedSpec translated, string cluster)
+    private static void TranslateAffinity(SpecSection pod, TranslatedSpec translated, string cluster)
     {
-        var apart = pod.Boolean("antiAffinity") == true;
-        pod.Ignore(["affinity"]);
+        var apart = pod["antiAffinity"].Boolean == true;
         if (pod.Has("affinity"))
         {
             var selectors = new MemberSelectors(("etcd_cluster", cluster, ObjectLabels.Cluster), ("app", "etcd", ObjectLabels.Application));
@@ -106,9 +103,9 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         }
     }
 
-    private static void TranslateClaim(Fields pod, TranslatedSpec translated)
+    private static void TranslateClaim(SpecSection pod, TranslatedSpec translated)
     {
-        if (pod.Nested("persistentVolumeClaimSpec", ClaimAllowed) is not { } claim)
+        if (pod.GetSection("persistentVolumeClaimSpec") is not { } claim)
         {
             return;
         }
@@ -116,34 +113,28 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         translated.Put(TranslatedSpec.Mapping(claim.Location), pod.PathOf("persistentVolumeClaimSpec"), "storage");
         translated.Tell("spec.storage.size", $"{pod.PathOf("persistentVolumeClaimSpec")}.resources.requests.storage");
         translated.Take(claim, "storageClassName", "storage", "storageClassName");
-        if (claim.Nested("resources", ClaimAllowed) is { } resources)
+        if (claim.GetSection("resources") is { } resources)
         {
-            if (resources.Nested("requests", ClaimAllowed) is { } requests)
+            if (resources.GetSection("requests") is { } requests)
             {
                 translated.Take(requests, "storage", "storage", "size");
-                requests.Close();
             }
 
             PassOver(resources, "limits", "says nothing here, where a claim asks for what it requests");
-            resources.Close();
         }
 
-        // Each member has a volume of its own in any case.
-        claim.Ignore(["accessModes"]);
         foreach (var name in (string[])["dataSource", "dataSourceRef", "selector", "volumeMode", "volumeName"])
         {
             Refuse(claim, name, "has no counterpart: a volume is spec.storage: {size: …, storageClassName: …} here; remove it");
         }
-
-        claim.Close();
     }
 
     /// <summary>etcd takes its flags from variables, too; all others are for whatever else is in the image.</summary>
-    private static void TranslateEnvironment(Fields pod, TranslatedSpec translated)
+    private static void TranslateEnvironment(SpecSection pod, TranslatedSpec translated)
     {
         var flags = new List<GivenFlag>();
         var others = new List<(YamlNode Item, string Path)>();
-        foreach (var (item, path) in pod.Items("etcdEnv", EnvironmentAllowed))
+        foreach (var (item, path) in pod.GetItems("etcdEnv"))
         {
             if (
                 item is not YamlMapping mapping
@@ -155,11 +146,11 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
                 continue;
             }
 
-            var variable = new Fields(mapping, path, pod.Findings);
-            variable.Ignore(["name"]);
-            var value = variable.Text("value", "give the value of the flag as text");
+            var reader = CreateReader(pod.Findings);
+            var variable = reader.Open(new(mapping, path, pod.Findings), "CoreOsVariable");
+            var value = variable["value"].Text;
             Refuse(variable, "valueFrom", "flags of etcd are options here, whose values stand in the document; give value");
-            variable.Close();
+            reader.Close(variable);
 #pragma warning disable CA1308 // Flags are in lower case.
             var flag = name["ETCD_".Length..].Replace('_', '-').ToLowerInvariant();
 #pragma warning restore CA1308

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;
@@ -11,9 +11,6 @@ namespace GitOpsOperator.Domains.Etcd.Migration;
 /// </summary>
 internal sealed class EtcdIoClusterKind : OtherClusterKind
 {
-    private const string OptionAllowed = "give a flag of etcd with its value, such as --snapshot-count=10000";
-    private const string TlsAllowed = "give {provider: auto}";
-
     /// <summary>The default lifetime of a certificate that etcd-io's operator issues itself.</summary>
     private const string DefaultDuration = "365d";
 
@@ -21,7 +18,9 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
 
     protected override string Project => "etcd-io's etcd-operator";
 
-    protected override void Translate(Fields spec, TranslatedSpec translated, string cluster)
+    protected override string SpecType => "EtcdIoSpec";
+
+    protected override void Translate(SpecSection spec, TranslatedSpec translated, string cluster)
     {
         translated.Take(spec, "size", "size");
         translated.Take(spec, "imageRegistry", "image", "repository");
@@ -29,37 +28,31 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         TranslateStorage(spec, translated);
         TranslateTls(spec, translated);
         GivenFlag.Put(translated, ReadOptions(spec));
-        if (spec.Nested("podTemplate", "give {metadata: {…}, spec: {…}}") is not { } template)
+        if (spec.GetSection("podTemplate") is not { } template)
         {
             return;
         }
 
-        if (template.Nested("metadata", "give {labels: {…}, annotations: {…}}") is { } metadata)
+        if (template.GetSection("metadata") is { } metadata)
         {
             translated.Take(metadata, "labels", "podLabels");
             translated.Take(metadata, "annotations", "podAnnotations");
-            metadata.Close();
         }
 
-        if (template.Nested("spec", "give {affinity: {…}, nodeSelector: {…}, tolerations: […]}") is { } pod)
+        if (template.GetSection("spec") is { } pod)
         {
             translated.Take(pod, "nodeSelector", "nodeSelector");
             translated.Take(pod, "tolerations", "tolerations");
-            pod.Ignore(["affinity"]);
             if (pod.Has("affinity"))
             {
                 var selectors = new MemberSelectors(("app", cluster, ObjectLabels.Cluster), ("controller", cluster, ObjectLabels.Cluster));
                 translated.Put(selectors.Translate(pod.Mapping["affinity"]!), pod.PathOf("affinity"), "affinity");
             }
-
-            pod.Close();
         }
-
-        template.Close();
     }
 
     /// <summary>It is the image's tag there, and names the release in whatever way the tags of that image do.</summary>
-    private static void TranslateVersion(Fields spec, TranslatedSpec translated)
+    private static void TranslateVersion(SpecSection spec, TranslatedSpec translated)
     {
         translated.Take(spec, "version", "version");
         if (
@@ -73,9 +66,9 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         }
     }
 
-    private static void TranslateStorage(Fields spec, TranslatedSpec translated)
+    private static void TranslateStorage(SpecSection spec, TranslatedSpec translated)
     {
-        if (spec.Nested("storageSpec", "give {volumeSizeRequest: 8Gi}") is not { } storage)
+        if (spec.GetSection("storageSpec") is not { } storage)
         {
             translated.Put(TranslatedSpec.Value(spec.Location, "true"), spec.PathOf("storageSpec"), "storage", "ephemeral");
             return;
@@ -86,25 +79,21 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         translated.Take(storage, "volumeSizeRequest", "storage", "size");
         translated.Take(storage, "storageClassName", "storage", "storageClassName");
         PassOver(storage, "volumeSizeLimit", "says nothing here, where a claim asks for what it requests");
-        if (storage.Text("accessModes", "give ReadWriteOnce") == "ReadWriteMany")
+        if (storage["accessModes"].Text == "ReadWriteMany")
         {
             Refuse(storage, "accessModes", "members share one volume there, and have one each here; give ReadWriteOnce and no pvcName");
         }
-
-        // It is read there only where members share a volume.
-        storage.Ignore(["pvcName"]);
-        storage.Close();
     }
 
-    private static void TranslateTls(Fields spec, TranslatedSpec translated)
+    private static void TranslateTls(SpecSection spec, TranslatedSpec translated)
     {
-        if (spec.Nested("tls", TlsAllowed) is not { } tls)
+        if (spec.GetSection("tls") is not { } tls)
         {
             return;
         }
 
         translated.Put(TranslatedSpec.Text(tls.Location, DefaultDuration), spec.PathOf("tls"), "tls", "duration");
-        var provider = tls.Text("provider", TlsAllowed);
+        var provider = tls["provider"].Text;
         if (provider is not (null or "" or "auto"))
         {
             Refuse(
@@ -113,8 +102,6 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
                 $"{Shown.Quoted(provider)} is not asked for certificates here; have it put them, or an authority, into Secrets, and write "
                     + $"the document anew for {OwnApiVersion} with spec.tls.certificates or spec.tls.issuer (docs/tls.md)"
             );
-            tls.Ignore(["providerCfg"]);
-            tls.Close();
             return;
         }
 
@@ -124,23 +111,16 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
                 + "(docs/tls.md)",
             EtcdRules.Tls
         );
-        if (tls.Nested("providerCfg", "give {autoCfg: {…}}") is { } configuration)
+        if (tls.GetSection("providerCfg") is { } configuration)
         {
-            // It is read there only with the other provider.
-            configuration.Ignore(["certManagerCfg"]);
-            if (configuration.Nested("autoCfg", "give {validityDuration: 365d}") is { } auto)
+            if (configuration.GetSection("autoCfg") is { } auto)
             {
                 TranslateCertificates(auto, translated);
-                auto.Close();
             }
-
-            configuration.Close();
         }
-
-        tls.Close();
     }
 
-    private static void TranslateCertificates(Fields auto, TranslatedSpec translated)
+    private static void TranslateCertificates(SpecSection auto, TranslatedSpec translated)
     {
         translated.Take(auto, "validityDuration", "tls", "duration");
         PassOver(auto, "commonName", "says nothing here, where certificates bear the names of members");
@@ -150,26 +130,25 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
             "caBundleSecret",
             $"whom members trust is an authority of this operator's, or yours by spec.tls.issuer of {OwnApiVersion} (docs/tls.md)"
         );
-        if (auto.Nested("altNames", "give {dnsNames: […], ipAddresses: […]}") is { } names)
+        if (auto.GetSection("altNames") is { } names)
         {
-            var all = names.Items("dnsNames", "give a list of names").Concat(names.Items("ipAddresses", "give a list of addresses"));
+            var all = names.GetItems("dnsNames").Concat(names.GetItems("ipAddresses"));
             translated.Put(
                 TranslatedSpec.List(names.Location, all.Select(name => name.Item)),
                 auto.PathOf("altNames"),
                 "tls",
                 "subjectAltNames"
             );
-            names.Close();
         }
     }
 
     /// <summary>As Go's flag package reads arguments: one dash or two, and the value behind "=" or as the next argument.</summary>
-    private static IEnumerable<GivenFlag> ReadOptions(Fields spec)
+    private static IEnumerable<GivenFlag> ReadOptions(SpecSection spec)
     {
         GivenFlag? last = null;
-        foreach (var (item, path) in spec.Items("etcdOptions", OptionAllowed))
+        foreach (var (item, path) in spec.GetItems("etcdOptions"))
         {
-            if (spec.TextOf(item, path, OptionAllowed) is not { } text)
+            if (spec.TextOf(item, path, spec.GetAdvice("etcdOptions")) is not { } text)
             {
                 continue;
             }

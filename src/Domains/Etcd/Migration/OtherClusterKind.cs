@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
@@ -13,6 +15,8 @@ internal abstract class OtherClusterKind : DocumentKind
 {
     protected static readonly string OwnApiVersion = new EtcdClusterKind().ApiVersion;
 
+    private static readonly Lazy<FieldTable> Table = new(() => FieldTable.Embedded(typeof(OtherClusterKind), "other-fields.txt"));
+
     public override string Domain => "etcd";
 
     public override string Name => "EtcdCluster";
@@ -23,16 +27,23 @@ internal abstract class OtherClusterKind : DocumentKind
     /// <summary>The operator as its users call it.</summary>
     protected abstract string Project { get; }
 
+    /// <summary>The type of its <c>spec</c> in <c>fields.txt</c>.</summary>
+    protected abstract string SpecType { get; }
+
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
         var translated = new TranslatedSpec(spec);
-        Translate(spec, translated, metadata?.Key.Name ?? "");
-        spec.Close();
+        var reader = CreateReader(spec.Findings);
+        var theirs = reader.Open(spec, SpecType);
+        Translate(theirs, translated, metadata?.Key.Name ?? "");
+        reader.Close(theirs);
         return translated.Read(metadata, Project);
     }
 
+    protected static SpecReader CreateReader(FindingList findings) => new(findings, Table.Value);
+
     /// <param name="cluster">Its name; empty where it has none that can be used.</param>
-    protected abstract void Translate(Fields spec, TranslatedSpec translated, string cluster);
+    protected abstract void Translate(SpecSection spec, TranslatedSpec translated, string cluster);
 
     /// <summary>A field that has no counterpart, and without which the cluster would not be what it was there.</summary>
     /// <param name="instead">What to do, as the end of a sentence.</param>
@@ -44,7 +55,6 @@ internal abstract class OtherClusterKind : DocumentKind
 
     private static void Tell(FindingSeverity severity, Fields fields, string name, string message)
     {
-        fields.Ignore([name]);
         if (fields.Has(name))
         {
             fields.Findings.Add(severity, fields.LocationOf(name), fields.PathOf(name), message, EtcdRules.NoCounterpart);

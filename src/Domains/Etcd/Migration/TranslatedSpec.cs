@@ -24,7 +24,6 @@ internal sealed class TranslatedSpec(Fields theirs)
     /// <param name="path">Of the field here, below <c>spec</c>.</param>
     public void Take(Fields fields, string name, params string[] path)
     {
-        fields.Ignore([name]);
         if (fields.Has(name))
         {
             Put(fields.Mapping[name]!, fields.PathOf(name), path);

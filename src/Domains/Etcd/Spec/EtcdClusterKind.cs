@@ -1,37 +1,14 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary><c>kind: EtcdCluster</c>.</summary>
 public sealed class EtcdClusterKind : DocumentKind
 {
-    private const int MaxSize = 7;
-
-    private const string SizeAllowed = "give the number of voting members, 1 to 7";
-    private const string ServiceAllowed = "give {type: LoadBalancer, annotations: {…}}";
-    private const string ServiceTypeAllowed = "give ClusterIP, NodePort or LoadBalancer";
-    private const string ClientsAllowed = "give {clients: […]} with the peers of a NetworkPolicy, such as [{podSelector: {}}]";
-    private const string GraceAllowed = "give a duration from 10s to 24h, such as 5m";
-    private const string MaintenanceAllowed = "give {schedule: \"0 4 * * 0\"} for a time at which members may pause for some seconds";
-
-    private const string ModeAllowed = "give correct (drift is reverted) or report (drift is only reported)";
-
-    private const string RolloutAllowed =
-        "give OnChange (members are restarted for what git asks) or Always (also where a new version of the operator renders the same "
-        + "differently)";
-
-    private const string DeletionAllowed = "give Retain (nothing is deleted) or Delete (a tombstone in git deletes the cluster)";
-
     internal const string DeletePolicy = "Delete";
-
-    private static readonly string[] ServiceTypes = ["ClusterIP", "NodePort", "LoadBalancer"];
-
-    private static readonly TimeSpan ShortestGrace = TimeSpan.FromSeconds(10);
-
-    private static readonly TimeSpan LongestGrace = TimeSpan.FromDays(1);
 
     public override string Domain => "etcd";
 
@@ -53,6 +30,13 @@ public sealed class EtcdClusterKind : DocumentKind
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
+        var reader = EtcdFields.CreateReader(spec.Findings);
+        return Read(metadata, reader, reader.Open(spec, EtcdFields.Spec));
+    }
+
+    /// <summary>Makes the record of what the table has checked, and applies the rules about several fields.</summary>
+    private static EtcdClusterDocument? Read(Metadata? metadata, SpecReader reader, SpecSection spec)
+    {
         var size = ReadSize(spec);
         var version = EtcdImageReader.ReadVersion(spec);
         var (repository, image) = EtcdImageReader.Read(spec, version);
@@ -61,25 +45,25 @@ public sealed class EtcdClusterKind : DocumentKind
         var options = EtcdOptionsReader.Read(spec, version);
         var pods = EtcdPodSettingsReader.Read(spec);
         var service = ReadClientService(spec);
-        var clients = ReadClients(spec);
+        var clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } peers ? peers.ToString() : null;
         var tls = EtcdTlsReader.Read(spec, metadata);
         var auth = EtcdAuthReader.Read(spec, tls, version);
         var backup = EtcdBackupReader.Read(spec, storage);
-        var maintenance = ReadMaintenance(spec);
+        var maintenance = spec.GetSection("maintenance") is { } times ? EtcdSchedule.Read(times, EtcdRules.Maintenance) : null;
         var restore = EtcdRestoreReader.Read(spec, storage);
         var import = EtcdImportReader.Read(spec);
-        var grace = spec.DurationFrom(ShortestGrace, LongestGrace, "grace", GraceAllowed, EtcdRules.Grace);
-        var suspend = spec.Boolean("suspend");
-        var hibernate = spec.Boolean("hibernate") ?? false;
+        var grace = spec.GetDuration("grace");
+        var suspend = spec["suspend"].Boolean;
+        var hibernate = spec["hibernate"].Boolean ?? false;
         if (hibernate && storage is EtcdStorage.Ephemeral)
         {
             spec.Error("hibernate", "would lose all data, since the cluster's storage is ephemeral", EtcdRules.Hibernate);
         }
 
         var mode = ReadMode(spec);
-        var rollout = ReadRolloutPolicy(spec);
+        var rollout = spec.GetChoice<RolloutPolicy>("rolloutPolicy") ?? RolloutPolicy.OnChange;
         var mayBeDeleted = ReadDeletionPolicy(spec, metadata);
-        var deleteVolumes = spec.Boolean("deleteVolumes") ?? false;
+        var deleteVolumes = spec["deleteVolumes"].Boolean ?? false;
         if (deleteVolumes && !mayBeDeleted)
         {
             spec.Warn(
@@ -89,7 +73,7 @@ public sealed class EtcdClusterKind : DocumentKind
             );
         }
 
-        spec.Close(EtcdWordsOfOthers.Here);
+        reader.Close(spec);
         if (metadata is null || size is null || version is null || storage is null)
         {
             return null;
@@ -137,32 +121,10 @@ public sealed class EtcdClusterKind : DocumentKind
     private static RelatedKind Readable(string group, string project, params ImmutableArray<string> kinds) =>
         new(group, kinds, project, $"validate --also-read {group} says what it would make of it, and docs/migrating.md how to come over");
 
-    private static int? ReadSize(Fields spec)
+    private static int? ReadSize(SpecSection spec)
     {
-        if (spec.Integer("size", SizeAllowed) is not { } size)
-        {
-            spec.Require("size", SizeAllowed);
-            return null;
-        }
-
-        if (size.IsZero)
-        {
-            spec.Error(
-                "size",
-                "0 would leave no member to hold the data; give 1 to 7. To stop the members and keep their data, give hibernate: true; to "
-                    + "stop managing the cluster and keep it running, remove this document",
-                EtcdRules.SizeRange
-            );
-            return null;
-        }
-
-        if (size < 1 || size > MaxSize)
-        {
-            spec.Error("size", $"{Shown.Shorten(size.ToString())} is out of range; {SizeAllowed}", EtcdRules.SizeRange);
-            return null;
-        }
-
-        if (size.IsEven)
+        var size = spec.GetInteger("size");
+        if (size % 2 == 0)
         {
             spec.Warn(
                 "size",
@@ -172,69 +134,34 @@ public sealed class EtcdClusterKind : DocumentKind
             );
         }
 
-        return (int)size;
+        return size;
     }
 
-    private static EtcdClientService? ReadClientService(Fields spec)
+    private static EtcdClientService? ReadClientService(SpecSection spec)
     {
-        if (spec.Nested("clientService", ServiceAllowed) is not { } service)
+        if (spec.GetSection("clientService") is not { } service)
         {
             return null;
         }
 
-        var type = service.Text("type", ServiceTypeAllowed, ServiceTypes.Contains, "is no type for it", EtcdRules.ClientService);
         var read = new EtcdClientService(
-            type ?? EtcdClientService.DefaultType,
-            EtcdPodSettingsReader.ReadMetadata(service, "EtcdClientService", "annotations", isLabel: false)
+            service["type"].Text ?? EtcdClientService.DefaultType,
+            EtcdPodSettingsReader.ReadMetadata(service, "annotations", isLabel: false)
         );
-        service.Close(EtcdWordsOfOthers.Here);
         return read == EtcdClientService.Default ? null : read;
     }
 
-    private static string? ReadClients(Fields spec)
-    {
-        if (spec.Nested("networkPolicy", ClientsAllowed) is not { } policy)
-        {
-            return null;
-        }
-
-        var clients = EtcdFields.CreateReader(policy).ReadField(policy, "EtcdNetworkPolicy", "clients");
-        policy.Close(EtcdWordsOfOthers.Here);
-        return clients;
-    }
-
-    private static EtcdSchedule? ReadMaintenance(Fields spec)
-    {
-        if (spec.Nested("maintenance", MaintenanceAllowed) is not { } maintenance)
-        {
-            return null;
-        }
-
-        var schedule = EtcdSchedule.Read(maintenance, EtcdRules.Maintenance);
-        maintenance.Close(EtcdWordsOfOthers.Here);
-        return schedule;
-    }
-
-    private static DriftMode? ReadMode(Fields spec) =>
-        spec.Text("mode", ModeAllowed, text => text is "correct" or "report", "is no mode", EtcdRules.Mode) switch
+    private static DriftMode? ReadMode(SpecSection spec) =>
+        spec["mode"].Text switch
         {
             "correct" => DriftMode.Correct,
             "report" => DriftMode.Report,
             _ => null,
         };
 
-    private static RolloutPolicy ReadRolloutPolicy(Fields spec) =>
-        spec.Choice<RolloutPolicy>("rolloutPolicy", RolloutAllowed, "is no policy", EtcdRules.RolloutPolicy) ?? RolloutPolicy.OnChange;
-
-    private static bool ReadDeletionPolicy(Fields spec, Metadata? metadata)
+    private static bool ReadDeletionPolicy(SpecSection spec, Metadata? metadata)
     {
-        var policy = spec.Text(
-            "deletionPolicy",
-            DeletionAllowed,
-            text => text is "Retain" or DeletePolicy,
-            "is no policy",
-            EtcdRules.DeletionPolicy
-        );
+        var policy = spec["deletionPolicy"].Text;
         if (policy != DeletePolicy && metadata?.Annotations.ContainsKey(ClusterDocument.TombstoneAnnotation) == true)
         {
             spec.Warn(

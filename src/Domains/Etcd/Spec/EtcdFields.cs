@@ -1,14 +1,27 @@
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>The fields that are read by the table in <c>fields.txt</c>, over Kubernetes' own types.</summary>
+/// <summary>Every field of an EtcdCluster, from <c>fields.txt</c>, over Kubernetes' own types.</summary>
 internal static class EtcdFields
 {
-    private static readonly Lazy<FieldTable> Table = new(() =>
-        FieldTable.Embedded(typeof(EtcdFields), "etcd-fields.txt", FieldTable.Kubernetes)
+    /// <summary>The type of <c>spec</c> in the table.</summary>
+    public const string Spec = "EtcdClusterSpec";
+
+    private static readonly Lazy<FieldTable> Embedded = new(() =>
+        FieldTable.Embedded(typeof(EtcdFields), "etcd-fields.txt", FieldTable.Kubernetes, EtcdFormats.All.AsSpan())
     );
 
-    public static SpecReader CreateReader(Fields fields, bool isPatch = false) => new(fields.Findings, Table.Value, isPatch: isPatch);
+    public static FieldTable Table => Embedded.Value;
+
+    public static SpecReader CreateReader(FindingList findings) => new(findings, Table) { Rules = EtcdRules.All, HintAtOwnField = Hint };
+
+    private static string? Hint(string type, string field) =>
+        type switch
+        {
+            "EtcdOptions" => EtcdOptionsReader.FlagHere(field),
+            "EtcdResources" or "EtcdAutoCompaction" => null,
+            _ => EtcdWordsOfOthers.Here(field),
+        };
 }

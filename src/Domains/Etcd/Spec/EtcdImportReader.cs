@@ -1,30 +1,17 @@
-using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>Reads <c>spec.importFrom</c>.</summary>
 internal static class EtcdImportReader
 {
-    private const string Allowed =
-        "give {endpoint: URL} of the etcd that is taken over, and clientSecret: NAME where it serves clients over TLS";
-    private const string EndpointAllowed = "give the URL of the etcd that is taken over, such as http://old-client.shop.svc:2379";
-    private const string SecretAllowed = "give the name of a Secret with tls.crt, tls.key and ca.crt to connect with";
-
-    public static OtherEtcd? Read(Fields spec)
+    public static OtherEtcd? Read(SpecSection spec)
     {
-        if (spec.Nested("importFrom", Allowed) is not { } import)
+        if (spec.GetSection("importFrom") is not { } import)
         {
             return null;
         }
 
-        var endpoint = import.RequiredText(
-            "endpoint",
-            EndpointAllowed,
-            EtcdObjectStoreReader.IsServer,
-            "is no address of an etcd",
-            EtcdRules.Import
-        );
-        var secret = import.Text("clientSecret", SecretAllowed, MetadataStyle.Object.IsName, "is no name of a Secret", EtcdRules.Import);
         if (spec.Has("restore"))
         {
             spec.Error("importFrom", "contradicts restore: a cluster begins with one of them; remove the other", EtcdRules.Import);
@@ -40,7 +27,6 @@ internal static class EtcdImportReader
             );
         }
 
-        import.Close(EtcdWordsOfOthers.Here);
-        return endpoint is null ? null : new(endpoint, secret);
+        return import["endpoint"].Text is { } endpoint ? new(endpoint, import["clientSecret"].Text) : null;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -25,4 +26,23 @@ public sealed record EtcdObjectStore(string Bucket)
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Authorities { get; init; }
+
+    /// <summary>Reads the field <c>s3</c> of a mapping; null where it names no bucket.</summary>
+    internal static EtcdObjectStore? Read(SpecSection parent)
+    {
+        if (parent.GetSection("s3") is not { } store || store["bucket"].Text is not { } bucket)
+        {
+            return null;
+        }
+
+        var prefix = store["prefix"].Text ?? "";
+        return new(bucket)
+        {
+            Prefix = prefix.Length == 0 || prefix.EndsWith('/') ? prefix : prefix + "/",
+            Region = store["region"].Text,
+            Endpoint = store["endpoint"].Text,
+            Secret = store["credentialsSecret"].Text,
+            Authorities = store["caBundle"].Text,
+        };
+    }
 }

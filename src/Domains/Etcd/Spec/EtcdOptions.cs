@@ -9,44 +9,29 @@ public sealed record EtcdOptions
 {
     public static readonly EtcdOptions None = new();
 
-    /// <summary>The options that are one number each. Reading, showing and the command line go by this table.</summary>
+    /// <summary>The options that are one number each. It ties their lines in <c>fields.txt</c> to properties and flags.</summary>
     internal static readonly ImmutableArray<EtcdNumericOption> Numbers =
     [
-        new(
-            "snapshotCount",
-            "snapshot-count",
-            Min: 1,
-            Max: 1_000_000_000,
-            "give a number of entries, such as 10000",
-            options => options.SnapshotCount,
-            (options, value) => options with { SnapshotCount = value }
-        )
+        new("snapshotCount", "snapshot-count", options => options.SnapshotCount, (options, value) => options with { SnapshotCount = value })
         {
             HasOwnDefault = true,
         },
         new(
             "heartbeatInterval",
             "heartbeat-interval",
-            Min: 1,
-            Max: MaxElectionTimeout / HeartbeatsPerElection,
-            "give milliseconds, such as 100",
             options => options.HeartbeatInterval,
             (options, value) => options with { HeartbeatInterval = (int?)value }
         ),
         new(
             "electionTimeout",
             "election-timeout",
-            Min: HeartbeatsPerElection,
-            Max: MaxElectionTimeout,
-            "give milliseconds, such as 1000",
             options => options.ElectionTimeout,
             (options, value) => options with { ElectionTimeout = (int?)value }
         ),
     ];
 
-    // etcd's own bounds (server/embed/config.go, Validate).
+    // etcd's own bound (server/embed/config.go, Validate).
     internal const int HeartbeatsPerElection = 5;
-    private const int MaxElectionTimeout = 50_000;
 
     /// <summary>Size of the data, in bytes, at which a member takes no more writes.</summary>
     public long? QuotaBackendBytes { get; init; }
@@ -92,17 +77,8 @@ public sealed record EtcdOptions
 
 /// <param name="Name">Below <c>spec.options</c>.</param>
 /// <param name="Flag">Of etcd, without dashes.</param>
-/// <param name="Allowed">What to give, for a finding.</param>
 /// <param name="Of">Null where the document does not give it.</param>
-internal sealed record EtcdNumericOption(
-    string Name,
-    string Flag,
-    long Min,
-    long Max,
-    string Allowed,
-    Func<EtcdOptions, long?> Of,
-    Func<EtcdOptions, long?, EtcdOptions> With
-)
+internal sealed record EtcdNumericOption(string Name, string Flag, Func<EtcdOptions, long?> Of, Func<EtcdOptions, long?, EtcdOptions> With)
 {
     /// <summary>This operator has a default of its own, so the rendering gives the flag in any case.</summary>
     public bool HasOwnDefault { get; init; }

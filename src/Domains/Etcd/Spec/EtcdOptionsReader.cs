@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
@@ -12,27 +12,25 @@ internal static partial class EtcdOptionsReader
 {
     private const int MaxValueLength = 1024;
 
-    /// <summary>etcd takes no longer election timeout ("--election-timeout [vs.] 50000ms"), and none below five heartbeats.</summary>
+    /// <summary>etcd's own defaults, in milliseconds.</summary>
     private const int DefaultHeartbeat = 100;
     private const int DefaultElection = 1000;
 
-    private const string FlagAllowed = "give a flag of etcd without dashes in front, and its value";
-
     /// <param name="version">Decides which flags there are; null where it is not known.</param>
-    public static EtcdOptions Read(Fields spec, EtcdVersion? version)
+    public static EtcdOptions Read(SpecSection spec, EtcdVersion? version)
     {
-        if (spec.Nested("options", "give a mapping such as {quotaBackendBytes: 4Gi}") is not { } options)
+        if (spec.GetSection("options") is not { } options)
         {
             return EtcdOptions.None;
         }
 
-        var quota = ResourcesReader.ReadQuantity(options, "quotaBackendBytes", ofBytes: true, zeroAllowed: false);
+        var quota = options.GetQuantity("quotaBackendBytes");
         var read = new EtcdOptions
         {
             QuotaBackendBytes = quota is { } bytes && bytes.Units <= long.MaxValue ? (long)bytes.Units : null,
             AutoCompaction = ReadCompaction(options),
         };
-        read = EtcdOptions.Numbers.Aggregate(read, (all, option) => option.With(all, ReadNumber(options, option)));
+        read = EtcdOptions.Numbers.Aggregate(read, (all, option) => option.With(all, options[option.Name].WholeNumber));
         read = read with { ExtraFlags = ReadFlags(options, version) };
         var heartbeat = read.HeartbeatInterval ?? DefaultHeartbeat;
         var election = read.ElectionTimeout ?? DefaultElection;
@@ -46,21 +44,18 @@ internal static partial class EtcdOptionsReader
             );
         }
 
-        options.Close(FlagHere);
         return read;
     }
 
-    private static EtcdAutoCompaction? ReadCompaction(Fields options)
+    private static EtcdAutoCompaction? ReadCompaction(SpecSection options)
     {
-        const string Allowed = "give {mode: periodic, retention: 1h} or {mode: revision, retention: 10000}";
-        if (options.Nested("autoCompaction", Allowed) is not { } compaction)
+        if (options.GetSection("autoCompaction") is not { } compaction)
         {
             return null;
         }
 
-        var mode = compaction.Text("mode", Allowed);
-        var retention = compaction.NumberOrText("retention", Allowed);
-        compaction.Close();
+        var mode = compaction["mode"].Text;
+        var retention = compaction["retention"].Text;
         var fits = mode switch
         {
             "revision" => retention is not null && Revisions().IsMatch(retention),
@@ -74,37 +69,16 @@ internal static partial class EtcdOptionsReader
 
         compaction.Error(
             mode is "revision" or "periodic" ? "retention" : "mode",
-            $"is no such compaction; {Allowed}",
+            $"is no such compaction; {options.GetAdvice("autoCompaction")}",
             EtcdRules.OptionValue
         );
         return null;
     }
 
-    private static long? ReadNumber(Fields options, EtcdNumericOption option)
-    {
-        if (options.Integer(option.Name, option.Allowed) is not { } number)
-        {
-            return null;
-        }
-
-        if (number >= option.Min && number <= option.Max)
-        {
-            return (long)number;
-        }
-
-        options.Error(
-            option.Name,
-            $"{Shown.Shorten(number.ToString(CultureInfo.InvariantCulture))} is out of range; "
-                + $"{option.Allowed}, from {option.Min} to {option.Max}",
-            EtcdRules.OptionValue
-        );
-        return null;
-    }
-
-    private static ImmutableSortedDictionary<string, string> ReadFlags(Fields options, EtcdVersion? version)
+    private static ImmutableSortedDictionary<string, string> ReadFlags(SpecSection options, EtcdVersion? version)
     {
         var read = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        if (options.Nested("extraFlags", FlagAllowed) is not { } flags)
+        if (options.GetEntries("extraFlags") is not { } flags)
         {
             return read.ToImmutable();
         }
@@ -117,7 +91,7 @@ internal static partial class EtcdOptionsReader
                 flags.Findings.Error(
                     entry.Key.Location,
                     flags.PathOf(name),
-                    $"{Shown.Quoted(name)} is no flag; {FlagAllowed}",
+                    $"{Shown.Quoted(name)} is no flag; {options.GetAdvice("extraFlags")}",
                     EtcdRules.OptionValue
                 );
             }
@@ -159,7 +133,7 @@ internal static partial class EtcdOptionsReader
     }
 
     /// <summary>Other operators take etcd's flags themselves as fields.</summary>
-    private static string? FlagHere(string field)
+    public static string? FlagHere(string field)
     {
         if (FlagOf(field) is var flag && (!FlagName().IsMatch(flag) || !flag.Contains('-', StringComparison.Ordinal)))
         {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using k8s.Models;
@@ -8,7 +9,8 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// <summary>Reads the fields of <see cref="EtcdPodSettings"/>, each checked field by field against Kubernetes' own.</summary>
 internal static class EtcdPodSettingsReader
 {
-    private const string PodMetadata = "EtcdPodMetadata";
+    private const string Labels = "podLabels";
+    private const string Annotations = "podAnnotations";
 
     /// <summary>What this operator sets itself, beside all that is below its own domain.</summary>
     private static readonly ImmutableArray<string> OwnLabels =
@@ -18,27 +20,35 @@ internal static class EtcdPodSettingsReader
         "app.kubernetes.io/name",
     ];
 
-    public static EtcdPodSettings Read(Fields spec)
+    public static EtcdPodSettings Read(SpecSection spec)
     {
         var (template, images) = PodTemplateReader.Read(spec);
-        var settings = EtcdFields.CreateReader(spec).ReadListed(spec, "EtcdPodSettings");
+        var settings = ReadPodFields(spec);
         KubernetesValue.Check<V1PodSpec>(spec, settings);
-        var labels = ReadMetadata(spec, PodMetadata, "podLabels", isLabel: true);
-        var annotations = ReadMetadata(spec, PodMetadata, "podAnnotations", isLabel: false);
+        var labels = ReadMetadata(spec, Labels, isLabel: true);
+        var annotations = ReadMetadata(spec, Annotations, isLabel: false);
         return new(settings, labels, annotations) { Template = template, FurtherImages = images };
     }
 
     /// <summary>Returns a mapping of labels or annotations as JSON, checked as Kubernetes checks it.</summary>
-    /// <param name="type">The type in <c>fields.txt</c> that has the field.</param>
-    public static string ReadMetadata(Fields spec, string type, string name, bool isLabel)
+    public static string ReadMetadata(SpecSection spec, string name, bool isLabel)
     {
         if (spec.Mapping[name] is YamlMapping mapping)
         {
             CheckMetadata(spec, name, mapping, isLabel);
         }
 
-        var json = EtcdFields.CreateReader(spec).ReadField(spec, type, name);
-        return spec.Mapping[name] is YamlMapping ? json! : EtcdPodSettings.Nothing;
+        return spec[name] is { IsMapping: true } read ? read.ToString() : EtcdPodSettings.Nothing;
+    }
+
+    /// <summary>Returns as a JSON object the fields of <c>spec</c> that become those of the same names in each member's pod.</summary>
+    private static string ReadPodFields(SpecSection spec)
+    {
+        var fields = EtcdFields
+            .Table.GetFields(EtcdFields.Spec)
+            .Where(field => field is { Details.IsKubernetes: true, Name: not (Labels or Annotations) } && spec[field.Name].Exists)
+            .Select(field => $"\"{field.Name}\":{spec[field.Name]}");
+        return $"{{{string.Join(',', fields)}}}";
     }
 
     private static void CheckMetadata(Fields spec, string name, YamlMapping mapping, bool isLabel)

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Cronos;
 using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
@@ -11,10 +11,6 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 [JsonConverter(typeof(EtcdScheduleJsonConverter))]
 public sealed record EtcdSchedule
 {
-    private const string ZoneAllowed = "give a name of the IANA database, such as Europe/Berlin";
-
-    private const int Longest = 100;
-
     private readonly TimeZoneInfo _zone;
     private readonly CronTimes _times;
 
@@ -43,28 +39,16 @@ public sealed record EtcdSchedule
 
     public override int GetHashCode() => HashCode.Combine(Cron, TimeZone);
 
-    /// <summary>Reads <c>schedule</c>, which has to be there, and <c>timeZone</c>; null where they cannot be used.</summary>
-    internal static EtcdSchedule? Read(Fields fields, Rule rule)
+    /// <summary>Reads <c>schedule</c> and <c>timeZone</c>; null where they cannot be used.</summary>
+    internal static EtcdSchedule? Read(SpecSection fields, Rule rule)
     {
-        var schedule = fields.RequiredText("schedule", CronTimes.Advice);
-        var zone = fields.Text("timeZone", ZoneAllowed);
-        var isKnown = zone is null || (zone.Length <= Longest && TimeZoneInfo.TryFindSystemTimeZoneById(zone, out _));
-        if (!isKnown)
-        {
-            fields.Error("timeZone", $"{Shown.Quoted(zone!)} is no time zone; {ZoneAllowed}", rule);
-        }
-
-        if (schedule is null)
+        if (fields["schedule"].Text is not { } schedule || !EtcdFormats.IsSchedule(schedule))
         {
             return null;
         }
 
-        if (schedule.Length > Longest || !CronTimes.IsValid(schedule))
-        {
-            fields.Error("schedule", $"{Shown.Quoted(schedule)} is no schedule; {CronTimes.Advice}", rule);
-            return null;
-        }
-
+        var zone = fields["timeZone"].Text;
+        var isKnown = zone is null || EtcdFormats.IsTimeZone(zone);
         var read = new EtcdSchedule(schedule, isKnown ? zone : null);
         if (read.Next(DateTimeOffset.UnixEpoch) is null)
         {

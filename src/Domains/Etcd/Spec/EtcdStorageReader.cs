@@ -1,38 +1,20 @@
-using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>Reads <c>spec.storage</c>.</summary>
 internal static class EtcdStorageReader
 {
-    private const string StorageAllowed = "give {size: 8Gi} for a claim per member, or {ephemeral: true}";
-    private const string ClassAllowed = "give the name of a StorageClass, or leave it out for the cluster's default";
-
     private static readonly string[] ClaimFields = ["size", "storageClassName"];
 
-    public static EtcdStorage? Read(Fields spec)
+    public static EtcdStorage? Read(SpecSection spec)
     {
-        if (spec.Nested("storage", StorageAllowed) is not { } storage)
+        if (spec.GetSection("storage") is not { } storage)
         {
-            if (!spec.Has("storage"))
-            {
-                spec.Missing("storage", StorageAllowed);
-            }
-
             return null;
         }
 
-        var size = ResourcesReader.ReadQuantity(storage, "size", ofBytes: true, zeroAllowed: false);
-        var storageClass = storage.Text(
-            "storageClassName",
-            ClassAllowed,
-            MetadataStyle.Object.IsName,
-            "is no name",
-            EtcdRules.StorageClass
-        );
-        var ephemeral = storage.Boolean("ephemeral");
-        storage.Close(EtcdWordsOfOthers.Here);
-        if (ephemeral == true)
+        if (storage["ephemeral"].Boolean == true)
         {
             foreach (var field in ClaimFields.Where(storage.Has))
             {
@@ -46,16 +28,22 @@ internal static class EtcdStorageReader
             return new EtcdStorage.Ephemeral();
         }
 
-        storage.Require("size", StorageAllowed);
+        var advice = spec.GetAdvice("storage");
+        if (storage.Mapping["size"] is null)
+        {
+            storage.Missing("size", advice);
+        }
+
+        var size = storage.GetQuantity("size");
         if (size is { } volume && volume.Units < EtcdRoom.Least)
         {
             storage.Error(
                 "size",
-                $"{volume} is too little for a member, whose log alone takes {EtcdRoom.Least >> 20}Mi; {StorageAllowed}",
+                $"{volume} is too little for a member, whose log alone takes {EtcdRoom.Least >> 20}Mi; {advice}",
                 EtcdRules.StorageSize
             );
         }
 
-        return size is null ? null : new EtcdStorage.Persistent(size.Value, storageClass);
+        return size is null ? null : new EtcdStorage.Persistent(size.Value, storage["storageClassName"].Text);
     }
 }

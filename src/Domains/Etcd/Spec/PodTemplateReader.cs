@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using k8s.Models;
@@ -12,9 +13,6 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// </summary>
 internal static class PodTemplateReader
 {
-    private const string Name = "podTemplate";
-    private const string Allowed = "give {spec: {…}} with fields of a PodSpec";
-
     private static readonly Dictionary<string, string> OfEtcdsContainer = new(StringComparer.Ordinal)
     {
         ["image"] = "it is spec.image",
@@ -29,21 +27,14 @@ internal static class PodTemplateReader
     };
 
     /// <returns>The part as JSON, null where there is none; and the images of containers that it adds.</returns>
-    public static (string? Template, ImmutableArray<(string Field, string Image)> Images) Read(Fields spec)
+    public static (string? Template, ImmutableArray<(string Field, string Image)> Images) Read(SpecSection spec)
     {
-        if (spec.Nested(Name, Allowed) is not { } template)
+        if (spec.GetSection("podTemplate") is not { } template || template.GetSection("spec") is not { } pod)
         {
             return (null, []);
         }
 
-        if (template.Nested("spec", Allowed) is not { } pod)
-        {
-            template.Close(EtcdWordsOfOthers.Here);
-            return (null, []);
-        }
-
-        template.Close(EtcdWordsOfOthers.Here);
-        var read = EtcdFields.CreateReader(template, isPatch: true).ReadField(template, "EtcdPodTemplate", "spec")!;
+        var read = template["spec"].ToString();
         Check(pod);
         KubernetesValue.Check<V1PodSpec>(pod, read);
         return (read, [.. Images(pod, "containers"), .. Images(pod, "initContainers")]);

@@ -10,13 +10,12 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Documents;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
 /// <summary>
-/// Writes docs/reference/etcd-cluster.md: the fields and their meaning as the definition in deploy/ has them, and what a change of each one
+/// Writes docs/reference/etcd-cluster.md: the fields and their meaning as the table of fields has them, and what a change of each one
 /// does to a cluster that runs, as the planner says.
 /// </summary>
 internal static partial class EtcdClusterReference
@@ -37,9 +36,9 @@ internal static partial class EtcdClusterReference
 
     /// <summary>The schemas of the fields below <c>spec</c>.</summary>
     public static JsonNode Definition { get; } =
-        Yaml(File.ReadAllText(Checkout.File("deploy", "definitions.yaml")).Split("\n---\n")[0])["spec"]!["versions"]![0]!["schema"]![
-            "openAPIV3Schema"
-        ]!["properties"]!["spec"]!["properties"]!;
+        Yaml(EtcdClusterDefinition.Write().Split("\n---\n")[0])["spec"]!["versions"]![0]!["schema"]!["openAPIV3Schema"]!["properties"]![
+            "spec"
+        ]!["properties"]!;
 
     private static readonly JsonNode Everything = Yaml(EtcdDocumentWithEverything.Text)["spec"]!;
 

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
@@ -11,13 +12,43 @@ public sealed class EtcdClusterReferenceTests
         GeneratedPage.Matches(EtcdClusterReference.Write(), "docs", "reference", "etcd-cluster.md");
 
     [Fact]
+    public void The_definition_has_the_fields_of_the_table() =>
+        GeneratedPage.Matches(EtcdClusterDefinition.Write(), "deploy", "definitions.yaml");
+
+    [Fact]
     public void Numbers_are_bounded_as_documents_are()
     {
         var options = EtcdClusterReference.Definition["options"]!["properties"]!;
+        var fields = EtcdFields.Table.GetFields("EtcdOptions");
         Assert.All(
             EtcdOptions.Numbers,
             option =>
-                Assert.Equal((option.Min, option.Max), ((long)options[option.Name]!["minimum"]!, (long)options[option.Name]!["maximum"]!))
+                Assert.Equal(
+                    fields.Single(field => field.Name == option.Name).Details.Range,
+                    ($"{options[option.Name]!["minimum"]}", $"{options[option.Name]!["maximum"]}")
+                )
+        );
+    }
+
+    /// <summary>A line that lacks one of these would fail, or word half a finding, only when a document gets it wrong.</summary>
+    [Fact]
+    public void Each_own_field_has_what_its_findings_need()
+    {
+        var types = EtcdFields.Table.Names.Where(name => !FieldTable.Kubernetes.Has(name));
+        Assert.All(
+            types.SelectMany(type => EtcdFields.Table.GetFields(type)).Where(field => !field.Details.IsKubernetes),
+            field =>
+            {
+                var details = field.Details;
+                Assert.True(details.RuleId is null || EtcdRules.All.Any(rule => rule.Id == details.RuleId), "its rule is unknown");
+                Assert.True(
+                    field.Advice.Length > 0 || field.Type is FieldType.Simple { Type: SimpleType.Boolean or SimpleType.Bytes },
+                    "it has no advice"
+                );
+                Assert.True(details.Fault is not null || field.Type is not FieldType.Formatted { Format.Explain: null }, "it has no fault");
+                Assert.Equal(field.Type is FieldType.Simple { Type: SimpleType.Integer or SimpleType.Duration }, details.Range is not null);
+                Assert.Equal(field.Type is FieldType.ListOf, details.MostItems != int.MaxValue);
+            }
         );
     }
 }

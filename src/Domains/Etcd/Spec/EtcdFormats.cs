@@ -1,0 +1,126 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Domains.Etcd.Certificates;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Domains.Etcd.Spec;
+
+/// <summary>The forms of text that <c>fields.txt</c> names. Advice stands here only where code decides it.</summary>
+internal static partial class EtcdFormats
+{
+    /// <summary>Characters that a repository and a path of an image may have; tags and digests are shorter by their patterns.</summary>
+    private const int LongestImagePart = 255;
+    private const int LongestStorePart = 200;
+    private const int LongestSchedulePart = 100;
+    private const int LongestMarker = 253;
+    private const int LongestKey = 1024;
+
+    public static readonly ImmutableArray<TextFormat> All =
+    [
+        Create("object-name", MetadataStyle.Object.IsName),
+        Create("release", text => EtcdVersion.TryParse(text, out _)) with
+        {
+            Allowed = $"give a release of etcd in three numbers, such as {EtcdReleases.Recommended}",
+            TakesNumbers = true,
+        },
+        Create("repository", text => IsImagePart(text, ImageName())) with
+        {
+            Explain = ExplainRepository,
+        },
+        Create("tag", text => IsImagePart(text, ImageTag())) with
+        {
+            Allowed = $"give a tag such as {EtcdReleases.Recommended}-0, or leave it out for that of etcd's own images",
+            TakesNumbers = true,
+        },
+        Create("digest", text => IsImagePart(text, ImageDigest())) with
+        {
+            TakesNumbers = true,
+        },
+        Create("folder", text => IsImagePart(text, AbsolutePath())) with
+        {
+            TakesNumbers = true,
+        },
+        Create("marker", text => text.Length is > 0 and <= LongestMarker) with
+        {
+            TakesNumbers = true,
+        },
+        Create("account", text => Account().IsMatch(text)),
+        Create("key", text => text.Length <= LongestKey) with
+        {
+            Explain = (_, _) => $"is longer than {LongestKey} characters",
+        },
+        Create("cron", IsSchedule) with
+        {
+            Allowed = CronTimes.Advice,
+        },
+        Create("zone", IsTimeZone),
+        Create("bucket", text => Bucket().IsMatch(text)),
+        Create("prefix", text => text.Length <= LongestStorePart && Prefix().IsMatch(text)),
+        Create("region", text => text.Length <= LongestStorePart && Region().IsMatch(text)),
+        Create("server", IsServer),
+        Create("authorities", text => TrustBundle.Read(text).Count > 0) with
+        {
+            Explain = (_, advice) => $"holds no certificate; {advice}",
+        },
+    ];
+
+    /// <summary>Returns whether a text is the URL of a server, and of nothing below it.</summary>
+    public static bool IsServer(string text) =>
+        text.Length <= LongestStorePart
+        && Uri.TryCreate(text, UriKind.Absolute, out var url)
+        && (url.Scheme == Uri.UriSchemeHttps || url.Scheme == Uri.UriSchemeHttp)
+        && url is { PathAndQuery: "/", UserInfo: "", Fragment: "" };
+
+    public static bool IsSchedule(string text) => text.Length <= LongestSchedulePart && CronTimes.IsValid(text);
+
+    public static bool IsTimeZone(string text) => text.Length <= LongestSchedulePart && TimeZoneInfo.TryFindSystemTimeZoneById(text, out _);
+
+    private static TextFormat Create(string name, Func<string, bool> isValid) => new(name, isValid, Allowed: "");
+
+    private static bool IsImagePart(string text, Regex pattern) => text.Length <= LongestImagePart && pattern.IsMatch(text);
+
+    private static string ExplainRepository(string text, string advice)
+    {
+        var fault = $"{Shown.Quoted(text)} is no image repository";
+        if (text.Contains('@', StringComparison.Ordinal))
+        {
+            return $"{fault}; its digest is spec.image.digest; {advice}";
+        }
+
+        return text.LastIndexOf(':') > text.LastIndexOf('/')
+            ? $"{fault}; its tag is spec.version, or spec.image.tag where etcd's own are tagged otherwise; {advice}"
+            : $"{fault}; {advice}";
+    }
+
+    [GeneratedRegex(
+        @"\A(?:(?:localhost|[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*)(?::[0-9]{1,5})?/)?"
+            + @"[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*(?:/[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*)*\z",
+        RegexOptions.CultureInvariant | RegexOptions.NonBacktracking
+    )]
+    private static partial Regex ImageName();
+
+    [GeneratedRegex(@"\A[A-Za-z0-9_][-A-Za-z0-9_.]{0,127}\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
+    private static partial Regex ImageTag();
+
+    [GeneratedRegex(@"\Asha256:[0-9a-f]{64}\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
+    private static partial Regex ImageDigest();
+
+    [GeneratedRegex(@"\A(?:/[-A-Za-z0-9_.]+)+\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
+    private static partial Regex AbsolutePath();
+
+    [GeneratedRegex(@"\A[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\z", RegexOptions.CultureInvariant)]
+    private static partial Regex Bucket();
+
+    [GeneratedRegex(@"\A(?:[A-Za-z0-9._-]+/?)*\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
+    private static partial Regex Prefix();
+
+    [GeneratedRegex(@"\A[a-z0-9-]+\z", RegexOptions.CultureInvariant)]
+    private static partial Regex Region();
+
+    /// <summary>It is part of a Secret's name, and the name in a certificate.</summary>
+    [GeneratedRegex(@"\A[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
+    private static partial Regex Account();
+}

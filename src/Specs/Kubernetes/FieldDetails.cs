@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+using System.Globalization;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+/// <summary>
+/// What a table says below a field of this operator's own: its meaning, its bounds, and the words of its findings. The head of
+/// <c>src/Domains/Etcd/Spec/fields.txt</c> explains each.
+/// </summary>
+public sealed record FieldDetails
+{
+    public static readonly FieldDetails None = new();
+
+    public string? About { get; init; }
+
+    public string? Advice { get; init; }
+
+    public string? Fault { get; init; }
+
+    public string? RuleId { get; init; }
+
+    public (string Least, string Most)? Range { get; init; }
+
+    public bool ShowsRange { get; init; }
+
+    public int MostItems { get; init; } = int.MaxValue;
+
+    public (string Value, string Message)? Refused { get; init; }
+
+    public bool RefusesNull { get; init; }
+
+    public bool TakesNull { get; init; }
+
+    public (string Field, ImmutableArray<string> Excepted)? Unless { get; init; }
+
+    public bool IsKubernetes { get; init; }
+
+    public bool IsPatch { get; init; }
+
+    public string? Schema { get; init; }
+
+    public bool IsOptionalInSchema { get; init; }
+
+    /// <summary>Adds one line of a table.</summary>
+    internal FieldDetails With(string line) =>
+        line.Split(' ', 2) switch
+        {
+            ["about", var text] => this with { About = text },
+            ["advice", var text] => this with { Advice = text },
+            ["fault", var text] => this with { Fault = text },
+            ["rule", var id] => this with { RuleId = id },
+            ["range", var text] when text.Split("..") is [var least, var most] => this with { Range = (least, most) },
+            ["shows-range"] => this with { ShowsRange = true },
+            ["most", var count] => this with { MostItems = int.Parse(count, CultureInfo.InvariantCulture) },
+            ["refuses", var text] when text.Split(' ', 2) is [var value, var message] => this with { Refused = (value, message) },
+            ["refuses-null"] => this with { RefusesNull = true },
+            ["takes-null"] => this with { TakesNull = true },
+            ["unless", var text] when text.Split(" but ") is [var other, var texts] => this with
+            {
+                Unless = (other, [.. texts.Split('|')]),
+            },
+            ["unless", var other] => this with { Unless = (other, []) },
+            ["kubernetes"] => this with { IsKubernetes = true },
+            ["patch"] => this with { IsPatch = true },
+            ["schema", var yaml] => this with { Schema = yaml },
+            ["optional-in-schema"] => this with { IsOptionalInSchema = true },
+            _ => throw new FormatException($"a table of fields has the line \"{line}\", which is no detail of a field"),
+        };
+}

@@ -1,0 +1,183 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+// Fields that this operator defines itself: their findings have the advice and the rule that the table gives as FieldDetails.
+public sealed partial class SpecReader
+{
+    /// <summary>The rules that the table names by their ids.</summary>
+    public ImmutableArray<Rule> Rules { get; init; } = [];
+
+    /// <summary>Returns what to write instead of an unknown field, by the type of its mapping and its name; null: nothing known.</summary>
+    public Func<string, string, string?>? HintAtOwnField { get; init; }
+
+    /// <summary>
+    /// Opens a spec of this operator's own. Each of its fields is read, with all below it, when it is first asked for, so that a rule can
+    /// depend on whether those before it have errors. <see cref="Close"/> reads the rest.
+    /// </summary>
+    public SpecSection Open(Fields spec, string type)
+    {
+        var read = new Dictionary<string, SpecNode>(StringComparer.Ordinal);
+        return new(spec, table, type, ReadOnce);
+
+        SpecNode ReadOnce(FieldDefinition field)
+        {
+            if (spec.Mapping[field.Name] is null && !field.IsRequired)
+            {
+                return default;
+            }
+
+            if (!read.TryGetValue(field.Name, out var value))
+            {
+                value = Write(json => OwnField(json, spec, field, DocumentRules.FieldValue));
+                read.Add(field.Name, value);
+            }
+
+            return value;
+        }
+    }
+
+    /// <summary>Reads the fields that nobody has asked for, and reports unknown ones.</summary>
+    public void Close(SpecSection spec)
+    {
+        foreach (var field in table.GetFields(spec.Type))
+        {
+            _ = spec[field.Name];
+        }
+
+        ReportUnknown(spec, spec.Type);
+    }
+
+    private void ReportUnknown(Fields fields, string type)
+    {
+        fields.Ignore(table.GetFields(type).Select(field => field.Name));
+        fields.Close(name => HintAtOwnField?.Invoke(type, name));
+    }
+
+    private void OwnStructure(Utf8JsonWriter json, Fields fields, string type, Rule rule)
+    {
+        json.WriteStartObject();
+        foreach (var field in table.GetFields(type).Where(field => !IsOverruled(fields, field)))
+        {
+            json.WritePropertyName(field.Name);
+            OwnField(json, fields, field, rule);
+        }
+
+        json.WriteEndObject();
+        ReportUnknown(fields, type);
+    }
+
+    /// <summary>Always writes one value: null where the field is absent or cannot be used.</summary>
+    private void OwnField(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule ruleAbove)
+    {
+        var rule = field.Details.RuleId is { } id ? Rules.Single(known => known.Id == id) : ruleAbove;
+        switch (field.Type)
+        {
+            case var type when field.Details.IsKubernetes && fields.Has(field.Name):
+                Value(json, fields.Mapping[field.Name]!, type, fields.PathOf(field.Name));
+                break;
+            case var _ when field.Details.IsKubernetes:
+            case FieldType.Simple { Type: SimpleType.Any }:
+                json.WriteNullValue();
+                break;
+            case FieldType.Structure or FieldType.MapOf:
+                OwnMapping(json, fields, field, rule);
+                break;
+            case FieldType.ListOf { Item: FieldType.Simple { Type: SimpleType.Any } }:
+                json.WriteRawValue(fields.List(field.Name, field.Advice) is null ? "null" : "[]");
+                break;
+            case FieldType.ListOf list:
+                OwnList(json, fields, field, list.Item, rule);
+                break;
+            default:
+                OwnScalar.Write(json, fields, field, rule);
+                break;
+        }
+
+        if (field.IsRequired && IsMissing(fields, field))
+        {
+            fields.Missing(field.Name, field.Advice);
+        }
+    }
+
+    private void OwnMapping(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
+    {
+        if (field.Details.RefusesNull && fields.Mapping[field.Name] is YamlScalar { Type: ScalarType.Null })
+        {
+            fields.Error(field.Name, $"has no value; {field.Advice}", rule);
+        }
+
+        if (fields.Nested(field.Name, field.Advice) is not { } nested)
+        {
+            json.WriteNullValue();
+        }
+        else if (field.Details.IsPatch)
+        {
+            new SpecReader(findings, table, isPatch: true).Value(json, nested.Mapping, field.Type, nested.Path);
+        }
+        else if (field.Type is FieldType.Structure structure)
+        {
+            OwnStructure(json, nested, structure.Name, rule);
+        }
+        else
+        {
+            // The names in a map decide what they may hold, so code reads its entries.
+            json.WriteRawValue("{}");
+        }
+    }
+
+    private void OwnList(Utf8JsonWriter json, Fields fields, FieldDefinition field, FieldType itemType, Rule rule)
+    {
+        var path = fields.PathOf(field.Name);
+        json.WriteStartArray();
+        foreach (var (index, item) in GetItems(fields, field, itemType is FieldType.Structure, rule).Index())
+        {
+            if (itemType is FieldType.Structure structure && item is YamlMapping mapping)
+            {
+                OwnStructure(json, new(mapping, $"{path}[{index}]", findings), structure.Name, rule);
+            }
+            else
+            {
+                json.WriteStringValue(fields.TextOf(item, path, field.Advice));
+            }
+        }
+
+        json.WriteEndArray();
+    }
+
+    /// <summary>Returns the items of a list; none where it is absent or has a finding as a whole.</summary>
+    private static List<YamlNode> GetItems(Fields fields, FieldDefinition field, bool ofMappings, Rule rule)
+    {
+        var node = fields.Mapping[field.Name];
+        if (node is null || (field.Details.TakesNull && IsAbsent(node)))
+        {
+            return [];
+        }
+
+        var most = field.Details.MostItems;
+        if (node is YamlSequence { Items: var items } && items.Count <= most && items.TrueForAll(Fits))
+        {
+            return items;
+        }
+
+        fields.Error(field.Name, $"is no list of at most {most} {(ofMappings ? "mappings" : "names")}; {field.Advice}", rule);
+        return [];
+
+        bool Fits(YamlNode item) => !ofMappings || item is YamlMapping or YamlRefused;
+    }
+
+    private static bool IsOverruled(Fields fields, FieldDefinition field) =>
+        field.Details.Unless is var (other, excepted)
+        && fields.Mapping[other] is YamlScalar { Type: ScalarType.Text } text
+        && !excepted.Contains(text.Text)
+        && !(text.Plain && CoreSchema.IsAmbiguous(text.Text));
+
+    /// <summary>A number without a value has that finding alone; a text or a mapping without one is missing.</summary>
+    private static bool IsMissing(Fields fields, FieldDefinition field) =>
+        field.Type is FieldType.Simple or FieldType.Formatted { Format.TakesNumbers: true }
+            ? fields.Mapping[field.Name] is null
+            : !fields.Has(field.Name);
+}

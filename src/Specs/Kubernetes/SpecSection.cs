@@ -1,0 +1,68 @@
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs.Kubernetes;
+
+/// <summary>
+/// A mapping that <see cref="SpecReader"/> has checked by its table: its values, and the places to report rules about several fields at.
+/// Asking for a field that the table lacks throws.
+/// </summary>
+public sealed class SpecSection : Fields
+{
+    private readonly FieldTable _table;
+    private readonly Func<FieldDefinition, SpecNode> _read;
+
+    internal SpecSection(Fields fields, FieldTable table, string type, Func<FieldDefinition, SpecNode> read)
+        : base(fields.Mapping, fields.Path, fields.Findings)
+    {
+        _table = table;
+        _read = read;
+        Type = type;
+    }
+
+    /// <summary>The name of its type in the table.</summary>
+    public string Type { get; }
+
+    /// <summary>The value of a field; it does not exist where the field is absent or has the wrong type.</summary>
+    public SpecNode this[string name] => _read(GetDefinition(name));
+
+    public string GetAdvice(string name) => GetDefinition(name).Advice;
+
+    public int? GetInteger(string name) => checked((int?)this[name].WholeNumber);
+
+    public TimeSpan? GetDuration(string name) => this[name].Text is { } text && Duration.TryParse(text, out var value) ? value : null;
+
+    public Quantity? GetQuantity(string name) => this[name].Text is { } text && Quantity.TryParse(text, out var value) ? value : null;
+
+    /// <summary>Returns the member of an enumeration that a field names as the code spells it; null for any other text.</summary>
+    public T? GetChoice<T>(string name)
+        where T : struct, Enum => this[name].Text is { } text && Enum.GetNames<T>().Contains(text) ? Enum.Parse<T>(text) : null;
+
+    /// <summary>Returns the mapping in a field; null where there is none.</summary>
+    public SpecSection? GetSection(string name) =>
+        this[name] is { IsMapping: true } value ? Create(Mapping[name]!, PathOf(name), GetDefinition(name).Type, value) : null;
+
+    /// <summary>Returns the mappings in a list.</summary>
+    public IEnumerable<SpecSection> GetSections(string name)
+    {
+        var type = ((FieldType.ListOf)GetDefinition(name).Type).Item;
+        foreach (var (index, value) in this[name].Items.Index().Where(entry => entry.Item.IsMapping))
+        {
+            yield return Create(((YamlSequence)Mapping[name]!).Items[index], $"{PathOf(name)}[{index}]", type, value);
+        }
+    }
+
+    /// <summary>Returns a map whose entries the caller checks; null where there is none.</summary>
+    public Fields? GetEntries(string name) => this[name].IsMapping ? new((YamlMapping)Mapping[name]!, PathOf(name), Findings) : null;
+
+    /// <summary>Returns the items of a list that the caller checks, each with its path.</summary>
+    public IEnumerable<(YamlNode Item, string Path)> GetItems(string name) =>
+        this[name].IsList ? ((YamlSequence)Mapping[name]!).Items.Select((item, index) => (item, $"{PathOf(name)}[{index}]")) : [];
+
+    private SpecSection Create(YamlNode mapping, string path, FieldType type, SpecNode value) =>
+        new(new((YamlMapping)mapping, path, Findings), _table, ((FieldType.Structure)type).Name, field => value[field.Name]);
+
+    private FieldDefinition GetDefinition(string name) =>
+        _table.GetFields(Type).FirstOrDefault(field => field.Name == name)
+        ?? throw new InvalidOperationException($"the table of fields has no {name} in {Type}");
+}
