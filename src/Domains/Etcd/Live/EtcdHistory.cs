@@ -13,17 +13,11 @@ internal sealed class EtcdHistory
 {
     private readonly Dictionary<int, EtcdSilence> _silences = [];
     private readonly Dictionary<int, string?> _templates = [];
-    private readonly Dictionary<int, (string PodUid, int Restarts)> _sealedDuring = [];
-    private readonly Dictionary<int, (string PodUid, long Since)> _ending = [];
-    private readonly Dictionary<int, long> _missing = [];
-    private readonly Dictionary<string, (string PodUid, long Since)> _waiting = [];
     private readonly Dictionary<ulong, long> _foreignSilences = [];
     private readonly SemaphoreSlim _turn = new(1, 1);
-    private string? _fingerprint;
     private GoneRecord? _lastRecord;
     private (V1ConfigMap From, EtcdRecord? Record, string? Fault)? _read;
     private (int Failed, long Since) _joins;
-    private long _unchangedSince;
     private (int Index, long Since)? _addition;
 
     /// <summary>Who has written the record, one after the other.</summary>
@@ -31,6 +25,10 @@ internal sealed class EtcdHistory
 
     /// <summary>What could not be done for the cluster lately.</summary>
     public required RememberedRefusals Refusals { get; init; }
+
+    public PodHistory Pods { get; } = new();
+
+    public SettleTimer Settling { get; } = new();
 
     /// <summary>How old the snapshot is that was kept last.</summary>
     public SnapshotAge Kept { get; } = new();
@@ -161,99 +159,15 @@ internal sealed class EtcdHistory
         };
     }
 
-    /// <summary>
-    /// Whether the member's container was started after its boot was found sealed: no clock of a node tells that for certain. The one
-    /// that was there at that look may have been started before, so it does not count.
-    /// </summary>
-    public bool IsStartedSealed(int index, BootLive? boot, PodLive? pod)
-    {
-        if (boot is not { Sealed: true })
-        {
-            _sealedDuring.Remove(index);
-            return false;
-        }
-
-        if (!_sealedDuring.TryGetValue(index, out var then))
-        {
-            _sealedDuring[index] = then = (pod?.Uid ?? "", pod?.Restarts ?? 0);
-        }
-
-        return pod is not null && (pod.Uid != then.PodUid || pod.Restarts > then.Restarts);
-    }
-
-    /// <summary>
-    /// Whether a member's pod ought to have ended long ago. It counts from when it was first seen that it was told to: by whose clock that
-    /// was, and what this machine's says, does not matter.
-    /// </summary>
-    public bool IsStuck(int index, PodLive pod, TimeProvider time)
-    {
-        if (pod.EndsWithin is not { } within)
-        {
-            _ending.Remove(index);
-            return false;
-        }
-
-        var now = time.GetTimestamp();
-        if (!_ending.TryGetValue(index, out var ending) || ending.PodUid != pod.Uid)
-        {
-            _ending[index] = ending = (pod.Uid, now);
-        }
-
-        return time.GetElapsedTime(ending.Since, now) > within;
-    }
-
-    /// <summary>Whether a StatefulSet has had no pod for longer than it takes to make one.</summary>
-    public bool IsPodMissing(MemberLive member, TimeSpan settle, TimeProvider time)
-    {
-        if (member is not { StatefulSet.Terminating: false, Pod: null })
-        {
-            _missing.Remove(member.Index);
-            return false;
-        }
-
-        var now = time.GetTimestamp();
-        if (!_missing.TryGetValue(member.Index, out var since))
-        {
-            _missing[member.Index] = since = now;
-        }
-
-        return time.GetElapsedTime(since, now) >= settle;
-    }
-
-    /// <summary>
-    /// Makes it a fact that Kubernetes has not run such a pod, or has not ended it, for longer than the grace period, as far as was seen.
-    /// </summary>
-    public SnapshotLive? WithPatience(string name, SnapshotLive? pod, TimeSpan grace, TimeProvider time)
-    {
-        if (pod is not ({ Uid: var uid } and ({ WaitingReason: not null } or { Terminating: true })))
-        {
-            _waiting.Remove(name);
-            return pod;
-        }
-
-        var now = time.GetTimestamp();
-        if (!_waiting.TryGetValue(name, out var waiting) || waiting.PodUid != uid)
-        {
-            _waiting[name] = waiting = (uid, now);
-        }
-
-        return pod with
-        {
-            CannotStart = time.GetElapsedTime(waiting.Since, now) >= grace,
-        };
-    }
-
     public void ForgetAllBut(IReadOnlySet<int> indexes)
     {
         Refusals.ForgetAllBut(indexes);
-        int[] known = [.. _silences.Keys, .. _templates.Keys, .. _sealedDuring.Keys, .. _ending.Keys, .. _missing.Keys];
+        Pods.ForgetAllBut(indexes);
+        int[] known = [.. _silences.Keys, .. _templates.Keys];
         foreach (var gone in known.Where(index => !indexes.Contains(index)))
         {
-            _missing.Remove(gone);
             _silences.Remove(gone);
             _templates.Remove(gone);
-            _sealedDuring.Remove(gone);
-            _ending.Remove(gone);
         }
     }
 
@@ -293,43 +207,5 @@ internal sealed class EtcdHistory
         }
 
         return time.GetElapsedTime(addition.Since, now);
-    }
-
-    /// <returns>What is left of the settle time; null where it is over.</returns>
-    public TimeSpan? SettlesIn(EtcdLive live, TimeSpan settle, TimeProvider time)
-    {
-        var now = time.GetTimestamp();
-        var fingerprint = Fingerprint(live);
-        if (fingerprint != _fingerprint)
-        {
-            _fingerprint = fingerprint;
-            _unchangedSince = now;
-        }
-
-        return settle - time.GetElapsedTime(_unchangedSince, now) is { Ticks: > 0 } left ? left : null;
-    }
-
-    /// <summary>Membership, leader and health. Sizes and indexes of the log change all the time and mean nothing here.</summary>
-    private static string Fingerprint(EtcdLive live)
-    {
-        var entries = live.Membership?.Entries.OrderBy(entry => entry.Id).Select(entry => $"{entry.Id:x}{(entry.IsLearner ? "L" : "V")}");
-        var members = live
-            .Members.Select(member => Health($"{member.Index}", member.Endpoint))
-            .Concat(live.ForeignVoters.Select(member => Health($"{member.Id:x}", member.Endpoint)));
-        var others = live.OtherLists.Select(other => $"{other.Index}:{Ids(other.List)}");
-        return $"{live.Membership?.ClusterId:x} {string.Join(',', entries ?? ["unknown"])} | {string.Join(';', members)} | "
-            + $"{string.Join(';', others)}";
-
-        static string Health(string who, EndpointLive endpoint) =>
-            endpoint switch
-            {
-                EndpointLive.Reachable { Status: var status } =>
-                    $"{who}:{status.ClusterId:x}/{status.MemberId:x} {status.LeaderId:x}@{status.RaftTerm} {status.LinearizableRead}",
-                EndpointLive.Closed => $"{who}:{endpoint}",
-                _ => $"{who}:silent",
-            };
-
-        static string Ids(MembershipLive? list) =>
-            list is null ? "unknown" : string.Join(',', list.Entries.Select(entry => entry.Id).Order());
     }
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Cache;
@@ -14,7 +13,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// Looks at a cluster: what Kubernetes has of it, from the watches, and what each member says of itself, each at its own endpoint.
 /// Looks of the same cluster wait for each other.
 /// </summary>
-public sealed class EtcdObserver(
+public sealed partial class EtcdObserver(
     KubernetesView view,
     NodeStates nodes,
     PodRefusals refusals,
@@ -143,8 +142,8 @@ public sealed class EtcdObserver(
             ServesDisruptionBudgets = view.DisruptionBudgets.Served,
             OtherLists = otherLists,
             ListOfOne = listOfOne,
-            Snapshot = history.WithPatience(names.SnapshotPod, objects.Snapshot, grace, time),
-            Restore = history.WithPatience(names.RestorePod, objects.Restore, grace, time),
+            Snapshot = history.Pods.WithPatience(names.SnapshotPod, objects.Snapshot, grace, time),
+            Restore = history.Pods.WithPatience(names.RestorePod, objects.Restore, grace, time),
             IsSnapshotOld = history.Kept.IsOld(record?.Snapshot?.Taken, time),
             IsRestoreOld = history.Restored.IsOld(objects.Restore is { State: SnapshotState.Verified } done ? done.Taken : null, time),
             SnapshotClaim = objects.SnapshotClaim,
@@ -178,35 +177,9 @@ public sealed class EtcdObserver(
             endpoints.Close(names.ClientUrl(index));
         }
 
-        var left = history.SettlesIn(live, options.Settle, time);
+        var left = history.Settling.SettlesIn(live, options.Settle, time);
         var seen = RetainedClaims.SetApart(live) with { Settled = left is null, SettlesIn = left };
-        if (record is null or { HasAuth: true } or { Accepted.Spec.Auth: not null })
-        {
-            var said = history.AuthOf == record?.ClusterId ? history.Auth : null;
-            history.Auth = await questions.GetAuthAsync(seen, said, cancellationToken);
-            history.AuthOf = record?.ClusterId;
-            seen = seen with { Auth = history.Auth };
-        }
-
-        if (seen.Alarms.Any(alarm => alarm.Name == MemberAlarm.Corrupt))
-        {
-            seen = seen with { Hashes = await questions.HashesAsync(seen, cancellationToken) };
-        }
-
-        if (seen.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace))
-        {
-            seen = seen with { HasHistory = await questions.HasHistoryAsync(seen, cancellationToken) };
-            seen = seen.HasHistory ? seen : seen with { MostKeys = await questions.MostKeysAsync(seen, cancellationToken) };
-        }
-
-        return history.AdditionPendingFor(seen, time) is { } pending && pending >= options.Settle
-            ? seen with
-            {
-                MissingConnections = await questions.FindMissingConnectionsAsync(seen, cancellationToken) is { Length: > 0 } pairs
-                    ? new(pairs, RestartIsDue: pending >= options.Reconnect.After(record!.Reconnects + 1))
-                    : null,
-            }
-            : seen;
+        return await AskFurtherAsync(seen, record, questions, history, cancellationToken);
     }
 
     /// <param name="last">What was read at the last look.</param>
@@ -233,42 +206,6 @@ public sealed class EtcdObserver(
 
     /// <summary>The serial number of the certificate that a member showed when it was connected to.</summary>
     private static string? Shown(EndpointLive? answer) => (answer as EndpointLive.Reachable)?.Status.Certificate;
-
-    /// <summary>Adds why Kubernetes creates no pod, if the member should have one.</summary>
-    private async Task<MemberLive> WithRefusalAsync(
-        ClusterKey cluster,
-        MemberLive member,
-        EtcdHistory history,
-        CancellationToken cancellationToken
-    ) =>
-        history.IsPodMissing(member, options.Settle, time) && member.StatefulSet is { } set
-            ? member with
-            {
-                StatefulSet = set with { PodRefusal = await refusals.ReadAsync(cluster.Namespace, set.Uid, cancellationToken) },
-            }
-            : member;
-
-    /// <summary>
-    /// Returns the state of a silent member's node, which shows whether it could still run. Null if it answers or is on no node.
-    /// </summary>
-    private async Task<NodeState?> NodeAsync(PodLive? pod, bool answers, CancellationToken cancellationToken) =>
-        !answers && pod is { Node: { } node } ? await nodes.ReadAsync(node, cancellationToken) : null;
-
-    private MemberLive Evaluate(MemberLive member, EndpointLive? answer, NodeState? node, EtcdHistory history, TimeSpan grace)
-    {
-        var startedSealed = history.IsStartedSealed(member.Index, member.Boot, member.Pod);
-        var pod = member.Pod is { } seen
-            ? seen with
-            {
-                DataLost = seen.DataLost && startedSealed,
-                StuckOn = history.IsStuck(member.Index, seen, time) ? seen.Node : null,
-                NodeNotReadyReason = seen.NodeNotReadyReason ?? node?.NotReadyReason,
-                Outage = node?.Outage,
-            }
-            : null;
-        history.NoteTemplate(member.Index, member.StatefulSet);
-        return member with { Pod = pod, Endpoint = history.Evaluate(member.Index, answer, EtcdRun.FromPod(pod, node?.Since), grace, time) };
-    }
 
     /// <summary>Whether there was a claim of snapshots, and is none.</summary>
     private static bool IsClaimGone(EtcdObjects objects, EtcdHistory history) =>

@@ -9,13 +9,13 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// Compares an etcd cluster's rendering with the objects that the watches have, and desired changes with what etcd says. It makes no call.
+/// Compares an etcd cluster's rendering with the objects that the watches have, and adds what <see cref="EtcdStateDrift"/> and
+/// <see cref="EtcdDesiredChanges"/> find. It makes no call.
 /// </summary>
 internal sealed class EtcdDriftDetection(KubernetesView view)
 {
     private const string Recreated = "recreated; the member's data is kept";
     private const string RecreatedByController = "the StatefulSet's controller recreates it";
-    private const string Members = "etcd/members";
 
     public ImmutableArray<DriftFact> Look(EtcdDesired desired, EtcdLive live)
     {
@@ -30,25 +30,16 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         var hashes = EtcdHashes.Rendered.Remembering();
         return
         [
-            .. DesiredChanges(desired, accepted),
+            .. EtcdDesiredChanges.Find(desired, accepted),
             .. Shared(inForce, live, hashes),
             .. record.Import is { } import && !desired.AsksFor(import) ? [] : NetworkPolicy(inForce),
             .. live
-                .Members.Where(member => !IsMoving(record.Intent, member))
+                .Members.Where(member => !EtcdStateDrift.IsMoving(record.Intent, member))
                 .SelectMany(member => Member(inForce, live, member, names, record, hashes)),
-            .. Membership(inForce, live, names, record),
-            .. Authentication(inForce, live),
+            .. EtcdStateDrift.Membership(inForce, live, names, record),
+            .. EtcdStateDrift.Authentication(inForce, live),
         ];
     }
-
-    /// <summary>
-    /// On its way in or out by a step of ours. One that etcd no longer lists though we did not remove it is still a difference.
-    /// </summary>
-    private static bool IsMoving(EtcdIntent? intent, MemberLive member) =>
-        intent?.Index == member.Index && intent is not (EtcdIntent.Update or EtcdIntent.Remove { Reason: RemovalReason.Departed });
-
-    private static bool IsRestarting(EtcdIntent? intent, MemberLive member) =>
-        intent is EtcdIntent.Update { Index: var index } && index == member.Index;
 
     private IEnumerable<DriftFact> Shared(EtcdDesired inForce, EtcdLive live, EtcdHashes hashes)
     {
@@ -85,7 +76,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         var boot = EtcdRendering.SealedBoot(inForce, member.Index, record.Incarnation);
 
         // Its pod goes and comes back by a step of ours.
-        var isRestarting = IsRestarting(record.Intent, member);
+        var isRestarting = EtcdStateDrift.IsRestarting(record.Intent, member);
         return
         [
             .. ObjectDrift.Look(
@@ -99,7 +90,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
             .. IsUnsealedByUs(boot) ? [] : ObjectDrift.Look(boot, view.ConfigMaps, "recreated, sealed"),
             .. Volume(own, member, names),
             .. member.StatefulSet is null || isRestarting ? [] : PodOf(set, names.Pod(member.Index), member.Pod),
-            .. isRestarting ? [] : Etcd(inForce, member, names, hashes),
+            .. isRestarting ? [] : EtcdStateDrift.Member(inForce, member, names, hashes),
         ];
     }
 
@@ -175,172 +166,4 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
             .ToHashSet(StringComparer.Ordinal);
         return facts.Where(fact => fact.Class != DriftClass.Drift || changed.Contains(fact.Path));
     }
-
-    private static IEnumerable<DriftFact> Etcd(EtcdDesired inForce, MemberLive member, EtcdNames names, EtcdHashes hashes)
-    {
-        var version = inForce.Spec.Version.ToString();
-        if (MemberHealth.Status(member) is { } status && status.Version != version)
-        {
-            // One that runs what it was last given waits for its turn, or for what stops the change.
-            yield return new(
-                Members,
-                $"{names.Member(member.Index)}.version",
-                OutdatedMember.Is(inForce, member, hashes) ? DriftClass.Intent : DriftClass.Domain,
-                version,
-                status.Version,
-                null,
-                false,
-                "the members are restarted with it, one after the other"
-            );
-        }
-
-        if (MemberHealth.IsWiped(member))
-        {
-            yield return new(
-                Members,
-                $"{names.Member(member.Index)}.data",
-                DriftClass.Domain,
-                "present",
-                "gone",
-                null,
-                false,
-                "the member is replaced"
-            );
-        }
-    }
-
-    private static IEnumerable<DriftFact> Membership(EtcdDesired inForce, EtcdLive live, EtcdNames names, EtcdRecord record)
-    {
-        if (live.Membership is not { } membership)
-        {
-            yield break;
-        }
-
-        foreach (var unknown in live.UnknownEntries)
-        {
-            yield return new(
-                Members,
-                $"{unknown.Id:x}",
-                DriftClass.Domain,
-                null,
-                $"{(unknown.IsLearner ? "learner" : "voter")} at {unknown.PeerUrl}",
-                null,
-                false,
-                unknown.Started ? "nothing: it runs, and removing it is for a person to decide" : "removed, as it has never started"
-            );
-        }
-
-        foreach (
-            var member in live.Members.Where(member =>
-                !IsMoving(record.Intent, member) && !IsRestarting(record.Intent, member) && MemberHealth.IsUnlisted(member)
-            )
-        )
-        {
-            yield return new(
-                Members,
-                names.Member(member.Index),
-                DriftClass.Domain,
-                "listed",
-                null,
-                null,
-                false,
-                "once a quorum of the members known here confirms it, what is left of it is removed, and a new member joins under a "
-                    + "new index"
-            );
-        }
-
-        var voters =
-            membership.Entries.Count(entry => !entry.IsLearner)
-            - live.UnknownEntries.Count(entry => !entry.IsLearner)
-            - live.ForeignVoters.Length;
-        if (voters != inForce.Spec.Size && record.Intent is null or EtcdIntent.Add or EtcdIntent.Remove)
-        {
-            yield return new(
-                Members,
-                "voters",
-                DriftClass.Intent,
-                $"{inForce.Spec.Size}",
-                $"{voters}",
-                null,
-                false,
-                "members are added or removed one at a time"
-            );
-        }
-    }
-
-    /// <summary>Users and roles of etcd, once it goes by them.</summary>
-    private static IEnumerable<DriftFact> Authentication(EtcdDesired inForce, EtcdLive live)
-    {
-        if (inForce.Spec.Auth is not { } wanted || live is not { Auth: { } auth, Record.HasAuth: true })
-        {
-            return [];
-        }
-
-        return
-        [
-            .. auth.IsOn ? [] : new[] { Fact("", "on", "off", "switched on again") },
-            .. Differences("user", wanted.Users, auth.Granted.Users, user => user.Name, user => string.Join(", ", user.Roles)),
-            .. Differences(
-                "role",
-                wanted.Roles,
-                auth.Granted.Roles,
-                role => role.Name,
-                role => string.Join(", ", role.Permissions.Select(permission => $"{permission.Type} {permission.Keys.Display}"))
-            ),
-        ];
-
-        static IEnumerable<DriftFact> Differences<T>(
-            string kind,
-            ImmutableArray<T> git,
-            ImmutableArray<T> etcd,
-            Func<T, string> name,
-            Func<T, string> rights
-        ) =>
-            git.Concat(etcd)
-                .Select(name)
-                .Distinct()
-                .Select(one => (Name: one, Git: git.FirstOrDefault(x => name(x) == one), Etcd: etcd.FirstOrDefault(x => name(x) == one)))
-                .Where(pair => !Equals(pair.Git, pair.Etcd))
-                .Select(pair =>
-                    Fact(
-                        $"{kind} {pair.Name}",
-                        pair.Git is { } asked ? rights(asked) : null,
-                        pair.Etcd is { } there ? rights(there) : null,
-                        pair.Git is null ? "deleted" : "given what git says"
-                    )
-                );
-
-        static DriftFact Fact(string path, string? git, string? etcd, string action) =>
-            new("etcd/authentication", path, DriftClass.Domain, git, etcd, null, Reverts: false, action);
-    }
-
-    /// <summary>What git has said since what is in force was accepted.</summary>
-    private static IEnumerable<DriftFact> DesiredChanges(EtcdDesired desired, AcceptedSpec accepted)
-    {
-        var was = accepted.Spec;
-        var spec = desired.Spec;
-        return
-        [
-            .. DesiredChange("spec.size", $"{was.Size}", $"{spec.Size}"),
-            .. DesiredChange("spec.version", $"{was.Version}", $"{spec.Version}"),
-            .. DesiredChange("spec.image.repository", was.ImageRepository, spec.ImageRepository),
-            .. DesiredChange("spec.storage", Storage(was.Storage), Storage(spec.Storage)),
-        ];
-
-        IEnumerable<DriftFact> DesiredChange(string path, string old, string @new)
-        {
-            if (old == @new)
-            {
-                return [];
-            }
-
-            return
-            [
-                new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, @new, old, null, false, "carried out as the plan says"),
-            ];
-        }
-    }
-
-    private static string Storage(EtcdStorage storage) =>
-        storage is EtcdStorage.Persistent persistent ? $"{persistent.Size} {persistent.StorageClassName}".TrimEnd() : "ephemeral";
 }

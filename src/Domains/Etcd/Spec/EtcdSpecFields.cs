@@ -6,7 +6,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>A spec in the fields of its document, so that what is in force can be shown in the same words.</summary>
-public static class EtcdSpecFields
+public static partial class EtcdSpecFields
 {
     /// <summary>A spec never changes, and is written at each look at its cluster and each step of a plan.</summary>
     private static readonly ConditionalWeakTable<EtcdSpec, string> Known = [];
@@ -59,58 +59,10 @@ public static class EtcdSpecFields
 
         if (spec.Auth is { } auth)
         {
-            node["auth"] = new JsonObject
-            {
-                ["users"] = new JsonArray([.. auth.Users.Select(User)]),
-                ["roles"] = new JsonArray([.. auth.Roles.Select(Role)]),
-            };
+            node["auth"] = Auth(auth);
         }
 
-        if (spec.Backup is { } backup)
-        {
-            node["backup"] = Schedule(backup.Schedule);
-            node["backup"]!["keep"] = backup.Keep;
-            if (backup.Store is { } store)
-            {
-                node["backup"]!["s3"] = Store(store);
-            }
-
-            if (backup.Retain is { } retain)
-            {
-                node["backup"]!["retain"] = new JsonObject
-                {
-                    ["daily"] = retain.Daily,
-                    ["weekly"] = retain.Weekly,
-                    ["monthly"] = retain.Monthly,
-                };
-            }
-        }
-
-        if (spec.Maintenance is { } maintenance)
-        {
-            node["maintenance"] = Schedule(maintenance);
-        }
-
-        if (spec.Restore is { } restore)
-        {
-            node["restore"] = restore.Etcd is { } other ? Other(other) : new JsonObject { ["file"] = restore.File };
-
-            if (restore.Claim is { } claim)
-            {
-                node["restore"]!["claim"] = claim;
-            }
-
-            if (restore.Store is { } store)
-            {
-                node["restore"]!["s3"] = Store(store);
-            }
-        }
-
-        if (spec.ImportFrom is { } import)
-        {
-            node["importFrom"] = Other(import);
-        }
-
+        AddSnapshotFields(node, spec);
         if (spec.Grace is { } grace)
         {
             node["grace"] = Duration.Write(grace);
@@ -160,114 +112,6 @@ public static class EtcdSpecFields
             {
                 node[name] = value;
             }
-        }
-
-        return node;
-    }
-
-    private static JsonObject Schedule(EtcdSchedule schedule)
-    {
-        var node = new JsonObject { ["schedule"] = schedule.Cron };
-        if (schedule.TimeZone is { } zone)
-        {
-            node["timeZone"] = zone;
-        }
-
-        return node;
-    }
-
-    private static JsonObject Store(EtcdObjectStore store)
-    {
-        var node = new JsonObject { ["bucket"] = store.Bucket };
-        foreach (
-            var (name, value) in new[]
-            {
-                ("prefix", store.Prefix.Length == 0 ? null : store.Prefix),
-                ("region", store.Region),
-                ("endpoint", store.Endpoint),
-                ("credentialsSecret", store.Secret),
-                ("caBundle", store.Authorities),
-            }
-        )
-        {
-            if (value is not null)
-            {
-                node[name] = value;
-            }
-        }
-
-        return node;
-    }
-
-    private static JsonObject Tls(EtcdTls tls)
-    {
-        var node = new JsonObject
-        {
-            ["peer"] = new JsonObject { ["mode"] = tls.Peers.ToString() },
-            ["client"] = new JsonObject { ["mode"] = tls.Clients.ToString() },
-            ["clusterDomain"] = tls.ClusterDomain,
-        };
-        if (tls.Issuer is { } issuer)
-        {
-            node["issuer"] = new JsonObject { ["secret"] = issuer };
-        }
-
-        if (tls.Certificates is null)
-        {
-            node["duration"] = Duration.Write(tls.Duration);
-        }
-        else
-        {
-            node["certificates"] = new JsonObject
-            {
-                ["memberSecret"] = tls.Certificates.MemberSecret,
-                ["clientSecret"] = tls.Certificates.ClientSecret,
-            };
-        }
-
-        if (tls.Rotate is { } rotate)
-        {
-            node["rotate"] = rotate;
-        }
-
-        if (tls.Overlap is { } overlap)
-        {
-            node["overlap"] = Duration.Write(overlap);
-        }
-
-        if (tls.SubjectAltNames is { } names)
-        {
-            node["subjectAltNames"] = new JsonArray([.. names.Split(',').Select(name => (JsonNode)name)]);
-        }
-
-        return node;
-    }
-
-    private static JsonObject Other(OtherEtcd etcd) =>
-        etcd.Secret is { } secret
-            ? new() { ["endpoint"] = etcd.Endpoint, ["clientSecret"] = secret }
-            : new() { ["endpoint"] = etcd.Endpoint };
-
-    private static JsonObject User(EtcdUser user) =>
-        new() { ["name"] = user.Name, ["roles"] = new JsonArray([.. user.Roles.Select(role => (JsonNode)role)]) };
-
-    private static JsonObject Role(EtcdRole role) =>
-        new() { ["name"] = role.Name, ["permissions"] = new JsonArray([.. role.Permissions.Select(Permission)]) };
-
-    private static JsonObject Permission(EtcdPermission permission)
-    {
-        var keys = permission.Keys;
-        var node = new JsonObject { ["type"] = permission.Type.ToString() };
-        if (keys.Prefix is { } prefix)
-        {
-            node["prefix"] = prefix;
-            return node;
-        }
-
-        node["key"] = KeyRange.Text(keys.Key);
-        if (keys.End.Length > 0)
-        {
-            node["rangeEnd"] = KeyRange.Text(keys.End);
         }
 
         return node;

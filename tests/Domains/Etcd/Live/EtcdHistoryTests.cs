@@ -45,13 +45,13 @@ public sealed class EtcdHistoryTests
         {
             EndsWithin = TimeSpan.FromSeconds(90),
         };
-        Assert.False(_history.IsStuck(0, pod, _time));
+        Assert.False(_history.Pods.IsStuck(0, pod, _time));
         _time.Advance(TimeSpan.FromSeconds(90));
-        Assert.False(_history.IsStuck(0, pod, _time));
+        Assert.False(_history.Pods.IsStuck(0, pod, _time));
         _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.True(_history.IsStuck(0, pod, _time));
-        Assert.False(_history.IsStuck(0, pod with { Uid = "new" }, _time));
-        Assert.False(_history.IsStuck(0, pod with { Uid = "new", EndsWithin = null }, _time));
+        Assert.True(_history.Pods.IsStuck(0, pod, _time));
+        Assert.False(_history.Pods.IsStuck(0, pod with { Uid = "new" }, _time));
+        Assert.False(_history.Pods.IsStuck(0, pod with { Uid = "new", EndsWithin = null }, _time));
     }
 
     /// <summary>The way to a member is broken for an hour; then it is restarted, and has the whole time to come back.</summary>
@@ -141,18 +141,18 @@ public sealed class EtcdHistoryTests
     public void Only_a_container_that_was_started_after_its_boot_was_found_sealed_counts_as_started_so()
     {
         var pod = new PodLive("u", PodPhase.Running, false, 4, false, false, true);
-        Assert.False(_history.IsStartedSealed(0, new(false, "…"), pod));
-        Assert.False(_history.IsStartedSealed(0, new(true, "…"), pod));
-        Assert.False(_history.IsStartedSealed(0, new(true, "…"), pod));
-        Assert.True(_history.IsStartedSealed(0, new(true, "…"), pod with { Restarts = 5 }));
-        Assert.True(_history.IsStartedSealed(0, new(true, "…"), pod with { Uid = "v", Restarts = 0 }));
-        Assert.False(_history.IsStartedSealed(0, new(true, "…"), null));
+        Assert.False(_history.Pods.IsStartedSealed(0, new(false, "…"), pod));
+        Assert.False(_history.Pods.IsStartedSealed(0, new(true, "…"), pod));
+        Assert.False(_history.Pods.IsStartedSealed(0, new(true, "…"), pod));
+        Assert.True(_history.Pods.IsStartedSealed(0, new(true, "…"), pod with { Restarts = 5 }));
+        Assert.True(_history.Pods.IsStartedSealed(0, new(true, "…"), pod with { Uid = "v", Restarts = 0 }));
+        Assert.False(_history.Pods.IsStartedSealed(0, new(true, "…"), null));
 
-        Assert.False(_history.IsStartedSealed(1, new(true, "…"), null));
-        Assert.True(_history.IsStartedSealed(1, new(true, "…"), pod));
+        Assert.False(_history.Pods.IsStartedSealed(1, new(true, "…"), null));
+        Assert.True(_history.Pods.IsStartedSealed(1, new(true, "…"), pod));
 
         // An operator that has just started does not know what was there before.
-        Assert.False(New().IsStartedSealed(0, new(true, "…"), pod with { Restarts = 5 }));
+        Assert.False(New().Pods.IsStartedSealed(0, new(true, "…"), pod with { Restarts = 5 }));
     }
 
     [Fact]
@@ -259,7 +259,7 @@ public sealed class EtcdHistoryTests
         _history.Evaluate(0, status is null ? null : new EndpointLive.Reachable(status), run, Grace, _time);
 
     private bool Settled(EndpointStatus status, MembershipLive? membership = null) =>
-        _history.SettlesIn(
+        _history.Settling.SettlesIn(
             new EtcdLive
             {
                 Cluster = new ClusterKey("etcd", "default", "orders"),

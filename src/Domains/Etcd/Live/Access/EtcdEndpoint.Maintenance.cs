@@ -1,6 +1,5 @@
 using Etcdserverpb;
 using GitOpsOperator.Domains.Etcd.Spec;
-using Google.Protobuf;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
@@ -24,21 +23,7 @@ public sealed partial class EtcdEndpoint
         var newest = (await StatusAsync(cancellationToken)).Revision;
         try
         {
-            await CallAsync(
-                "Range",
-                token =>
-                    new KV.KVClient(_channel).RangeAsync(
-                        new()
-                        {
-                            Key = ByteString.CopyFromUtf8("health"),
-                            CountOnly = true,
-                            Serializable = true,
-                            Revision = newest - 1,
-                        },
-                        Options(token)
-                    ),
-                cancellationToken
-            );
+            await ReadHealthKeyAsync(serializable: true, newest - 1, cancellationToken);
             return newest > 1;
         }
         catch (EtcdCallException e) when (e.Failure == EtcdFailure.Compacted)

@@ -90,20 +90,21 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
 
     /// <inheritdoc/>
     public Task ReadLinearizablyAsync(CancellationToken cancellationToken) =>
-        CallAsync(
-            "Range",
-            token =>
-                new KV.KVClient(_channel).RangeAsync(
-                    new()
-                    {
-                        Key = ByteString.CopyFromUtf8("health"),
-                        CountOnly = true,
-                        Serializable = false,
-                    },
-                    Options(token)
-                ),
-            cancellationToken
-        );
+        ReadHealthKeyAsync(serializable: false, revision: 0, cancellationToken);
+
+    /// <summary>Counts the key that etcd's own health check reads; only whether the call succeeds matters.</summary>
+    /// <param name="revision">0 for the newest.</param>
+    private async Task ReadHealthKeyAsync(bool serializable, long revision, CancellationToken cancellationToken)
+    {
+        var request = new RangeRequest
+        {
+            Key = ByteString.CopyFromUtf8("health"),
+            CountOnly = true,
+            Serializable = serializable,
+            Revision = revision,
+        };
+        await CallAsync("Range", token => new KV.KVClient(_channel).RangeAsync(request, Options(token)), cancellationToken);
+    }
 
     /// <summary>How many keys there are, read through quorum.</summary>
     public async Task<long> CountKeysAsync(CancellationToken cancellationToken)

@@ -1,0 +1,46 @@
+namespace GitOpsOperator.Domains.Etcd.Live;
+
+/// <summary>Measures how long a cluster's membership, leader and health have not changed.</summary>
+internal sealed class SettleTimer
+{
+    private string? _fingerprint;
+    private long _unchangedSince;
+
+    /// <returns>What is left of the settle time; null where it is over.</returns>
+    public TimeSpan? SettlesIn(EtcdLive live, TimeSpan settle, TimeProvider time)
+    {
+        var now = time.GetTimestamp();
+        var fingerprint = Fingerprint(live);
+        if (fingerprint != _fingerprint)
+        {
+            _fingerprint = fingerprint;
+            _unchangedSince = now;
+        }
+
+        return settle - time.GetElapsedTime(_unchangedSince, now) is { Ticks: > 0 } left ? left : null;
+    }
+
+    /// <summary>Membership, leader and health. Sizes and indexes of the log change all the time and mean nothing here.</summary>
+    private static string Fingerprint(EtcdLive live)
+    {
+        var entries = live.Membership?.Entries.OrderBy(entry => entry.Id).Select(entry => $"{entry.Id:x}{(entry.IsLearner ? "L" : "V")}");
+        var members = live
+            .Members.Select(member => Health($"{member.Index}", member.Endpoint))
+            .Concat(live.ForeignVoters.Select(member => Health($"{member.Id:x}", member.Endpoint)));
+        var others = live.OtherLists.Select(other => $"{other.Index}:{Ids(other.List)}");
+        return $"{live.Membership?.ClusterId:x} {string.Join(',', entries ?? ["unknown"])} | {string.Join(';', members)} | "
+            + $"{string.Join(';', others)}";
+
+        static string Health(string who, EndpointLive endpoint) =>
+            endpoint switch
+            {
+                EndpointLive.Reachable { Status: var status } =>
+                    $"{who}:{status.ClusterId:x}/{status.MemberId:x} {status.LeaderId:x}@{status.RaftTerm} {status.LinearizableRead}",
+                EndpointLive.Closed => $"{who}:{endpoint}",
+                _ => $"{who}:silent",
+            };
+
+        static string Ids(MembershipLive? list) =>
+            list is null ? "unknown" : string.Join(',', list.Entries.Select(entry => entry.Id).Order());
+    }
+}

@@ -1,0 +1,39 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Drift.Comparison;
+
+namespace GitOpsOperator.Domains.Etcd.Rendering;
+
+/// <summary>Compares the newest document with the one that is in force.</summary>
+internal static class EtcdDesiredChanges
+{
+    /// <summary>What git has said since what is in force was accepted.</summary>
+    public static IEnumerable<DriftFact> Find(EtcdDesired desired, AcceptedSpec accepted)
+    {
+        var was = accepted.Spec;
+        var spec = desired.Spec;
+        return
+        [
+            .. DesiredChange("spec.size", $"{was.Size}", $"{spec.Size}"),
+            .. DesiredChange("spec.version", $"{was.Version}", $"{spec.Version}"),
+            .. DesiredChange("spec.image.repository", was.ImageRepository, spec.ImageRepository),
+            .. DesiredChange("spec.storage", Storage(was.Storage), Storage(spec.Storage)),
+        ];
+
+        IEnumerable<DriftFact> DesiredChange(string path, string old, string @new)
+        {
+            if (old == @new)
+            {
+                return [];
+            }
+
+            return
+            [
+                new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, @new, old, null, false, "carried out as the plan says"),
+            ];
+        }
+    }
+
+    private static string Storage(EtcdStorage storage) =>
+        storage is EtcdStorage.Persistent persistent ? $"{persistent.Size} {persistent.StorageClassName}".TrimEnd() : "ephemeral";
+}

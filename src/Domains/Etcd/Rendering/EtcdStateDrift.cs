@@ -1,0 +1,158 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Drift.Comparison;
+
+namespace GitOpsOperator.Domains.Etcd.Rendering;
+
+/// <summary>Compares what is in force with what etcd itself says: versions, data, membership, users and roles.</summary>
+internal static class EtcdStateDrift
+{
+    private const string Members = "etcd/members";
+
+    public static IEnumerable<DriftFact> Member(EtcdDesired inForce, MemberLive member, EtcdNames names, EtcdHashes hashes)
+    {
+        var version = inForce.Spec.Version.ToString();
+        if (MemberHealth.Status(member) is { } status && status.Version != version)
+        {
+            // One that runs what it was last given waits for its turn, or for what stops the change.
+            yield return new(
+                Members,
+                $"{names.Member(member.Index)}.version",
+                OutdatedMember.Is(inForce, member, hashes) ? DriftClass.Intent : DriftClass.Domain,
+                version,
+                status.Version,
+                null,
+                false,
+                "the members are restarted with it, one after the other"
+            );
+        }
+
+        if (MemberHealth.IsWiped(member))
+        {
+            yield return new(
+                Members,
+                $"{names.Member(member.Index)}.data",
+                DriftClass.Domain,
+                "present",
+                "gone",
+                null,
+                false,
+                "the member is replaced"
+            );
+        }
+    }
+
+    public static IEnumerable<DriftFact> Membership(EtcdDesired inForce, EtcdLive live, EtcdNames names, EtcdRecord record)
+    {
+        if (live.Membership is not { } membership)
+        {
+            yield break;
+        }
+
+        foreach (var unknown in live.UnknownEntries)
+        {
+            yield return new(
+                Members,
+                $"{unknown.Id:x}",
+                DriftClass.Domain,
+                null,
+                $"{(unknown.IsLearner ? "learner" : "voter")} at {unknown.PeerUrl}",
+                null,
+                false,
+                unknown.Started ? "nothing: it runs, and removing it is for a person to decide" : "removed, as it has never started"
+            );
+        }
+
+        foreach (
+            var member in live.Members.Where(member =>
+                !IsMoving(record.Intent, member) && !IsRestarting(record.Intent, member) && MemberHealth.IsUnlisted(member)
+            )
+        )
+        {
+            yield return new(
+                Members,
+                names.Member(member.Index),
+                DriftClass.Domain,
+                "listed",
+                null,
+                null,
+                false,
+                "once a quorum of the members known here confirms it, what is left of it is removed, and a new member joins under a "
+                    + "new index"
+            );
+        }
+
+        var voters =
+            membership.Entries.Count(entry => !entry.IsLearner)
+            - live.UnknownEntries.Count(entry => !entry.IsLearner)
+            - live.ForeignVoters.Length;
+        if (voters != inForce.Spec.Size && record.Intent is null or EtcdIntent.Add or EtcdIntent.Remove)
+        {
+            yield return new(
+                Members,
+                "voters",
+                DriftClass.Intent,
+                $"{inForce.Spec.Size}",
+                $"{voters}",
+                null,
+                false,
+                "members are added or removed one at a time"
+            );
+        }
+    }
+
+    /// <summary>Users and roles of etcd, once it goes by them.</summary>
+    public static IEnumerable<DriftFact> Authentication(EtcdDesired inForce, EtcdLive live)
+    {
+        if (inForce.Spec.Auth is not { } wanted || live is not { Auth: { } auth, Record.HasAuth: true })
+        {
+            return [];
+        }
+
+        return
+        [
+            .. auth.IsOn ? [] : new[] { Fact("", "on", "off", "switched on again") },
+            .. Differences("user", wanted.Users, auth.Granted.Users, user => user.Name, user => string.Join(", ", user.Roles)),
+            .. Differences(
+                "role",
+                wanted.Roles,
+                auth.Granted.Roles,
+                role => role.Name,
+                role => string.Join(", ", role.Permissions.Select(permission => $"{permission.Type} {permission.Keys.Display}"))
+            ),
+        ];
+
+        static IEnumerable<DriftFact> Differences<T>(
+            string kind,
+            ImmutableArray<T> git,
+            ImmutableArray<T> etcd,
+            Func<T, string> name,
+            Func<T, string> rights
+        ) =>
+            git.Concat(etcd)
+                .Select(name)
+                .Distinct()
+                .Select(one => (Name: one, Git: git.FirstOrDefault(x => name(x) == one), Etcd: etcd.FirstOrDefault(x => name(x) == one)))
+                .Where(pair => !Equals(pair.Git, pair.Etcd))
+                .Select(pair =>
+                    Fact(
+                        $"{kind} {pair.Name}",
+                        pair.Git is { } asked ? rights(asked) : null,
+                        pair.Etcd is { } there ? rights(there) : null,
+                        pair.Git is null ? "deleted" : "given what git says"
+                    )
+                );
+
+        static DriftFact Fact(string path, string? git, string? etcd, string action) =>
+            new("etcd/authentication", path, DriftClass.Domain, git, etcd, null, Reverts: false, action);
+    }
+
+    /// <summary>
+    /// On its way in or out by a step of ours. One that etcd no longer lists though we did not remove it is still a difference.
+    /// </summary>
+    public static bool IsMoving(EtcdIntent? intent, MemberLive member) =>
+        intent?.Index == member.Index && intent is not (EtcdIntent.Update or EtcdIntent.Remove { Reason: RemovalReason.Departed });
+
+    public static bool IsRestarting(EtcdIntent? intent, MemberLive member) =>
+        intent is EtcdIntent.Update { Index: var index } && index == member.Index;
+}

@@ -1,0 +1,91 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Planning;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Domains.Etcd.Reporting;
+
+/// <summary>The conditions about the snapshots and backups of an etcd cluster.</summary>
+internal static class SnapshotConditions
+{
+    public static ImmutableArray<Condition> Snapshot(EtcdLive live)
+    {
+        if (live.Record is not { Snapshot: { } kept })
+        {
+            return [];
+        }
+
+        return
+        [
+            new(
+                "SnapshotKept",
+                true,
+                "Verified",
+                $"{Described(kept)} is on claim {new EtcdNames(live.Cluster).SnapshotClaim}"
+                    + (live.Record.Earlier is { } earlier ? $", after {string.Join(", ", earlier.Files.Select(Described))}" : "")
+                    + (kept.Served is { } served ? $". {Said(served)}" : "")
+            ),
+        ];
+    }
+
+    private static string Said(ServedSnapshot served) =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"Restored on trial, it was served by {(served.Content is { By: var by } ? $"etcd {by}" : "an etcd")} after {served.Seconds} s"
+        )
+        + (
+            served.Content is { } content
+                ? string.Create(
+                    CultureInfo.InvariantCulture,
+                    $": {content.Keys} {(content.Keys == 1 ? "key" : "keys")} at revision {content.Revision}"
+                )
+                : ""
+        );
+
+    private static string Described(KeptSnapshot kept)
+    {
+        string[] details =
+        [
+            .. new[]
+            {
+                kept.Object is { } name ? $"object {name}" : kept.For,
+                kept.Taken is { } taken ? RestoreRequest.Shown(taken) : null,
+            }.OfType<string>(),
+        ];
+        return $"{kept.File} of etcd {kept.Of}{(details.Length > 0 ? $" ({string.Join(", ", details)})" : "")}";
+    }
+
+    public static ImmutableArray<Condition> Backup(EtcdPlanningContext context)
+    {
+        if (
+            context.Live.Record is not { Scheduled: var last, Incarnation: var incarnation }
+            || context.Accepted.Spec.Backup is not { } backup
+        )
+        {
+            return [];
+        }
+
+        var kept = last?.Kept is { } time ? $"The newest backup is of {RestoreRequest.Shown(time)}" : "There is no backup yet";
+        var next = last is null ? null : backup.Next(last.Tried, incarnation);
+        return
+        [
+            last switch
+            {
+                null => new("BackedUp", null, "NotYet", "The first backup is taken once a member is healthy"),
+                { Fault: { } fault } => new(
+                    "BackedUp",
+                    false,
+                    "Failed",
+                    $"{kept}. That of {RestoreRequest.Shown(last.Tried)} failed: {fault}{KeptSnapshots.AnotherClaim(context)}"
+                ),
+                _ => new(
+                    "BackedUp",
+                    true,
+                    "Verified",
+                    $"{kept}, the next is taken at {(next is { } due ? RestoreRequest.Shown(due) : "no time")}"
+                ),
+            },
+        ];
+    }
+}

@@ -1,0 +1,80 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Domains.Etcd.Spec;
+
+// Writes spec.tls and spec.auth.
+public static partial class EtcdSpecFields
+{
+    private static JsonObject Tls(EtcdTls tls)
+    {
+        var node = new JsonObject
+        {
+            ["peer"] = new JsonObject { ["mode"] = tls.Peers.ToString() },
+            ["client"] = new JsonObject { ["mode"] = tls.Clients.ToString() },
+            ["clusterDomain"] = tls.ClusterDomain,
+        };
+        if (tls.Issuer is { } issuer)
+        {
+            node["issuer"] = new JsonObject { ["secret"] = issuer };
+        }
+
+        if (tls.Certificates is null)
+        {
+            node["duration"] = Duration.Write(tls.Duration);
+        }
+        else
+        {
+            node["certificates"] = new JsonObject
+            {
+                ["memberSecret"] = tls.Certificates.MemberSecret,
+                ["clientSecret"] = tls.Certificates.ClientSecret,
+            };
+        }
+
+        if (tls.Rotate is { } rotate)
+        {
+            node["rotate"] = rotate;
+        }
+
+        if (tls.Overlap is { } overlap)
+        {
+            node["overlap"] = Duration.Write(overlap);
+        }
+
+        if (tls.SubjectAltNames is { } names)
+        {
+            node["subjectAltNames"] = new JsonArray([.. names.Split(',').Select(name => (JsonNode)name)]);
+        }
+
+        return node;
+    }
+
+    private static JsonObject Auth(EtcdAuth auth) =>
+        new() { ["users"] = new JsonArray([.. auth.Users.Select(User)]), ["roles"] = new JsonArray([.. auth.Roles.Select(Role)]) };
+
+    private static JsonObject User(EtcdUser user) =>
+        new() { ["name"] = user.Name, ["roles"] = new JsonArray([.. user.Roles.Select(role => (JsonNode)role)]) };
+
+    private static JsonObject Role(EtcdRole role) =>
+        new() { ["name"] = role.Name, ["permissions"] = new JsonArray([.. role.Permissions.Select(Permission)]) };
+
+    private static JsonObject Permission(EtcdPermission permission)
+    {
+        var keys = permission.Keys;
+        var node = new JsonObject { ["type"] = permission.Type.ToString() };
+        if (keys.Prefix is { } prefix)
+        {
+            node["prefix"] = prefix;
+            return node;
+        }
+
+        node["key"] = KeyRange.Text(keys.Key);
+        if (keys.End.Length > 0)
+        {
+            node["rangeEnd"] = KeyRange.Text(keys.End);
+        }
+
+        return node;
+    }
+}

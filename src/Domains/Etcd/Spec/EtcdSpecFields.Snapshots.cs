@@ -1,0 +1,94 @@
+using System.Text.Json.Nodes;
+
+namespace GitOpsOperator.Domains.Etcd.Spec;
+
+public static partial class EtcdSpecFields
+{
+    /// <summary>Adds <c>backup</c>, <c>maintenance</c>, <c>restore</c> and <c>importFrom</c>.</summary>
+    private static void AddSnapshotFields(JsonObject node, EtcdSpec spec)
+    {
+        if (spec.Backup is { } backup)
+        {
+            node["backup"] = Schedule(backup.Schedule);
+            node["backup"]!["keep"] = backup.Keep;
+            if (backup.Store is { } store)
+            {
+                node["backup"]!["s3"] = Store(store);
+            }
+
+            if (backup.Retain is { } retain)
+            {
+                node["backup"]!["retain"] = new JsonObject
+                {
+                    ["daily"] = retain.Daily,
+                    ["weekly"] = retain.Weekly,
+                    ["monthly"] = retain.Monthly,
+                };
+            }
+        }
+
+        if (spec.Maintenance is { } maintenance)
+        {
+            node["maintenance"] = Schedule(maintenance);
+        }
+
+        if (spec.Restore is { } restore)
+        {
+            node["restore"] = restore.Etcd is { } other ? Other(other) : new JsonObject { ["file"] = restore.File };
+
+            if (restore.Claim is { } claim)
+            {
+                node["restore"]!["claim"] = claim;
+            }
+
+            if (restore.Store is { } store)
+            {
+                node["restore"]!["s3"] = Store(store);
+            }
+        }
+
+        if (spec.ImportFrom is { } import)
+        {
+            node["importFrom"] = Other(import);
+        }
+    }
+
+    private static JsonObject Schedule(EtcdSchedule schedule)
+    {
+        var node = new JsonObject { ["schedule"] = schedule.Cron };
+        if (schedule.TimeZone is { } zone)
+        {
+            node["timeZone"] = zone;
+        }
+
+        return node;
+    }
+
+    private static JsonObject Store(EtcdObjectStore store)
+    {
+        var node = new JsonObject { ["bucket"] = store.Bucket };
+        foreach (
+            var (name, value) in new[]
+            {
+                ("prefix", store.Prefix.Length == 0 ? null : store.Prefix),
+                ("region", store.Region),
+                ("endpoint", store.Endpoint),
+                ("credentialsSecret", store.Secret),
+                ("caBundle", store.Authorities),
+            }
+        )
+        {
+            if (value is not null)
+            {
+                node[name] = value;
+            }
+        }
+
+        return node;
+    }
+
+    private static JsonObject Other(OtherEtcd etcd) =>
+        etcd.Secret is { } secret
+            ? new() { ["endpoint"] = etcd.Endpoint, ["clientSecret"] = secret }
+            : new() { ["endpoint"] = etcd.Endpoint };
+}
