@@ -1,0 +1,126 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Specs;
+using Microsoft.Extensions.Logging;
+
+namespace GitOpsOperator.Reconcile.Modules;
+
+/// <summary>Turns the passes of one cluster into its status, log lines and Events.</summary>
+internal sealed class PassReporter<TDesired, TLive, TStep>(
+    ClusterDomain<TDesired, TLive, TStep> domain,
+    ClusterKey cluster,
+    ClusterStatus status,
+    DriftLedger drifts,
+    ILogger logger
+)
+    where TDesired : class, IDesired
+    where TLive : class
+    where TStep : class, IStep<TLive>
+{
+    private readonly DecisionReporter<TStep> _decisions = new(cluster, status.Add, logger);
+
+    /// <summary>Logs what the pass has decided, notes it in the history, and returns the report to publish.</summary>
+    public ClusterReport Report(Pass<TDesired, TLive, TStep> pass)
+    {
+        _decisions.Report(pass.Decision, step => step.Describe(pass.Live), pass.NotYet, pass.Target.Desired.Commit);
+        var report = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.NotYet) with { Drifts = DriftsOf(pass) };
+        if (pass.Postponed is { } step)
+        {
+            report = report with { Remaining = Remaining(pass, step) };
+        }
+
+        NoteStep(pass, report);
+        status.NoteRefusal(pass.Target.Newer);
+        if (pass.Target.Newer is { } newer)
+        {
+            report = report.NotNewest(newer);
+        }
+
+        return report;
+    }
+
+    public void ReportFailure(Exception error, string commit, PassSchedule schedule)
+    {
+        LogFailure(error, schedule);
+        ReconcileMetrics.Passed(cluster.Domain, "failed");
+        try
+        {
+            _decisions.ReportFailure(error, commit);
+            status.PublishFailure(error, commit);
+        }
+        catch (Exception unreported)
+        {
+            // Nothing would continue the loop after an exception from here.
+            logger.LogError(unreported, "{Cluster}: the status cannot say that the pass has failed", cluster);
+        }
+    }
+
+    /// <summary>Returns what is left to be done once the postponed step may run.</summary>
+    private ImmutableArray<string> Remaining(Pass<TDesired, TLive, TStep> pass, TStep postponed) =>
+        domain.Report(pass.Target.Desired, pass.Live, new Decision<TStep>.Act(postponed), note: null).Remaining;
+
+    private ImmutableArray<DriftEntry> DriftsOf(Pass<TDesired, TLive, TStep> pass)
+    {
+        var entries = domain.ExplainDrift(pass.Target.Desired, [.. drifts.Entries.Where(entry => !entry.Fact.IsUnderWay)]);
+        return pass.Decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly
+            ? ClusterReport.ExplainDrift(entries, DriftMode.Correct, $"nothing for now: {blocker.Rule}")
+            : entries;
+    }
+
+    /// <summary>Notes how long steps take, and which members they take down.</summary>
+    private void NoteStep(Pass<TDesired, TLive, TStep> pass, ClusterReport report)
+    {
+        switch (pass.Decision)
+        {
+            case Decision<TStep>.Act(var step):
+                var description = step.Describe(pass.Live);
+                if (pass.Outcome is StepOutcome.Done && !description.IsMinor)
+                {
+                    domain.Times.Begin(cluster, StepKind.GetName(step), description.Subject);
+                }
+
+                if (description.IsDisruptive)
+                {
+                    status.NoteDisruption(description.Subject, report);
+                }
+
+                break;
+            case Decision<TStep>.Converged:
+                domain.Times.End(cluster);
+                status.EndDisruption();
+                break;
+            case Decision<TStep>.Blocked or Decision<TStep>.Refused:
+                domain.Times.Forget(cluster);
+                break;
+        }
+    }
+
+    private void LogFailure(Exception error, PassSchedule schedule)
+    {
+        // The message of an expected error says everything; a stack trace would only hide it.
+        var isExpected =
+            error
+                is KubernetesCallException
+                    or HttpRequestException
+                    or IOException
+                    or TimeoutException
+                    or StaleViewException
+                    or UnreadableObjectException
+            || TransientWriteError.IsNotYet(error);
+        logger.Log(
+            isExpected ? LogLevel.Warning : LogLevel.Error,
+            isExpected ? null : error,
+            "{Cluster}: pass failed ({Failures} in a row): {Message}; next try in {Pause}",
+            cluster,
+            schedule.Failures,
+            error.Message,
+            schedule.Pause
+        );
+    }
+}

@@ -1,0 +1,136 @@
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Reconcile.Modules;
+
+/// <summary>Asks the repository's policy and the operator's admission whether a step of one cluster may run now.</summary>
+/// <param name="record">Records a decision that replaces the first one, with the name of its rule.</param>
+internal sealed class StepAdmission<TDesired, TLive, TStep>(
+    ClusterDomain<TDesired, TLive, TStep> domain,
+    ClusterKey cluster,
+    DriftLedger drifts,
+    Action<Pass<TDesired, TLive, TStep>, string> record
+)
+    where TDesired : class, IDesired
+    where TLive : class
+    where TStep : class, IStep<TLive>
+{
+    private readonly DomainServices _services = domain.Services;
+
+    /// <summary>Returns the pass with what may be done now: its step, another one meanwhile, or nothing and why.</summary>
+    public Pass<TDesired, TLive, TStep> Ask(Pass<TDesired, TLive, TStep> pass) => AskAdmission(AskPolicy(pass));
+
+    /// <summary>Keeps the cluster's slot while steps are completed, and frees it once nothing more can be done.</summary>
+    public void UpdateSlot(Pass<TDesired, TLive, TStep> pass)
+    {
+        if (pass.Outcome is StepOutcome.Done)
+        {
+            _services.Admission.Renew(cluster);
+        }
+        else if (pass.Decision is Decision<TStep>.Converged or Decision<TStep>.Blocked or Decision<TStep>.Refused)
+        {
+            _services.Admission.Release(cluster);
+        }
+    }
+
+    /// <summary>Blocks a step that the policy forbids. What does not depend on it is done first, such as renewing a certificate.</summary>
+    private Pass<TDesired, TLive, TStep> AskPolicy(Pass<TDesired, TLive, TStep> pass)
+    {
+        if (FindViolation(pass, pass.Decision) is not { } violation)
+        {
+            return pass;
+        }
+
+        var step = ((Decision<TStep>.Act)pass.Decision).Step;
+        RevertNotes.Note(drifts, step, violation.Message);
+        if (
+            domain.DecideMeanwhile(pass.Target.Desired, pass.Live, IsAllowed) is (Decision<TStep>.Act upkeep, var rule)
+            && IsAllowed(upkeep.Step)
+        )
+        {
+            var other = pass with { Decision = upkeep };
+            record(other, rule);
+            return other;
+        }
+
+        var blocker = ReconcileBlockers.NotAllowed($"the next step ({step.Describe(pass.Live).Sentence})", violation);
+        return pass with { Decision = new Decision<TStep>.Blocked(blocker), Postponed = step };
+
+        bool IsAllowed(TStep candidate) => FindViolation(pass, new Decision<TStep>.Act(candidate)) is null;
+    }
+
+    private Finding? FindViolation(Pass<TDesired, TLive, TStep> pass, Decision<TStep> decision) =>
+        pass.Target.Policy is { } policy && decision is Decision<TStep>.Act(var step)
+            ? domain.FindViolation(policy, pass.Target.Desired, pass.Live, step)
+            : null;
+
+    /// <summary>Asks whether the step may run now. If not, the pass does something else meanwhile, waits or is blocked.</summary>
+    private Pass<TDesired, TLive, TStep> AskAdmission(Pass<TDesired, TLive, TStep> pass)
+    {
+        if (pass.Decision is Decision<TStep>.Act(var step) && _services.Admission.Ask(Request(pass.Live, step)) is { } denied)
+        {
+            pass = Postpone(pass, step, denied);
+        }
+
+        ReconcileMetrics.Passed(cluster.Domain, MetricOf(pass.Decision));
+        return pass;
+    }
+
+    /// <summary>Returns the pass with another step that may run meanwhile, or with why the postponed one waits.</summary>
+    private Pass<TDesired, TLive, TStep> Postpone(Pass<TDesired, TLive, TStep> pass, TStep step, Denied denied)
+    {
+        var meanwhile = step.Describe(pass.Live).IsDisruptive
+            ? domain.DecideMeanwhile(pass.Target.Desired, pass.Live, other => _services.Admission.Ask(Request(pass.Live, other)) is null)
+            : null;
+        if (meanwhile is not ({ } decision, var rule) || FindViolation(pass, decision) is not null)
+        {
+            return pass with { Decision = WaitFor(denied, beside: null), Postponed = step };
+        }
+
+        if (decision is not Decision<TStep>.Act)
+        {
+            return pass with { Decision = WaitFor(denied, decision.Blocker), Postponed = step };
+        }
+
+        var other = pass with { Decision = decision };
+        record(other, rule);
+        return other;
+    }
+
+    private StepRequest Request(TLive live, TStep step) =>
+        new(cluster, step.Describe(live).IsDisruptive, domain.IsUrgent(live, step)) { HasBegun = domain.HasBegun(live, step) };
+
+    /// <param name="beside">
+    /// What else keeps the cluster from being as desired, and would be hidden by the wait. Null if nothing does.
+    /// </param>
+    private static Decision<TStep> WaitFor(Denied denied, Blocker? beside)
+    {
+        if (denied.Remediation is not { } remediation)
+        {
+            return new Decision<TStep>.Progress(denied.Reason);
+        }
+
+        return beside is null
+            ? new Decision<TStep>.Blocked(denied.Rule, denied.Reason, remediation)
+            : new Decision<TStep>.Blocked(
+                new Blocker(denied.Rule, $"{denied.Reason}; and {beside.Reason}", $"{remediation}. {beside.Remediation}")
+                {
+                    Cures = beside.Cures,
+                    Approval = beside.Approval,
+                }
+            );
+    }
+
+    private static string MetricOf(Decision<TStep> decision) =>
+        decision switch
+        {
+            Decision<TStep>.Act => "step",
+            Decision<TStep>.Progress => "progress",
+            Decision<TStep>.Blocked => "blocked",
+            Decision<TStep>.Refused => "refused",
+            _ => "converged",
+        };
+}

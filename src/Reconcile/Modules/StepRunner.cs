@@ -1,0 +1,84 @@
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Reconcile.Modules;
+
+/// <summary>Executes the steps of one cluster, each within its time limit.</summary>
+internal sealed class StepRunner<TDesired, TLive, TStep>(
+    ClusterDomain<TDesired, TLive, TStep> domain,
+    ClusterKey cluster,
+    DriftLedger drifts
+)
+    where TDesired : class, IDesired
+    where TLive : class
+    where TStep : class, IStep<TLive>
+{
+    private readonly DomainServices _services = domain.Services;
+
+    /// <summary>Executes the pass's step, if it has one. A write that the API server refuses blocks the pass.</summary>
+    public async Task<Pass<TDesired, TLive, TStep>> ExecuteAsync(Pass<TDesired, TLive, TStep> pass, CancellationToken cancellationToken)
+    {
+        if (pass.Decision is not Decision<TStep>.Act(var step))
+        {
+            return pass;
+        }
+
+        // Cancelling ends the loop between two steps. A step that has begun runs to its end, unless it waits for a server's work.
+        cancellationToken.ThrowIfCancellationRequested();
+        try
+        {
+            var outcome = await ExecuteInTimeAsync(pass, step, cancellationToken);
+            RevertNotes.Note(drifts, step, failure: (outcome as StepOutcome.NotYet)?.Reason);
+            return pass with { Outcome = outcome };
+        }
+        catch (Exception error)
+        {
+            RevertNotes.Note(drifts, step, error.Message);
+            if (RefusalOf(error) is { } refusal)
+            {
+                return pass with { Decision = new Decision<TStep>.Blocked(refusal) };
+            }
+
+            throw;
+        }
+    }
+
+    /// <exception cref="TimeoutException">The step took longer than its limit.</exception>
+    private async Task<StepOutcome> ExecuteInTimeAsync(Pass<TDesired, TLive, TStep> pass, TStep step, CancellationToken cancellationToken)
+    {
+        var limit = step.TimeLimit ?? _services.Timing.StepLimit;
+        using var timeout = new CancellationTokenSource(limit, _services.Time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(
+            timeout.Token,
+            step.TimeLimit is null ? CancellationToken.None : cancellationToken
+        );
+        var begun = _services.Time.GetTimestamp();
+        try
+        {
+            var outcome = await domain.ExecuteAsync(pass.Target.Desired, pass.Live, pass.ObservedAt, step, stop.Token);
+            Measure(outcome is StepOutcome.Done ? "done" : "not-yet");
+            return outcome;
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        {
+            Measure("not-yet");
+            throw new TimeoutException($"{StepKind.GetName(step)} did not come to an end within {limit.TotalSeconds:0} s");
+        }
+        catch (KubernetesCallException error) when (RefusalOf(error) is not null)
+        {
+            Measure("refused");
+            throw;
+        }
+
+        void Measure(string outcome) =>
+            ReconcileMetrics.Stepped(cluster.Domain, StepKind.GetName(step), outcome, _services.Time.GetElapsedTime(begun));
+    }
+
+    /// <summary>Returns why the API server refuses a write that the step needs. Null for any other error.</summary>
+    private Blocker? RefusalOf(Exception error) =>
+        error is KubernetesCallException refused ? RefusedWrite.By(refused, cluster.Namespace) : null;
+}
