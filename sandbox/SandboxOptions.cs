@@ -28,6 +28,9 @@ public sealed record SandboxOptions
     /// </summary>
     public TimeSpan ProjectionDelay { get; init; }
 
+    /// <summary>How long after a pod's start time DNS has the pod. In Kubernetes its container may run before that.</summary>
+    public TimeSpan NameDelay { get; init; }
+
     /// <summary>How long each node takes from a pod that it is given to its first container; see <see cref="Faults.SlowStart"/>.</summary>
     public DelayRange StartDelay { get; init; } = DelayRange.None;
 

@@ -15,6 +15,9 @@ public sealed record EnvironmentOptions(DemoPrograms Programs, string Folder, st
     /// <summary>As in <see cref="SandboxOptions.ProjectionDelay"/>; null for none.</summary>
     public TimeSpan? ProjectionDelay { get; init; }
 
+    /// <summary>As in <see cref="SandboxOptions.NameDelay"/>; null for none.</summary>
+    public TimeSpan? NameDelay { get; init; }
+
     /// <summary>As in <see cref="SandboxOptions.Reach"/>.</summary>
     public IReadOnlyList<int> Reach { get; init; } = [];
 

@@ -115,6 +115,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
                 "--binaries",
                 options.Binaries,
                 .. options.ProjectionDelay is { } delay ? ["--projection-delay", $"{(int)delay.TotalSeconds}"] : Array.Empty<string>(),
+                .. options.NameDelay is { } late ? ["--name-delay", $"{(int)late.TotalSeconds}"] : Array.Empty<string>(),
                 .. options.Reach.SelectMany(port => (string[])["--reach", $"{port}"]),
             ],
             Path.Combine(folder, "sandbox.log")

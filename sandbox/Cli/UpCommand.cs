@@ -25,6 +25,7 @@ internal static class UpCommand
         {
             Description = "Seconds for which pods keep the files from before a ConfigMap or Secret changed, as under a kubelet",
         };
+        var naming = new Option<int>("--name-delay") { Description = "Seconds after a pod's start time until DNS has the pod" };
         var start = Delay("--start-delay", "Seconds from a pod that is given to a node to its first container, as 20 or 1-120");
         var storage = Delay("--storage-delay", "Seconds for which new claims are Pending, as 20 or 1-120");
         var silence = Delay("--silent-addresses", "Seconds for which addresses of ended pods swallow packets, as 20 or 1-120");
@@ -54,6 +55,7 @@ internal static class UpCommand
             git,
             kube,
             projection,
+            naming,
             start,
             storage,
             silence,
@@ -71,6 +73,7 @@ internal static class UpCommand
                         Repositories = parsed.GetValue(git),
                         KubeAssets = parsed.GetValue(kube),
                         ProjectionDelay = TimeSpan.FromSeconds(Math.Max(0, parsed.GetValue(projection))),
+                        NameDelay = TimeSpan.FromSeconds(Math.Max(0, parsed.GetValue(naming))),
                         StartDelay = parsed.GetRequiredValue(start),
                         StorageDelay = parsed.GetRequiredValue(storage),
                         AddressSilence = parsed.GetRequiredValue(silence),

@@ -18,6 +18,11 @@ internal sealed class ServiceRecords(ObjectCache<V1Service> services, ObjectCach
 
     private static readonly string[] Zone = ["svc", "cluster", "local"];
 
+    /// <inheritdoc cref="SandboxOptions.NameDelay"/>
+    public TimeSpan NameDelay { get; init; }
+
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Addresses of a name; null when the name does not exist.</summary>
     public IReadOnlyList<IPAddress>? Addresses(string name)
     {
@@ -120,7 +125,10 @@ internal sealed class ServiceRecords(ObjectCache<V1Service> services, ObjectCach
 
     internal static bool IsReady(V1Pod pod) => pod.Status?.Conditions?.Any(c => c.Type == "Ready" && c.Status == "True") == true;
 
-    private IEnumerable<V1Pod> Endpoints(V1Service service) => Selected(service, pods.All).Where(pod => Serves(service, pod));
+    private IEnumerable<V1Pod> Endpoints(V1Service service) =>
+        Selected(service, pods.All).Where(pod => Serves(service, pod) && !IsLate(pod));
+
+    private bool IsLate(V1Pod pod) => NameDelay > TimeSpan.Zero && Time.GetUtcNow().UtcDateTime < pod.Status.StartTime + NameDelay;
 
     /// <summary>A pod's own name under a Service: of one that names the Service as its subdomain its host name, of any other its
     /// address.</summary>

@@ -20,6 +20,9 @@ internal sealed record InsideOptions(
     DelayRange AddressSilence
 )
 {
+    /// <inheritdoc cref="SandboxOptions.NameDelay"/>
+    public TimeSpan NameDelay { get; init; }
+
     public string InsideKubeconfig => Path.Combine(Directory, "kubeconfig-inside");
 
     public string OutsideKubeconfig => Path.Combine(Directory, "kubeconfig");

@@ -126,7 +126,8 @@ internal static partial class SandboxInside
         ]);
         var scheduler = new Scheduler(client, view, time, logger);
         (api as ApiServer)?.Reach(nodes);
-        using var names = new DnsResponder(new ClusterZone(new ServiceRecords(view.Services, view.Pods)), options.Address, time, logger);
+        var records = new ServiceRecords(view.Services, view.Pods) { NameDelay = inside.NameDelay, Time = time };
+        using var names = new DnsResponder(new ClusterZone(records), options.Address, time, logger);
         using var control = new ControlServer(inside.ControlSocket, nodes, (api as ApiServer)?.Holds, logger);
 
         var reached = inside

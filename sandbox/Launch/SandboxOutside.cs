@@ -102,7 +102,10 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
             options.StartDelay,
             options.StorageDelay,
             options.AddressSilence
-        );
+        )
+        {
+            NameDelay = options.NameDelay,
+        };
         var log = Path.Combine(directory, "sandbox.log");
         using var process = Start(inside, log);
         try

@@ -58,6 +58,7 @@ internal sealed class EtcdRun : IAsyncDisposable
     /// <param name="listen">As <see cref="EnvironmentOptions.Listen"/>.</param>
     /// <param name="grace">As <see cref="EnvironmentOptions.Grace"/>.</param>
     /// <param name="image">The files that the operator runs with; null for those of this machine.</param>
+    /// <param name="nameDelay">As <see cref="EnvironmentOptions.NameDelay"/>.</param>
     /// <param name="settings">As <see cref="EnvironmentOptions.RepositorySettings"/>.</param>
     public static async Task<EtcdRun> StartAsync(
         string version,
@@ -69,6 +70,7 @@ internal sealed class EtcdRun : IAsyncDisposable
         string listen = "",
         TimeSpan? grace = null,
         ImageRoot? image = null,
+        TimeSpan? nameDelay = null,
         params IReadOnlyList<string> settings
     )
     {
@@ -82,6 +84,7 @@ internal sealed class EtcdRun : IAsyncDisposable
                 Deploy = inPod ? null : Checkout.Deploy,
                 WriterPause = WriterPause,
                 Listen = listen,
+                NameDelay = nameDelay,
                 Grace = grace ?? TimeSpan.FromSeconds(30),
                 Reach = forge is null ? [] : [forge.Api.Port],
                 RepositorySettings = forge is null

@@ -14,6 +14,9 @@ internal static class HalfStep
             case EtcdStep.StartSeed { Index: var i }:
                 yield return Part(i, (was, now) => was with { Boot = now.Boot });
                 break;
+            case EtcdStep.StartMember { Index: var i, NeedsName: true }:
+                yield return Part(i, (was, now) => was with { StatefulSet = now.StatefulSet });
+                break;
             case EtcdStep.StartMember { Index: var i }:
                 yield return Part(i, (was, now) => was with { Boot = now.Boot });
                 break;

@@ -86,7 +86,7 @@ internal static class ObjectRules
 
     /// <summary>
     /// It has started before and stays. Where etcd cannot be asked, whoever is to leave may still be listed, and whoever was joining may
-    /// vote by now: either may be the missing quorum. Only one whose boot is not sealed has never started.
+    /// vote by now: either may be the missing quorum. Only one whose boot is not sealed, or is still to come, has never started.
     /// </summary>
     private static bool IsKept(EtcdPlanningContext context, MemberLive member) =>
         !HistoryChoice.IsDiscarded(context.Desired, context.Record, member)
@@ -95,10 +95,18 @@ internal static class ObjectRules
             context.Live.Membership is null
                 ? context.Intent is not EtcdIntent.Add { Index: var joining }
                     || joining != member.Index
-                    || member.Boot is not { Sealed: false }
+                    || (member.Boot is not { Sealed: false } && !AwaitsFirstBoot(member))
                 : member.Entry is { Started: true }
                     && (context.Intent is not EtcdIntent.Remove { Index: var leaving } || leaving != member.Index)
         );
+
+    /// <summary>
+    /// Returns whether a joining member may be waiting for its name in DNS (<see cref="EtcdStep.StartMember"/>). A sealed boot would keep
+    /// it from joining. That wait ends with the grace period, so one whose boot was deleted instead gets it back then.
+    /// </summary>
+    private static bool AwaitsFirstBoot(MemberLive member) =>
+        member is { Boot: null, StatefulSet.HasPeerCertificates: true, Pod: null or { Phase: PodPhase.Pending } }
+        && !MemberHealth.IsSilentForLong(member);
 
     /// <summary>
     /// Returns whether a member that is to leave has left, whether or not etcd can be asked: the others' data has moved on to a newer

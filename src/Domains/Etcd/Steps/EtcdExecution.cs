@@ -18,6 +18,7 @@ internal sealed record EtcdExecution(
     EtcdRecordStore Records,
     EtcdEndpoints Endpoints,
     OwnImage OwnImage,
+    NewPodNames NewPodNames,
     Action EnsureFresh,
     DateTimeOffset Now
 )
@@ -93,19 +94,21 @@ internal sealed record EtcdExecution(
         || await OwnedObjects.FindAsync(Objects.Kinds.Pods, Key(Names.Pod(index)), cancellationToken) is { } pod
             && EtcdPod.Read(pod, sealedAt: null) is { Ready: true, Terminating: false };
 
-    /// <summary>
-    /// A member's first start: its boot ConfigMap, then its StatefulSet, which no client is sent to.
-    /// </summary>
+    /// <summary>Starts a member for the first time: applies its boot ConfigMap, then its StatefulSet.</summary>
     public async Task StartAsync(int index, V1ConfigMap boot, CancellationToken cancellationToken)
     {
         EnsureFresh();
         await Objects.ApplyAsync(Objects.Kinds.ConfigMaps, boot, cancellationToken);
-        await Objects.ApplyAsync(
+        await ApplyFirstStatefulSetAsync(index, cancellationToken);
+    }
+
+    /// <summary>Applies the StatefulSet of a new member, to which no client is sent yet.</summary>
+    public Task ApplyFirstStatefulSetAsync(int index, CancellationToken cancellationToken) =>
+        Objects.ApplyAsync(
             Objects.Kinds.StatefulSets,
             EtcdRendering.StatefulSet(Desired.Starting(Live, index), index, voter: false),
             cancellationToken
         );
-    }
 
     /// <summary>Has a member start from nothing but its data from now on.</summary>
     public Task SealAsync(int index, string incarnation, CancellationToken cancellationToken) =>

@@ -19,6 +19,7 @@ public sealed class EtcdExecutor(
     private readonly OwnedObjects _objects = new(client, view, options.Leadership, time);
     private readonly EtcdRecordStore _records = new(client, options.Writer);
     private readonly OwnImage _image = new(client, options.Image);
+    private readonly NewPodNames _names = new(time);
 
     /// <param name="observedAt">
     /// Monotonic time (<see cref="TimeProvider.GetTimestamp"/>) just before <paramref name="live"/> was observed.
@@ -33,7 +34,7 @@ public sealed class EtcdExecutor(
     {
         var inForce = desired.InForce(live);
         var members = endpoints.ForCluster(live.Cluster);
-        var execution = new EtcdExecution(inForce, live, _objects, _records, members, _image, EnsureFresh, time.GetUtcNow());
+        var execution = new EtcdExecution(inForce, live, _objects, _records, members, _image, _names, EnsureFresh, time.GetUtcNow());
         try
         {
             options.Leadership.EnsureLeader();

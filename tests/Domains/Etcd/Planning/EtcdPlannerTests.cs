@@ -138,6 +138,18 @@ public sealed class EtcdPlannerTests
             "restore-member",
             "RestoreMember 1"
         ),
+        ["no list, while a newcomer with certificates waits for its first boot ConfigMap"] = new(
+            2,
+            WithoutFirstBoot(beyondGrace: false),
+            "membership-unknown",
+            "Progress"
+        ),
+        ["no list, and a newcomer with certificates that may vote has had no boot ConfigMap for long"] = new(
+            2,
+            WithoutFirstBoot(beyondGrace: true),
+            "restore-member",
+            "RestoreMember 1"
+        ),
         ["a lost boot ConfigMap"] = new(3, Scene.Running(3).With(1, m => m with { Boot = null }), "restore-member", "RestoreMember 1"),
         ["no majority, briefly"] = new(3, Blind(Scene.Running(3), beyondGrace: false), "membership-unknown", "Progress"),
         ["nobody in reach for long, and all ready"] = new(
@@ -972,6 +984,21 @@ public sealed class EtcdPlannerTests
             EtcdStep.DeleteClaim s => $"{s.Index}",
             _ => "",
         };
+
+    private static EtcdLive WithoutFirstBoot(bool beyondGrace) =>
+        EtcdModel.Blind(
+            Recorded(Scene.Running(2), r => r with { Intent = new EtcdIntent.Add(1) })
+                .With(
+                    1,
+                    m =>
+                        m.Silent(beyondGrace) with
+                        {
+                            Boot = null,
+                            StatefulSet = m.StatefulSet! with { HasPeerCertificates = true },
+                            Pod = m.Pod! with { Phase = PodPhase.Pending, Ready = false },
+                        }
+                )
+        );
 
     private static EtcdLive Recorded(EtcdLive live, Func<EtcdRecord, EtcdRecord> change) => live with { Record = change(live.Record!) };
 

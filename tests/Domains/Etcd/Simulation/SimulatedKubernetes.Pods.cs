@@ -29,6 +29,7 @@ internal sealed partial class SimulatedKubernetes
                 new V1PodStatus
                 {
                     Phase = "Pending",
+                    PodIP = reason == "ErrImagePull" ? PodAddress : null,
                     ContainerStatuses =
                     [
                         new V1ContainerStatus

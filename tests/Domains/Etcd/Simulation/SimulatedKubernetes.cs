@@ -465,6 +465,9 @@ internal sealed partial class SimulatedKubernetes
         return _volumes.TryGetValue(holder, out var volume) ? volume : _volumes[holder] = new(pod.Spec.NodeName);
     }
 
+    /// <summary>Members are reached by their names here, so it only matters that a pod has an address.</summary>
+    private const string PodAddress = "192.0.2.1";
+
     private static V1PodStatus StatusOf(Container container, bool ready)
     {
         var ended = container.Ended is { } at
@@ -479,6 +482,7 @@ internal sealed partial class SimulatedKubernetes
         return new()
         {
             Phase = "Running",
+            PodIP = PodAddress,
             Conditions = [new V1PodCondition { Type = "Ready", Status = ready ? "True" : "False" }],
             ContainerStatuses =
             [
