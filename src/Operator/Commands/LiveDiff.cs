@@ -4,7 +4,6 @@ using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -36,7 +35,7 @@ internal static class LiveDiff
                     continue;
                 }
 
-                if (plan.Stop is { } stop && (plan.Verdict == PlanVerdict.Refused || NeedsApproval(stop)))
+                if (plan.Stop is { } stop && (plan.Verdict == PlanVerdict.Refused || stop.NeedsApproval()))
                 {
                     leftOut.Add($"{document.Key}: {DescribeRefusal(stop)}");
                     continue;
@@ -61,11 +60,6 @@ internal static class LiveDiff
 
     public static string DescribeRefusal(Blocker refusal) =>
         $"what git says is refused [{refusal.Rule}]: {refusal.Reason}. {refusal.Remediation}";
-
-    /// <summary>Domains have their own rules for approvals, and a report that was written has the digest only in its remediation.</summary>
-    public static bool NeedsApproval(Blocker blocker) =>
-        blocker.Rule == ReconcileBlockers.NeedsApproval.Id
-        || blocker.Remediation.Contains(ClusterDocument.ApprovalAnnotation, StringComparison.Ordinal);
 
     /// <summary>Returns whether git's document is carried out. A plan also has steps for drift, or for a member that is down.</summary>
     internal static bool IsFollowed(PlanForecast plan, bool isSpecChanged, bool hasDrift)

@@ -17,6 +17,9 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     /// <summary>The digest that the document has to approve. Null if no approval would help.</summary>
     public string? Approval { get; init; }
 
+    /// <summary>Returns whether only an approval or another document ends it. Reports of older operators lack the digest.</summary>
+    public bool NeedsApproval() => Approval is not null || Kind == ReconcileBlockers.NeedsApproval;
+
     /// <summary>Whether it is the newest document in git itself that is refused, so that only another commit helps.</summary>
     public bool RefusesDocument { get; init; }
 

@@ -1,7 +1,6 @@
 using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
@@ -29,14 +28,5 @@ public sealed class LiveDiffTests
         };
 
         Assert.Equal(isFollowed, LiveDiff.IsFollowed(plan, isSpecChanged: false, hasDrift));
-    }
-
-    [Fact]
-    public void An_approval_is_recognized_under_the_rule_of_any_domain()
-    {
-        var rule = new BlockerRule("silences-in-pod");
-
-        Assert.True(LiveDiff.NeedsApproval(new(rule, "reason", $"Add {ClusterDocument.ApprovalAnnotation}: \"0123\"")));
-        Assert.False(LiveDiff.NeedsApproval(new(rule, "reason", "Wait")));
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
@@ -64,6 +65,23 @@ public sealed class WaitProgressTests
         );
 
         Assert.Equal((isFinal, ExitCode.Blocked, "Do this"), (progress.IsFinal, progress.Code, progress.Remediation));
+    }
+
+    [Theory]
+    [InlineData("0123abcd", true)]
+    [InlineData(null, false)]
+    public void A_missing_approval_is_final_under_the_rule_of_any_domain(string? digest, bool isFinal)
+    {
+        var remediation = $"Wait, or put the annotation {ClusterDocument.ApprovalAnnotation} on the document";
+        var report = new WrittenReport { Cluster = $"{Orders}", Phase = "Blocked" }.Read()! with
+        {
+            Blocker = new(new("silences-in-pod"), "reason", remediation) { Approval = digest },
+        };
+        var sent = JsonSerializer.Serialize(WrittenReport.FromReport(report), WrittenStatus.Json);
+
+        var progress = Judge(JsonSerializer.Deserialize<WrittenReport>(sent, WrittenStatus.Json)!);
+
+        Assert.Equal((isFinal, ExitCode.Blocked, remediation), (progress.IsFinal, progress.Code, progress.Remediation));
     }
 
     [Fact]

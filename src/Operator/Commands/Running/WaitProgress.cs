@@ -15,13 +15,8 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// <param name="Remediation">What somebody can do; null where nobody has to.</param>
 internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, string? Remediation = null)
 {
-    /// <summary>Blockers that stay until a person commits something.</summary>
-    private static readonly BlockerRule[] EndedByCommit =
-    [
-        ReconcileBlockers.DocumentUnusable,
-        ReconcileBlockers.NeedsApproval,
-        AdmissionBlockers.TooManyChanged,
-    ];
+    /// <summary>Blockers that stay until a person commits something, beside those that need an approval.</summary>
+    private static readonly BlockerRule[] EndedByCommit = [ReconcileBlockers.DocumentUnusable, AdmissionBlockers.TooManyChanged];
 
     /// <summary>The parts that the cluster goes on without, each with its fault.</summary>
     public ImmutableArray<string> LeftOut { get; init; } = [];
@@ -118,7 +113,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
             return new(true, ExitCode.Success, text + FaultOf(report));
         }
 
-        var needsCommit = report.Blocker is { } blocker && EndedByCommit.Contains(blocker.Kind);
+        var needsCommit = report.Blocker is { } blocker && (blocker.NeedsApproval() || EndedByCommit.Contains(blocker.Kind));
         var isPassing = report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked && !needsCommit;
         if (isPassing && report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false }) is { } refusal)
         {

@@ -93,6 +93,9 @@ internal sealed class WrittenBlocker
 
     public string? WayOut { get; set; }
 
+    /// <summary>The digest that the document has to approve. Null if no approval would help.</summary>
+    public string? Approval { get; set; }
+
     public string? Since { get; set; }
 }
 

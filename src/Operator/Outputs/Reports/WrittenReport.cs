@@ -128,6 +128,7 @@ internal sealed class WrittenReport
                     Rule = blocker.Rule,
                     Reason = blocker.Reason,
                     Remediation = blocker.Remediation,
+                    Approval = blocker.Approval,
                     Since = DriftTime.Shown(report.BlockedSince),
                 }
                 : null,
@@ -259,6 +260,9 @@ internal sealed class WrittenReport
                 Progress = Progress is { } progress ? new(progress.Done, progress.Total) : null,
                 Blocker = Blocked is { } blocked
                     ? new(new BlockerRule(blocked.Rule ?? ""), blocked.Reason ?? "", blocked.Remediation ?? "")
+                    {
+                        Approval = blocked.Approval,
+                    }
                     : null,
                 BlockedSince = DriftTime.Read(Blocked?.Since),
                 Findings = [.. Findings ?? []],
