@@ -49,6 +49,29 @@ public sealed class SlowOperatorTests
     }
 
     [Fact]
+    public async Task A_wait_that_ends_without_an_answer_shows_the_last_one_with_its_age()
+    {
+        var asked = 0;
+        await using var server = await ServeAsync(context =>
+            Interlocked.Increment(ref asked) == 1 ? SayAsync(context, Status("Progressing")) : Fail(context, HttpStatusCode.BadGateway)
+        );
+
+        var (code, text) = await RunAsync(
+            "wait",
+            "etcd/orders",
+            "--revision",
+            "abcdef0",
+            "--timeout",
+            "1s",
+            "--server",
+            $"{server.Address}"
+        );
+
+        Assert.Equal(2, code);
+        Assert.Matches(@"does not answer: .+\. Its last answer, \d\w+ ago: etcd/orders: Progressing", text);
+    }
+
+    [Fact]
     public async Task A_poll_that_goes_on_is_neither_an_error_nor_a_success()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -37,6 +37,9 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     /// <summary>Namespace and id, as it was named.</summary>
     public string Name => named;
 
+    /// <summary>Whether it is found through Kubernetes. Otherwise its address was given, and the kubeconfig may be another's.</summary>
+    public bool IsFoundByLease => server is null;
+
     /// <summary>How long each answer is waited for, the API server's as well.</summary>
     public TimeSpan AnswerTimeout { get; init; } = KubernetesAccess.Timeout;
 

@@ -19,17 +19,18 @@ internal static class StatusCommand
     public static Command Create()
     {
         var options = new OperatorOptions();
-        var cluster = new ClusterArgument("default: all of them, a line each");
+        var cluster = new ClusterArgument("default: all clusters, one line each");
         var output = new Option<string>("--output", "-o") { Description = "text, json or yaml", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json", "yaml");
-        var watch = new Option<bool>("--watch", "-w") { Description = "Go on, and print a line for each change" };
+        var watch = new Option<bool>("--watch", "-w") { Description = "Keep running, and print a line for each change" };
         var timeout = TimeoutOption.CreateForAnswer();
         var color = new ColorOption();
         var command = new OperatorCommand(
             "status",
             """
-            Show what the running operator knows: each cluster's phase and since when, what is being done, waited for or in the way,
-            members, backups, drift and the latest events. The operator itself is asked, so page, git and Events say the same.
+            Show each cluster's status as the running operator reports it: the phase and its age, the current step or blocker,
+            members, backups, drift and the latest events. If the operator does not answer, text output shows the status that it last
+            wrote to its custom resources, with its age, and the exit code is 2.
             """,
             OperatorCommand.Exit(ExitCode.Success, "shown"),
             OperatorCommand.Exit(ExitCode.Progressing, "the operator has not read every repository yet")
@@ -45,11 +46,23 @@ internal static class StatusCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                using var running = options.FindAll(parsed, parsed.GetValue(timeout));
+                var found = options.Find(parsed, timeout: parsed.GetValue(timeout));
+                using var running = new OperatorShards(found);
                 var named = cluster.Read(parsed);
-                var status = await running.ReadTogetherAsync(cancellationToken);
-                var known = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
                 var colors = color.Read(parsed);
+                WrittenStatus status;
+                try
+                {
+                    status = await running.ReadTogetherAsync(cancellationToken);
+                }
+                catch (UnansweredException e)
+                    when (e is not NoOperatorException && found.IsFoundByLease && parsed.GetValue(output) == "text")
+                {
+                    await LastStatus.PrintAsync(found, named, colors, cancellationToken);
+                    throw;
+                }
+
+                var known = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
                 Console.WriteLine(Written(status, named, parsed.GetRequiredValue(output), colors).TrimEnd('\n'));
                 if (parsed.GetValue(watch))
                 {

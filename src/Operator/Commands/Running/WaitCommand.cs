@@ -3,6 +3,7 @@ using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
@@ -18,7 +19,7 @@ internal static class WaitCommand
         var cluster = new ClusterArgument(otherwise: null);
         var revision = new Option<string?>("--revision")
         {
-            Description = "A commit, at least 7 digits of it: wait until it is followed, too. Later ones that hold it are as good",
+            Description = "A commit (at least 7 digits): also wait until the operator follows it, or a later commit that contains it",
         };
         revision.Validators.Add(result =>
         {
@@ -32,13 +33,13 @@ internal static class WaitCommand
         var command = new OperatorCommand(
             "wait",
             """
-            Wait until the running operator says that a cluster is as git says, and show what is being done. A cluster that is blocked is
-            waited for, since most of that passes. What only a commit can change is not: a document or a rule with an error, a missing
-            approval, or a cluster that is told to change nothing.
+            Wait until the running operator reports that a cluster matches git, and show its progress. The command keeps waiting
+            for a blocked cluster, since most blockers pass. It exits at once if only a commit can help: a document or a rule has an
+            error, an approval is missing, or the cluster is suspended.
             """,
             OperatorCommand.Exit(ExitCode.Success, "converged"),
-            OperatorCommand.Exit(ExitCode.Progressing, "progressing when the time was over"),
-            OperatorCommand.Exit(ExitCode.Blocked, "only a commit helps or still blocked when the time was over")
+            OperatorCommand.Exit(ExitCode.Progressing, "still progressing at the timeout"),
+            OperatorCommand.Exit(ExitCode.Blocked, "a commit is needed or still blocked at the timeout")
         )
         {
             revision,
@@ -76,6 +77,7 @@ internal static class WaitCommand
     {
         var line = ProgressLine.OnConsole();
         var progress = WaitProgress.Unanswered;
+        (string Text, long At)? lastAnswer = null;
         try
         {
             // A commit that was just pushed may define a new cluster, and an operator that was just deployed may not answer yet. What else
@@ -88,6 +90,13 @@ internal static class WaitCommand
                 var left = timeout - TimeProvider.System.GetElapsedTime(began);
                 await running.WaitAsync(Judge, left > TimeSpan.Zero ? left : TimeSpan.Zero, cancellationToken, revision);
             }
+        }
+        catch (UnansweredException silent) when (lastAnswer is { } last)
+        {
+            var age = AgeText.Format(TimeProvider.System.GetElapsedTime(last.At));
+            throw new UnansweredException(
+                $"{silent.Message.TrimEnd('.')}. Its last answer, {age} ago: {MarkdownText.Printable(last.Text)}"
+            );
         }
         finally
         {
@@ -133,9 +142,16 @@ internal static class WaitCommand
             return true;
         }
 
+        WaitProgress Note(WrittenStatus status)
+        {
+            var answer = WaitProgress.FromStatus(status, cluster.Cluster!.Value, revision);
+            lastAnswer = (answer.Text, TimeProvider.System.GetTimestamp());
+            return answer;
+        }
+
         bool Judge(WrittenStatus status)
         {
-            progress = WaitProgress.FromStatus(status, cluster.Cluster!.Value, revision);
+            progress = Note(status);
             if (!progress.IsFinal)
             {
                 line.Show(progress.Text);
@@ -151,6 +167,7 @@ internal static class WaitCommand
                 status =>
                 {
                     read = status;
+                    Note(status);
                     return revision is not null || WaitProgress.IsCertain(status, cluster.Cluster!.Value);
                 },
                 timeout < Patience ? timeout : Patience,

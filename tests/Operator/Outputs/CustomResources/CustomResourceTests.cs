@@ -65,6 +65,26 @@ public sealed class CustomResourceTests
     }
 
     [Fact]
+    public async Task Status_shows_what_was_written_last_with_its_age_where_the_operator_does_not_answer()
+    {
+        await using var world = await DefinedAsync();
+        var host = await world.StartOperatorAsync("gone");
+        await UntilShownAsync(world, shown => shown["status"]?["phase"]?.GetValue<string>() == "Progressing");
+        await world.StopOperatorAsync(host);
+
+        var (code, text) = await Programs.RunAsync(
+            Path.Combine(AppContext.BaseDirectory, "gitops-operator"),
+            ["status", "--operator", "default/default", "--kubeconfig", world.Kubeconfig],
+            "",
+            Token
+        );
+
+        Assert.Equal(2, code);
+        Assert.Contains("it may be out of date", text, StringComparison.Ordinal);
+        Assert.Matches(@"(?m)^etcd/orders +[A-Z][a-z]+ +\d\w+ ago +\S", text);
+    }
+
+    [Fact]
     public async Task A_refused_document_is_not_accepted_in_the_object_in_an_Event_in_git_and_on_the_page()
     {
         const string Place = "orders.yaml:7:12";

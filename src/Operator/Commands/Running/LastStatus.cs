@@ -1,0 +1,124 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Operator.Commands.Coloring;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+
+namespace GitOpsOperator.Operator.Commands.Running;
+
+/// <summary>The status that an operator last wrote to its custom resources. It is shown when the operator does not answer.</summary>
+internal static class LastStatus
+{
+    /// <summary>Prints a line for each selected cluster that has a custom resource, with the age of its status.</summary>
+    public static async Task PrintAsync(
+        RunningOperator running,
+        ClusterSelection selection,
+        TerminalColors colors,
+        CancellationToken cancellationToken
+    )
+    {
+        var time = TimeProvider.System;
+        using var limit = new CancellationTokenSource(running.AnswerTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
+        var rows = new List<TextCell[]>();
+        foreach (var kind in Modules.AllKinds.Select(kind => kind.Projected).OfType<ProjectedKind>())
+        {
+            if (selection.Cluster is { } one && one.Domain != kind.Domain)
+            {
+                continue;
+            }
+
+            try
+            {
+                rows.AddRange(
+                    from item in await ListAsync(running, kind, selection.Cluster?.Namespace ?? selection.Namespace, either.Token)
+                    let cluster = new ClusterKey(kind.Domain, item.Namespace(), item.Name())
+                    where selection.Has(cluster) && item.Status is not null
+                    orderby cluster
+                    select Cells(cluster, item, time.GetUtcNow())
+                );
+            }
+            catch (Exception e) when (!cancellationToken.IsCancellationRequested && DescribeFailure(e) is { } failure)
+            {
+                await Console.Error.WriteLineAsync($"The last status in {kind.Plural} could not be read: {failure}");
+            }
+        }
+
+        if (rows.Count > 0)
+        {
+            Console.WriteLine(
+                "The operator does not answer. This is the last status that it wrote to Kubernetes; it may be out of date.\n"
+            );
+            Console.WriteLine(
+                TextTable.Format(
+                    [
+                        ["CLUSTER", "PHASE", "WRITTEN", "CURRENT", "DOING"],
+                        .. rows,
+                    ],
+                    colors
+                )
+            );
+        }
+    }
+
+    /// <summary>Lists the operator's objects of a kind. There are none if the kind's definition is not installed.</summary>
+    /// <param name="namespace">Null for all namespaces.</param>
+    private static async Task<IList<CustomObject>> ListAsync(
+        RunningOperator running,
+        ProjectedKind kind,
+        string? @namespace,
+        CancellationToken cancellationToken
+    )
+    {
+        var objects = running.Client.CustomObjects;
+        var owned = $"{ObjectLabels.Owner}={new OwnerId(running.Id).Label}";
+        try
+        {
+            var list = @namespace is null
+                ? await objects.ListClusterCustomObjectAsync<CustomObjectList>(
+                    ProjectedKind.Group,
+                    ProjectedKind.Version,
+                    kind.Plural,
+                    labelSelector: owned,
+                    cancellationToken: cancellationToken
+                )
+                : await objects.ListNamespacedCustomObjectAsync<CustomObjectList>(
+                    ProjectedKind.Group,
+                    ProjectedKind.Version,
+                    @namespace,
+                    kind.Plural,
+                    labelSelector: owned,
+                    cancellationToken: cancellationToken
+                );
+            return list.Items;
+        }
+        catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Returns why a call to the API server has failed. Null for any other exception.</summary>
+    private static string? DescribeFailure(Exception error) =>
+        error switch
+        {
+            HttpOperationException refused => $"the API server answers {(int)refused.Response.StatusCode} {refused.Response.ReasonPhrase}",
+            OperationCanceledException => "the API server does not answer in time",
+            HttpRequestException or IOException => error.Message,
+            _ => null,
+        };
+
+    private static TextCell[] Cells(ClusterKey cluster, CustomObject item, DateTimeOffset now)
+    {
+        var status = item.Status!;
+        var written = item.Metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Max(entry => entry.Time);
+        var doing = status["blocked"] is JsonObject blocked ? $"{blocked["rule"]}: {blocked["reason"]}" : $"{status["currentStep"]}";
+        var age = written is { } then ? $"{AgeText.Format(now.UtcDateTime - then)} ago" : "unknown";
+        return [$"{cluster}", $"{status["phase"]}", age, $"{status["summary"]}", doing];
+    }
+}
