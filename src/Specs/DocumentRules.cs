@@ -10,7 +10,7 @@ public static class DocumentRules
         "The watched path holds more YAML files than the limit; nothing is read."
     );
     public static readonly Rule TooManyBytes = new("too-many-bytes", "The YAML files together are larger than the limit; nothing is read.");
-    public static readonly Rule FileName = new("file-name", "A path holds control characters, which could forge a line of a report.");
+    public static readonly Rule FileName = new("file-name", "A path contains control characters, which could forge a line of a report.");
     public static readonly Rule FileSize = new("file-size", "A file is larger than the limit; it is not read.");
     public static readonly Rule TooManyDocuments = new("too-many-documents", "A file holds more documents than the limit; it is not read.");
     public static readonly Rule TooDeep = new("too-deep", "Mappings and lists are nested deeper than the limit.");
@@ -18,29 +18,29 @@ public static class DocumentRules
     public static readonly Rule NotUtf8 = new("not-utf8", "A file is not UTF-8 text.");
     public static readonly Rule ControlCharacter = new(
         "control-character",
-        "A document holds a character that editors do not show but that changes how it is read."
+        "A document contains an invisible character that changes how it is read."
     );
     public static readonly Rule BrokenYaml = new("broken-yaml", "A document is not well-formed YAML.");
-    public static readonly Rule Template = new("template", "A document is a template that another tool was to render.");
-    public static readonly Rule MergeConflict = new("merge-conflict", "A file holds the marks of a merge that was not finished.");
+    public static readonly Rule Template = new("template", "A document is a template that has not been rendered.");
+    public static readonly Rule MergeConflict = new("merge-conflict", "A file contains merge conflict markers.");
     public static readonly Rule Encrypted = new("encrypted", "A file or a value is encrypted, by git-crypt or SOPS; nothing is decrypted.");
     public static readonly Rule LargeFilePointer = new("lfs-pointer", "A file is a pointer of Git LFS; what it points to is not read.");
-    public static readonly Rule YamlAlias = new("yaml-alias", "An alias names no anchor before it, or merges what is no mapping.");
-    public static readonly Rule YamlTag = new("yaml-tag", "YAML tags are not taken: each field has its type.");
-    public static readonly Rule YamlKey = new("yaml-key", "A key is not plain text.");
-    public static readonly Rule DuplicateKey = new("duplicate-key", "A key stands twice in one mapping.");
-    public static readonly Rule NotADocument = new(
-        "not-a-document",
-        "A YAML document names no apiVersion or kind, so nobody can say what it is."
+    public static readonly Rule YamlAlias = new(
+        "yaml-alias",
+        "An alias refers to no earlier anchor, or merges something that is not a mapping."
     );
+    public static readonly Rule YamlTag = new("yaml-tag", "YAML tags are not supported: each field has a fixed type.");
+    public static readonly Rule YamlKey = new("yaml-key", "A key is not plain text.");
+    public static readonly Rule DuplicateKey = new("duplicate-key", "A key appears twice in one mapping.");
+    public static readonly Rule NotADocument = new("not-a-document", "A YAML document has no apiVersion or kind.");
     public static readonly Rule ApiGroup = new("api-group", "The apiVersion looks like a misspelt gitops-operator.dev.");
-    public static readonly Rule OtherOperator = new("other-operator", "A document is of another operator that does the same work.");
+    public static readonly Rule OtherOperator = new("other-operator", "A document belongs to another operator for the same software.");
     public static readonly Rule UnknownVersion = new("unknown-version", "No such version of gitops-operator.dev.");
     public static readonly Rule UnknownKind = new("unknown-kind", "No such kind in gitops-operator.dev.");
     public static readonly Rule UnknownField = new("unknown-field", "The kind has no such field.");
     public static readonly Rule MissingField = new("missing-field", "A required field is missing.");
     public static readonly Rule WrongType = new("wrong-type", "A value has another type than its field.");
-    public static readonly Rule FieldValue = new("field-value", "A field takes only certain texts, durations or sizes.");
+    public static readonly Rule FieldValue = new("field-value", "A field accepts only certain strings, durations or sizes.");
     public static readonly Rule AmbiguousValue = new(
         "ambiguous-value",
         "A value is read as different types by YAML 1.1 and 1.2, and by kubectl and this operator."
@@ -57,20 +57,20 @@ public static class DocumentRules
     );
     public static readonly Rule ReservedKey = new(
         "reserved-key",
-        "Labels and annotations under gitops-operator.dev/ are set by the operator alone, but for the annotation approve."
+        "Only the operator sets labels and annotations under gitops-operator.dev/, except for the annotation approve."
     );
     public static readonly Rule QuantityFormat = new(
         "quantity-format",
         "A quantity is written as Kubernetes writes it: 500m, 1Gi, 0.5, 1e3."
     );
-    public static readonly Rule QuantityRange = new("quantity-range", "A quantity is negative, or zero where something is needed.");
+    public static readonly Rule QuantityRange = new("quantity-range", "A quantity is negative, or zero where a positive value is needed.");
     public static readonly Rule QuantityUnit = new("quantity-unit", "A number of bytes ends in m, u or n, which is a fraction of a byte.");
-    public static readonly Rule ResourceName = new("resource-name", "No such resource of a container.");
+    public static readonly Rule ResourceName = new("resource-name", "A container has no resource of this name.");
     public static readonly Rule RequestAboveLimit = new(
         "request-above-limit",
         "A request is above its limit; Kubernetes would refuse the pod."
     );
-    public static readonly Rule DefinedTwice = new("defined-twice", "Two documents define the same cluster; neither is taken.");
+    public static readonly Rule DefinedTwice = new("defined-twice", "Two documents define the same cluster; neither is used.");
     public static readonly Rule KindNotAllowed = new(
         "kind-not-allowed",
         "The operator's configuration does not let this repository define the kind."
@@ -89,7 +89,7 @@ public static class DocumentRules
     );
     public static readonly Rule PrivilegeNotAllowed = new(
         "privilege-not-allowed",
-        "The operator's configuration does not let this repository have pods with power over their nodes."
+        "The operator's configuration does not let this repository run pods with privileges on their nodes."
     );
     public static readonly Rule ServiceAccountNotAllowed = new(
         "service-account-not-allowed",
@@ -101,11 +101,11 @@ public static class DocumentRules
     );
     public static readonly Rule ServiceNotAllowed = new(
         "service-not-allowed",
-        "The operator's configuration does not let this repository open clusters to the outside by such a Service."
+        "The operator's configuration does not let this repository expose clusters with this kind of Service."
     );
     public static readonly Rule ReaderFailed = new(
         "reader-failed",
-        "The operator fails to read a document and cannot say which field it is; other documents are read."
+        "The operator failed to read a document and cannot name the field; other documents are still read."
     );
     public static readonly Rule MoreFindings = new("more-findings", "A document has more findings than are shown.");
 

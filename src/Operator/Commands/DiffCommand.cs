@@ -15,7 +15,7 @@ internal static class DiffCommand
         var options = new PlanningOptions(modules);
         var output = new Option<string>("--output", "-o")
         {
-            Description = "text, markdown or json; json-list is the form until 0.1: the clusters alone",
+            Description = "text, markdown or json; json-list is the format up to 0.1, with only the clusters",
             DefaultValueFactory = _ => "text",
         };
         output.AcceptOnlyFromAmong("text", "markdown", "json", "json-list");
@@ -23,10 +23,10 @@ internal static class DiffCommand
         var command = new OperatorCommand(
             "diff",
             """
-            Show what of every live cluster differs from what git says, who changed it where Kubernetes has recorded that,
-            and what is done about it. Nothing is changed.
+            Show how each live cluster differs from git, who changed it (if Kubernetes has recorded that),
+            and what the operator does about it. Nothing is changed.
 
-            The running operator is asked. With a configuration this program looks itself, by the settings that this and the operator say.
+            The command asks the running operator. With a configuration it observes the clusters itself, using the settings of both.
             """,
             OperatorCommand.Exit(ExitCode.Success, "nothing differs"),
             OperatorCommand.Exit(ExitCode.Changes, "something differs"),

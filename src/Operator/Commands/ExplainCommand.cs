@@ -18,7 +18,7 @@ internal static class ExplainCommand
         var cluster = new Argument<string>("cluster") { Description = "KIND/NAME such as etcd/orders, or KIND/NAMESPACE/NAME" };
         var path = new Argument<string?>("path")
         {
-            Description = "A folder with documents, or one file, for a domain that explains documents alone",
+            Description = "A folder with documents, or one file, to explain without a cluster",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
@@ -28,14 +28,14 @@ internal static class ExplainCommand
         var command = new OperatorCommand(
             "explain",
             """
-            Show what is seen of a cluster now, what the gate says to it line by line, the next step or the reason for waiting, and what
-            would unblock it. Nothing is changed. The running operator is asked. Where none answers, which is said, and a configuration
-            names the repository, this program looks itself: one look cannot tell how long all has been steady, so that is assumed.
+            Show a cluster's observed state, the result of each safety check, the next step or the reason for waiting, and what
+            would unblock it. Nothing is changed. The command asks the running operator. If none answers and a configuration names
+            the repository, it says so and observes the cluster itself. It then assumes that the cluster has been stable.
 
-            With PATH a domain that can explain documents alone explains those that are there; that needs no cluster and no configuration.
+            With PATH it explains the documents there, for kinds that support this. That needs no cluster and no configuration.
             """,
             OperatorCommand.Exit(ExitCode.Success, "explained"),
-            OperatorCommand.Exit(ExitCode.Blocked, "no configuration comes of the documents")
+            OperatorCommand.Exit(ExitCode.Blocked, "the documents give no valid configuration")
         )
         {
             cluster,

@@ -17,7 +17,7 @@ internal static partial class InitCommand
         var templates = Templates(modules);
         var cluster = new Argument<string>("cluster")
         {
-            Description = "The cluster to begin with: KIND/NAME such as etcd/orders, or KIND/NAMESPACE/NAME",
+            Description = "The new cluster: KIND/NAME such as etcd/orders, or KIND/NAMESPACE/NAME",
         };
         var command = new OperatorCommand(
             "init",
@@ -57,8 +57,8 @@ internal static partial class InitCommand
         var command = new OperatorCommand(
             "schema",
             """
-            Print the JSON Schema of a kind's documents, by which editors complete fields and mark mistakes. With the YAML language server,
-            a document's first line names the file that holds it: # yaml-language-server: $schema=FILE
+            Print the JSON Schema of a kind, which lets editors complete fields and mark mistakes. For the YAML language server,
+            name the schema file in the document's first line: # yaml-language-server: $schema=FILE
             """,
             OperatorCommand.Exit(ExitCode.Success, "printed")
         )

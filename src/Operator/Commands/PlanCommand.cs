@@ -22,20 +22,18 @@ internal static class PlanCommand
         var options = new PlanningOptions(modules);
         var path = new Argument<string?>("path")
         {
-            Description =
-                "A working folder with documents; default: what git says now, as the configuration or the running operator follows it",
+            Description = "A folder with documents; default: the repositories of the configuration or of the running operator",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var output = new Option<string>("--output", "-o")
         {
-            Description = "text, markdown or json; json-list is the form until 0.1: the plans alone",
+            Description = "text, markdown or json; json-list is the format up to 0.1, with only the plans",
             DefaultValueFactory = _ => "text",
         };
         output.AcceptOnlyFromAmong("text", "markdown", "json", "json-list");
         var revision = new Option<string?>("--revision")
         {
-            Description =
-                "A branch or ref, such as refs/heads/feature: what merging it would mean, as the comment on a pull request says it",
+            Description = "A branch or ref, such as refs/heads/feature: show the plan for merging it, as in a pull request comment",
         };
         var repository = new Option<string?>("--repository") { Description = "With --revision: which of several configured repositories" };
         var documentsOnly = new Option<bool>("--documents-only")
@@ -45,19 +43,19 @@ internal static class PlanCommand
         var whatIf = new Option<string?>("--what-if")
         {
             Description =
-                "What would follow now from a loss: a member with its data, a node, or a zone. A plan for each that could be lost; "
-                + "none for kinds of clusters that cannot tell",
+                "Show a plan for each possible loss of a member with its data, a node, or a zone. Kinds of clusters that "
+                + "do not support this are left out",
         };
         whatIf.AcceptOnlyFromAmong([.. Losses.Keys]);
         var color = new ColorOption();
         var command = new OperatorCommand(
             "plan",
             """
-            Show, step by step, what would bring every cluster to what git says: members, voters, quorum before and after,
-            what clients feel and what cannot be undone. Nothing is changed.
+            Show the steps that would bring every cluster to the state in git: members, voters, quorum before and after,
+            the effect on clients and what cannot be undone. Nothing is changed.
 
-            The running operator is asked what it manages, and without PATH and without a configuration for its own plans. A configuration
-            that is named holds against it. Where no operator answers, the command says what it assumes.
+            Settings come from the running operator, unless a configuration overrides them. Without PATH and without a configuration,
+            the operator's own plans are shown. If no operator answers, the command says what it assumes.
             """,
             OperatorCommand.Exit(ExitCode.Success, "nothing to do"),
             OperatorCommand.Exit(ExitCode.Changes, "changes"),

@@ -15,9 +15,9 @@ internal static class RunCommand
         var command = new OperatorCommand(
             "run",
             """
-            Follow the configured repositories on a schedule and keep every cluster as they say, until stopped.
+            Poll the configured repositories and reconcile every cluster, until stopped.
 
-            SIGTERM ends it at the next boundary of a step; killing it harms nothing.
+            SIGTERM stops it after the current step. Killing it is safe.
             """,
             OperatorCommand.Exit(ExitCode.Success, "stopped")
         );

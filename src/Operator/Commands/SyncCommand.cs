@@ -21,13 +21,13 @@ internal static class SyncCommand
         var options = new ConfigurationOptions(modules);
         var timeout = new Option<int>("--timeout")
         {
-            Description = "Seconds after which what has not come to rest is left as it is",
+            Description = "Seconds to wait for the clusters to converge",
             DefaultValueFactory = _ => 600,
         };
         var command = new OperatorCommand(
             "sync",
             """
-            Read the configured repositories once, bring every cluster to what they say, write status back, and end.
+            Read the configured repositories once, reconcile every cluster, write the status back, and exit.
             """,
             OperatorCommand.Exit(ExitCode.Success, "all converged"),
             OperatorCommand.Exit(ExitCode.Progressing, "progressing"),

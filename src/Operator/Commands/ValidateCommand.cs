@@ -20,13 +20,13 @@ internal static class ValidateCommand
         var checks = known.Select(module => module.Check).OfType<IDocumentCheck>().ToImmutableArray();
         var alsoRead = new Option<string[]>("--also-read")
         {
-            Description = "API group of another operator whose documents are read, too, as alsoRead in the configuration has it",
+            Description = "API group of another operator whose documents are read too, like alsoRead in the configuration",
             HelpName = "GROUP",
         };
         alsoRead.AcceptOnlyFromAmong([.. groups]);
         var config = new Option<string?>("--config", "-c")
         {
-            Description = "Configuration of an operator: what it does not allow is an error, what it would leave alone a warning",
+            Description = "Operator configuration: documents that it forbids are errors, and those that it ignores are warnings",
         };
         var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");

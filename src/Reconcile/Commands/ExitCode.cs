@@ -9,7 +9,7 @@ public enum ExitCode
     /// <summary>Nothing to do, or all of it is done.</summary>
     Success = 0,
 
-    /// <summary>The clusters differ from the desired state, and could be made so.</summary>
+    /// <summary>The clusters differ from the desired state, and the operator can change them.</summary>
     Changes = 1,
 
     /// <summary>The command could not do its work, was called wrongly, or was interrupted; the message says which.</summary>
@@ -18,9 +18,9 @@ public enum ExitCode
     /// <summary>Nothing can be done now, since something else has to happen first.</summary>
     Progressing = 3,
 
-    /// <summary>An error in a document, or a rule, keeps the clusters from what git says; the message says what to do.</summary>
+    /// <summary>An error in a document or a rule blocks the change; the message says what to do.</summary>
     Blocked = 4,
 
-    /// <summary>A document goes: its cluster would keep running, and nothing would look after it any more.</summary>
+    /// <summary>A document is removed: its cluster would keep running unmanaged.</summary>
     Unmanaged = 5,
 }

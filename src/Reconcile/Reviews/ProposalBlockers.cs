@@ -6,7 +6,7 @@ namespace GitOpsOperator.Reconcile.Reviews;
 public static class ProposalBlockers
 {
     /// <summary>The branch and its target changed the same places.</summary>
-    /// <remarks>Merge the target branch into this one, settle the conflict, and push.</remarks>
+    /// <remarks>Merge the target branch into this one, resolve the conflict, and push.</remarks>
     public static readonly BlockerRule MergeConflict = new("merge-conflict");
 
     /// <summary>The branch has no commit in common with its target.</summary>
@@ -17,11 +17,11 @@ public static class ProposalBlockers
     /// <remarks>Keep it.</remarks>
     public static readonly BlockerRule PathMissing = new("path-missing");
 
-    /// <summary>The folder that the operator watches would hold no document, which is taken for a slip and changes nothing.</summary>
+    /// <summary>The folder that the operator watches would have no documents. That is treated as a mistake and changes nothing.</summary>
     /// <remarks>Leave at least one document in it.</remarks>
     public static readonly BlockerRule NoDocuments = new("no-documents");
 
-    /// <summary>The branch is larger than what is read of a repository.</summary>
+    /// <summary>The branch exceeds the limits for reading a repository.</summary>
     /// <remarks>Make it smaller.</remarks>
     public static readonly BlockerRule TooLarge = new("too-large");
 }

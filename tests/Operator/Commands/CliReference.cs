@@ -23,13 +23,13 @@ internal static partial class CliReference
 
             ## Exit codes
 
-            One rule for all commands: **0 says that everything that the command was asked about was read, compared and is in order.**
+            One rule for all commands: **0 means that everything the command was asked about was read, compared and is in order.**
 
-            - What was not looked at is named on standard error, with the reason.
+            - Anything that was not checked is listed on standard error, with the reason.
             - Where several codes apply, the command ends with the first of these: 2, 4, 5, 1, 3.
-            - Commands that show what is known, such as `status` and `explain`, are asked for that alone, however the clusters are.
+            - Commands that only show state, such as `status` and `explain`, exit with 0 however healthy the clusters are.
 
-            Up to 2 the codes are those of `kubectl diff`.
+            Codes 0 to 2 mean the same as for `kubectl diff`.
 
             | code | meaning | commands |
             |---|---|---|
@@ -45,7 +45,7 @@ internal static partial class CliReference
             text.Append($"| {(int)code} | {Meaning(code)} | {(code == ExitCode.Error ? "every command" : string.Join("; ", users))} |\n");
         }
 
-        text.Append("\nA command that a signal ends before it could stop by itself ends with 128 and the signal's number, as usual.\n");
+        text.Append("\nA command that is killed by a signal exits with 128 plus the signal's number.\n");
         foreach (var command in Commands)
         {
             Section(text, command);

@@ -10,17 +10,19 @@ internal static class AlertmanagerBlockers
     public static readonly BlockerRule Paused = new("alertmanager-paused");
 
     /// <summary>
-    /// A change would have an Alertmanager forget its silences: no volume has them, and no other replica would learn them.
+    /// A change would make an Alertmanager lose its silences: they are on no volume, and no other replica would receive them.
     /// </summary>
-    /// <remarks>Save them before, as the message says, or approve that they are lost.</remarks>
+    /// <remarks>Save them first, as the message says, or approve their loss.</remarks>
     public static readonly BlockerRule SilencesInPod = new("silences-in-pod");
 
-    /// <summary>No configuration can be made of what the documents of an Alertmanager name.</summary>
-    /// <remarks>Fix the document or the Secret that the message names; until then the base and the pods stay as they are.</remarks>
+    /// <summary>No configuration can be built from the Alertmanager's documents and the Secrets that they name.</summary>
+    /// <remarks>
+    /// Fix the document or Secret that the message names. Until then the base configuration and the pods stay as they are.
+    /// </remarks>
     public static readonly BlockerRule RenderingRefused = new("alertmanager-configuration");
 
-    /// <summary>A running Alertmanager refuses the configuration, and there is no earlier one to go back to, or that one is back.</summary>
-    /// <remarks>Fix the document or the Secret that the message speaks of.</remarks>
+    /// <summary>A running Alertmanager rejects the configuration. The previous one was restored, or there is none.</summary>
+    /// <remarks>Fix the document or Secret that the message names.</remarks>
     public static readonly BlockerRule RefusedByAlertmanager = new("refused-by-alertmanager");
 
     public static readonly ServerMessages Words = new("Alertmanager", Live.AlertmanagerNames.WebPort)

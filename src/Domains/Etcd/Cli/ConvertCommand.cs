@@ -19,13 +19,13 @@ internal static class ConvertCommand
         var command = new OperatorCommand(
             "convert",
             """
-            Print the etcd clusters that documents of another operator define, as documents of this one. They mean the same: a cluster that
-            this operator has made of the others goes on as it is once these take their place. One that the other operator still runs is not
-            taken over by either; docs/migrating.md says how it moves.
+            Convert another operator's etcd documents to this operator's format, and print them. Both mean the same: a cluster that
+            this operator created from the originals is unchanged when you replace them. Neither form takes over a cluster that the other
+            operator still runs; docs/migrating.md describes how to migrate it.
 
             Fields without a counterpart are reported as by validate. A document with an error is not printed.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "all of them are printed"),
+            OperatorCommand.Exit(ExitCode.Success, "all documents printed"),
             OperatorCommand.Exit(ExitCode.Blocked, "errors in documents")
         )
         {

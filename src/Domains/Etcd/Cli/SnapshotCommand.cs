@@ -25,8 +25,8 @@ internal static class SnapshotCommand
                 "Kubeconfig file; default: KUBECONFIG or ~/.kube/config, else the pod's service account. Also: GITOPS_OPERATOR_KUBECONFIG",
         };
         var context = new Option<string?>("--context") { Description = "Context of the kubeconfig; default: its current one" };
-        var @namespace = new Option<string?>("--namespace", "-n") { Description = "Namespace of the cluster, as kubectl has it" };
-        var timeout = new Option<int>("--timeout") { Description = "Seconds to wait for it", DefaultValueFactory = _ => 600 };
+        var @namespace = new Option<string?>("--namespace", "-n") { Description = "Namespace of the cluster" };
+        var timeout = new Option<int>("--timeout") { Description = "Seconds to wait for the snapshot", DefaultValueFactory = _ => 600 };
         timeout.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int>() is < 1 or > 86400)
@@ -37,13 +37,13 @@ internal static class SnapshotCommand
         var command = new OperatorCommand(
             "snapshot",
             """
-            Have the operator that runs in the cluster take a snapshot of an etcd cluster now: of a healthy member, verified by etcd's own
-            tools, and kept on the claim NAME-snapshots. The last two are kept there. Nothing else is changed.
+            Ask the running operator to take a snapshot of an etcd cluster now. It is taken from a healthy member, verified with etcd's
+            own tools, and stored on the claim NAME-snapshots, which keeps the last two. Nothing else is changed.
 
-            It fails where there is no such cluster, where no operator takes it up in time, and where the snapshot fails; the message
-            says which.
+            The command fails if the cluster does not exist, if no operator acts on the request in time, or if the snapshot fails;
+            the message says which.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "it is kept")
+            OperatorCommand.Exit(ExitCode.Success, "the snapshot is stored")
         )
         {
             cluster,

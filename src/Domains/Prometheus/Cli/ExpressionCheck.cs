@@ -18,7 +18,7 @@ internal sealed class ExpressionCheck : IDocumentCheck
 {
     private readonly Option<string> _promtool = new("--promtool")
     {
-        Description = "Folder with VERSION/promtool, which reads expressions and templates of rules",
+        Description = "Folder with VERSION/promtool, which checks the expressions and templates of rules",
         DefaultValueFactory = _ => new PrometheusOptions().Promtool,
     };
 

@@ -16,7 +16,7 @@ internal sealed class SelectionExplainer : IDocumentExplainer
 {
     private readonly Option<string> _promtool = new("--promtool")
     {
-        Description = "With PATH: folder with VERSION/promtool, which reads each rule",
+        Description = "With PATH: folder with VERSION/promtool, which checks each rule",
         DefaultValueFactory = _ => new PrometheusOptions().Promtool,
     };
 

@@ -9,27 +9,26 @@ internal static class PrometheusBlockers
     /// <remarks>Set it to <c>false</c>.</remarks>
     public static readonly BlockerRule Paused = new("paused");
 
-    /// <summary>prometheus-operator has made the agents in another <c>spec.mode</c> than the document asks for.</summary>
+    /// <summary>prometheus-operator created the agents in another <c>spec.mode</c> than the document asks for.</summary>
     /// <remarks>
-    /// Give the mode in which they run, and change it once they are taken over. Where nothing of them is needed any more, delete what the
-    /// message names.
+    /// Set the mode in which they run, and change it after the takeover. If they are no longer needed, delete what the message names.
     /// </remarks>
     public static readonly BlockerRule OtherMode = new("other-mode");
 
     /// <summary>No configuration can be made from the documents.</summary>
-    /// <remarks>Fix the document that the message names; until then the Prometheus' own settings and its pods stay as they are.</remarks>
+    /// <remarks>Fix the document that the message names. Until then the settings and pods of the Prometheus stay as they are.</remarks>
     public static readonly BlockerRule RenderingRefused = new("rendering-refused");
 
-    /// <summary>Prometheus refuses its configuration at start, and there is no other one to go back to.</summary>
+    /// <summary>Prometheus rejects its configuration at start, and there is no earlier one to roll back to.</summary>
     /// <remarks>Fix the document, or give another version, image or argument.</remarks>
     public static readonly BlockerRule RefusedByPrometheus = new("refused-by-prometheus");
 
-    /// <summary>Prometheus refuses a configuration, and runs on with the one before.</summary>
+    /// <summary>Prometheus rejects a new configuration and keeps running with the previous one.</summary>
     /// <remarks>Fix the document that the message names.</remarks>
     public static readonly BlockerRule ConfigurationRejected = new("configuration-rejected");
 
-    /// <summary>The first replica of another version scrapes less than the others, or fails to evaluate a rule.</summary>
-    /// <remarks>See its targets and rules and fix the document, or put <c>spec.version</c> back.</remarks>
+    /// <summary>The first replica with the new version scrapes less than the others, or fails to evaluate a rule.</summary>
+    /// <remarks>Check its targets and rules and fix the document, or revert <c>spec.version</c>.</remarks>
     public static readonly BlockerRule CanaryWorse = new("canary-worse");
 
     /// <summary>No pod of Prometheus 3.11 or later can start, and the replicas of an older release would not survive a restart.</summary>

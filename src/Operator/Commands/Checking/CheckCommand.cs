@@ -23,7 +23,7 @@ internal static class CheckCommand
         var account = new Option<string?>("--service-account")
         {
             Description =
-                "NAMESPACE/NAME of the account whose rights are looked at, such as gitops-operator-system/gitops-operator; default: "
+                "NAMESPACE/NAME of the account whose permissions are checked, such as gitops-operator-system/gitops-operator; default: "
                 + "whoever runs the command",
         };
         account.Validators.Add(result =>
@@ -37,12 +37,12 @@ internal static class CheckCommand
         var command = new OperatorCommand(
             "check",
             """
-            Look whether all is there that the operator needs, before it is installed and after: the API server, its rights and those
-            of the teams' accounts, namespaces, definitions, members, promtool and amtool, repositories, forges, and whether the operator
-            answers. One line each, with what to do. Nothing is changed. Without a configuration file no repository is looked at.
+            Check the operator's prerequisites, before or after installation: the API server, the permissions of the operator and of
+            the teams' accounts, namespaces, definitions, members, promtool and amtool, repositories, forges, and whether the operator
+            answers. Each check prints one line, with what to do. Nothing is changed. Repositories are checked only with a configuration.
             """,
             OperatorCommand.Exit(ExitCode.Success, "no errors"),
-            OperatorCommand.Exit(ExitCode.Blocked, "something is missing that the operator needs")
+            OperatorCommand.Exit(ExitCode.Blocked, "a prerequisite is missing")
         )
         {
             output,

@@ -44,7 +44,7 @@ internal static class CompletionCommand
         var command = new OperatorCommand(
             "completion",
             """
-            Print a script by which a shell completes commands, options and the names of clusters, which the running operator is asked for:
+            Print a shell completion script for commands, options and cluster names. The names come from the running operator:
               bash: source <(gitops-operator completion bash), in ~/.bashrc
               zsh:  source <(gitops-operator completion zsh), in ~/.zshrc after compinit
               fish: gitops-operator completion fish > ~/.config/fish/completions/gitops-operator.fish

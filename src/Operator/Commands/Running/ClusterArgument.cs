@@ -14,7 +14,7 @@ internal sealed class ClusterArgument
 
     private readonly Argument<string?> _cluster;
 
-    private readonly Option<string?> _namespace = new("--namespace", "-n") { Description = "Namespace of the cluster, as kubectl has it" };
+    private readonly Option<string?> _namespace = new("--namespace", "-n") { Description = "Namespace of the cluster" };
 
     /// <param name="otherwise">What is meant where none is named; null where one must be.</param>
     public ClusterArgument(string? otherwise) =>

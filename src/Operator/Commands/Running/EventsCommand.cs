@@ -14,7 +14,7 @@ internal static class EventsCommand
     public static Command Create()
     {
         var options = new OperatorOptions();
-        var cluster = new ClusterArgument("default: all of them");
+        var cluster = new ClusterArgument("default: all clusters");
         var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
         var timeout = TimeoutOption.CreateForAnswer();
@@ -22,9 +22,9 @@ internal static class EventsCommand
         var command = new OperatorCommand(
             "events",
             """
-            Show what has happened to clusters, the oldest first: steps, blockers, members lost and recovered. It is what the running
-            operator remembers, also after Kubernetes has dropped its Events. Of the time before its last start it knows what it had written
-            to git, and nothing where writeBack is false.
+            Show the history of clusters, oldest first: steps, blockers, members lost and recovered. The running operator keeps it
+            even after Kubernetes has dropped its Events. History from before the operator's last start comes from the status branch,
+            so there is none if writeBack is false.
             """,
             OperatorCommand.Exit(ExitCode.Success, "shown")
         )

@@ -20,11 +20,11 @@ internal static class LogsCommand
                 + "default: the operator itself",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var @namespace = new Option<string?>("--namespace", "-n") { Description = "Namespace of the cluster, as kubectl has it" };
-        var follow = new Option<bool>("--follow", "-f") { Description = "Go on with what is written from now on" };
-        var previous = new Option<bool>("--previous", "-p") { Description = "Of the run before the last restart" };
-        var tail = new Option<int?>("--tail") { Description = "The last lines alone, so many of each pod; default: all" };
-        var container = new Option<string?>("--container", "-c") { Description = "Default: the one that does the pod's work" };
+        var @namespace = new Option<string?>("--namespace", "-n") { Description = "Namespace of the cluster" };
+        var follow = new Option<bool>("--follow", "-f") { Description = "Keep printing new lines" };
+        var previous = new Option<bool>("--previous", "-p") { Description = "Print the log from before the container's last restart" };
+        var tail = new Option<int?>("--tail") { Description = "Number of last lines to print for each pod; default: all" };
+        var container = new Option<string?>("--container", "-c") { Description = "Container name; default: the pod's main container" };
         tail.Validators.Add(result =>
         {
             if (result.GetValueOrDefault<int?>() is < 0)
@@ -35,8 +35,8 @@ internal static class LogsCommand
         var command = new OperatorCommand(
             "logs",
             """
-            Print what the pods of the running operator have written, or those of a cluster's members. Of several pods each line begins with
-            the pod's name. The API server is asked, as kubectl logs does; the operator need not answer.
+            Print the logs of the operator's pods, or of a cluster's members. With several pods, each line begins with the pod's name.
+            Like kubectl logs, it asks the API server, so the operator need not answer.
             """,
             OperatorCommand.Exit(ExitCode.Success, "printed")
         )

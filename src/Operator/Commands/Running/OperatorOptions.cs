@@ -24,8 +24,7 @@ internal sealed class OperatorOptions
 
     private readonly Option<Uri?> _server = new("--server")
     {
-        Description =
-            "Where the operator serves its page, such as http://127.0.0.1:8080, if it runs in no pod. Also: GITOPS_OPERATOR_SERVER",
+        Description = "URL of an operator that does not run in a pod, such as http://127.0.0.1:8080. Also: GITOPS_OPERATOR_SERVER",
         CustomParser = result =>
         {
             if (Uri.TryCreate(result.Tokens[0].Value, UriKind.Absolute, out var server) && server.Scheme is "http" or "https")

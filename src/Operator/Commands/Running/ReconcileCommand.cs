@@ -27,7 +27,7 @@ internal static class ReconcileCommand
         var options = new OperatorOptions();
         var target = new Argument<string?>(Target)
         {
-            Description = "A repository by its name, or a cluster such as etcd/orders; default: all repositories",
+            Description = "A repository name, or a cluster such as etcd/orders; default: all repositories",
             Arity = ArgumentArity.ZeroOrOne,
         };
         var command = new OperatorCommand(

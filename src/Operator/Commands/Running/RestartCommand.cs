@@ -16,13 +16,13 @@ internal static class RestartCommand
         var command = new OperatorCommand(
             "restart",
             $"""
-            Restart the pods of a cluster, one after the other, with all that protects a rolling change: quorum, disruption budget,
-            maintenance windows and limits. Pods that are made from now on are not restarted. gitops-operator wait follows it.
+            Restart the pods of a cluster one after the other, with the safeguards of a rolling change: quorum, disruption budget,
+            maintenance windows and limits. Pods created after the request are not restarted. Follow it with gitops-operator wait.
 
-            In git, the annotation {ClusterDocument.RestartAnnotation} in the document asks for the same, with a time.
+            To request the same in git, set the document's annotation {ClusterDocument.RestartAnnotation} to a time.
             """,
-            OperatorCommand.Exit(ExitCode.Success, "the operator has taken it up"),
-            OperatorCommand.Exit(ExitCode.Progressing, "the operator has not taken it up yet"),
+            OperatorCommand.Exit(ExitCode.Success, "acknowledged by the operator"),
+            OperatorCommand.Exit(ExitCode.Progressing, "requested but not acknowledged yet"),
             OperatorCommand.Exit(ExitCode.Blocked, "the cluster is suspended or orphaned")
         );
         cluster.AddTo(command);

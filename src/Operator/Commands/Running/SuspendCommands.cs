@@ -15,14 +15,18 @@ internal static class SuspendCommands
 
     public static Command Suspend()
     {
-        var reason = new Option<string>("--reason") { Description = "For whoever finds it", DefaultValueFactory = _ => "" };
+        var reason = new Option<string>("--reason")
+        {
+            Description = "Why the operator is suspended; shown in its status",
+            DefaultValueFactory = _ => "",
+        };
         return Create(
             "suspend",
             """
-            Have the running operator change nothing, whatever git says, until resume. What is under way ends at the boundary of a step;
-            observing, planning and reporting go on. It also works while the operator does not answer, and reaches all of its shards.
+            Stop the running operator from changing anything until resume. It finishes the current step, and keeps
+            observing, planning and reporting. It also works while the operator does not answer, and reaches all of its shards.
 
-            One cluster alone is suspended in its document (docs/operations.md).
+            To suspend a single cluster, use its document (docs/operations.md).
             """,
             reason,
             parsed => parsed.GetRequiredValue(reason)
@@ -30,7 +34,7 @@ internal static class SuspendCommands
     }
 
     public static Command Resume() =>
-        Create("resume", "Have the running operator go on after suspend, or after anybody has stopped it by hand.", null, _ => null);
+        Create("resume", "Let the running operator continue after suspend, or after it was stopped by hand.", null, _ => null);
 
     /// <param name="value">Of the annotation; null to take it away.</param>
     private static OperatorCommand Create(string name, string description, Option? option, Func<ParseResult, string?> value)
@@ -39,8 +43,8 @@ internal static class SuspendCommands
         var command = new OperatorCommand(
             name,
             description,
-            OperatorCommand.Exit(ExitCode.Success, "the operator has heard of it"),
-            OperatorCommand.Exit(ExitCode.Progressing, "it is said, and the operator has not heard of it yet")
+            OperatorCommand.Exit(ExitCode.Success, "acknowledged by the operator"),
+            OperatorCommand.Exit(ExitCode.Progressing, "requested but not acknowledged yet")
         );
         if (option is not null)
         {
