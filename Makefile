@@ -45,11 +45,11 @@ test-long: ## the tests, and those that take longer
 kube: ## fetch a real kube-apiserver from conda-forge, cached; KUBERNETES=1.21.2 is another version
 	scripts/kube.sh
 
-test-kube: binaries kube ## the API contract tests and changes of size on the real kube-apiserver (KUBEBUILDER_ASSETS names another)
-	KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(scripts/kube.sh)} scripts/test.sh \
+test-kube: binaries kube ## the API contract tests and the end-to-end tests on the real kube-apiserver (KUBEBUILDER_ASSETS names another)
+	TEST_KUBERNETES=real KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(scripts/kube.sh)} scripts/test.sh \
 		tests/Sandbox/Sandbox.Tests.csproj \
 		tests/Operator/Operator.Tests.csproj=GitOpsOperator.Operator.Tests.Deploy.InstallTests \
-		tests/EndToEnd/EndToEnd.Tests.csproj=GitOpsOperator.EndToEnd.Tests.KubeApiServerTests
+		tests/EndToEnd/EndToEnd.Tests.csproj
 
 bench: binaries ## measure, each figure beside a baseline of the same run where there is one; see docs/performance.md
 	dotnet run --project bench/Bench.csproj -c Release

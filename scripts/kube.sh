@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # make kube: a real kube-apiserver and kube-controller-manager of conda-forge, and beside them a real etcd and a kubectl.
 # The last line printed is their folder, in the form that KUBEBUILDER_ASSETS takes; a folder of envtest is as good.
-# The contract tests hold the sandbox's API server to it, and changes of size run on it (make test-kube).
+# The contract tests hold the sandbox's API server to it, and end-to-end tests run on it (make test-kube).
 #   KUBERNETES  another version, such as 1.21.2
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Sandbox.Api;
 
@@ -53,24 +52,10 @@ internal static partial class OperatorAccess
         CancellationToken cancellationToken
     )
     {
-        // Not by `kubectl create token`: it speaks protobuf there, which the sandbox's API server does not.
-        var request = target + ".request.json";
-        await File.WriteAllTextAsync(
-            request,
-            """{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": {"audiences": """
-                + """[], "expirationSeconds": 86400} }""",
-            cancellationToken
-        );
-        var answer = await kubectl(
-            ["create", "--raw", $"/api/v1/namespaces/{Namespace}/serviceaccounts/{account}/token", "-f", request],
-            cancellationToken
-        );
-        var token =
-            JsonNode.Parse(answer)?["status"]?["token"]?.GetValue<string>()
-            ?? throw new DemoFailedException($"No token was given: {answer}");
+        var token = await kubectl(["-n", Namespace, "create", "token", account, "--duration=24h"], cancellationToken);
         await Kubeconfig.WriteAsync(
             target,
-            Token().Replace(await File.ReadAllTextAsync(administrator, cancellationToken), $"token: {token}"),
+            Token().Replace(await File.ReadAllTextAsync(administrator, cancellationToken), $"token: {token.Trim()}"),
             cancellationToken
         );
     }

@@ -4,6 +4,7 @@ using System.Text.Json;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Binaries;
 using GitOpsOperator.Sandbox.History;
+using GitOpsOperator.Sandbox.Kube;
 using GitOpsOperator.Sandbox.Launch;
 
 namespace GitOpsOperator.Demo.Environments;
@@ -78,6 +79,9 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
 
     /// <summary>Where clients connect.</summary>
     public string ClientService => $"{(Certificates is null ? "http" : "https")}://orders-client.default.svc:2379";
+
+    /// <summary>What service accounts have asked of a real API server.</summary>
+    internal string KubeAuditFile => Path.Combine(SandboxFolder, SandboxOutside.KubeFolder, KubeServer.AuditFile);
 
     private string SandboxFolder => Path.Combine(_folder, "sandbox");
 

@@ -14,6 +14,16 @@ public sealed class KubeServer : IApiServer
     /// <summary>What must be in the folder of assets.</summary>
     public static readonly IReadOnlyList<string> Programs = ["kube-apiserver", "kube-controller-manager", "etcd"];
 
+    /// <summary>The file in the server's folder that gets a line of JSON for each request of a service account.</summary>
+    public const string AuditFile = "audit.jsonl";
+
+    private const string AuditPolicy = """
+        apiVersion: audit.k8s.io/v1
+        kind: Policy
+        omitStages: [RequestReceived]
+        rules: [{level: Metadata, userGroups: ["system:serviceaccounts"]}]
+        """;
+
     private const int LastWords = 10;
     private static readonly TimeSpan Poll = TimeSpan.FromMilliseconds(200);
 
@@ -97,6 +107,7 @@ public sealed class KubeServer : IApiServer
         await File.WriteAllTextAsync(At("tokens.csv"), $"{_token},admin,1,\"system:masters\"\n", cancellationToken);
         await File.WriteAllTextAsync(At("server.crt"), certificate.Pem, cancellationToken);
         await File.WriteAllTextAsync(At("server.key"), certificate.KeyPem, cancellationToken);
+        await File.WriteAllTextAsync(At("audit-policy.yaml"), AuditPolicy, cancellationToken);
         await File.WriteAllTextAsync(At("kubeconfig"), KubeconfigFor(Url), cancellationToken);
 
         var clients = $"http://127.0.0.1:{FreePort()}";
@@ -138,6 +149,10 @@ public sealed class KubeServer : IApiServer
             At("tokens.csv"),
             "--authorization-mode",
             "RBAC",
+            "--audit-policy-file",
+            At("audit-policy.yaml"),
+            "--audit-log-path",
+            At(AuditFile),
             // As kubeadm and hosted clusters have it: privileged pods are left to admission.
             "--allow-privileged=true",
             "--service-cluster-ip-range",

@@ -78,7 +78,7 @@ public sealed class AdmissionPolicyTests
     [Fact]
     public async Task An_encrypted_cluster_is_made_under_them_and_what_is_not_the_operators_is_refused()
     {
-        SkipWithoutApiServer();
+        _ = RealApiServer.Assets();
         var version = Binaries.Etcd(Binaries.Newer);
         var said = await SandboxShell.RunAsync(Script.Replace("VERSION", version, StringComparison.Ordinal), Token);
 
@@ -91,7 +91,7 @@ public sealed class AdmissionPolicyTests
     public async Task The_example_of_Prometheus_and_an_Alertmanager_converge_under_them()
     {
         LongTests.Only();
-        SkipWithoutApiServer();
+        _ = RealApiServer.Assets();
         var script = Monitoring
             .Replace("RELEASE_2", Binaries.Prometheus(Binaries.Newer), StringComparison.Ordinal)
             .Replace("RELEASE_3", Binaries.Prometheus(Binaries.Newest), StringComparison.Ordinal);
@@ -102,10 +102,4 @@ public sealed class AdmissionPolicyTests
         Assert.Matches("(?m)^prometheus: (?=.*phase: Converged).*2/2", said);
         Assert.Matches("(?m)^alertmanager: (?=.*phase: Converged).*2/2", said);
     }
-
-    private static void SkipWithoutApiServer() =>
-        Assert.SkipUnless(
-            Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS") is { Length: > 0 },
-            "KUBEBUILDER_ASSETS names no folder with kube-apiserver; `make test` and `make test-kube` name one where it can be fetched"
-        );
 }

@@ -8,18 +8,11 @@ namespace GitOpsOperator.EndToEnd.Tests;
 /// </summary>
 public sealed class KubeApiServerTests
 {
-    private static string? Assets => Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS") is { Length: > 0 } folder ? folder : null;
-
     [Fact]
     public async Task Sizes_1_3_1_follow_commits_on_a_real_API_server_and_no_acknowledged_write_is_lost()
     {
-        Assert.SkipUnless(
-            Assets is not null,
-            "KUBEBUILDER_ASSETS names no folder with kube-apiserver, kube-controller-manager and etcd; run `make test-kube`, "
-                + "which fetches them"
-        );
         var cancellationToken = TestContext.Current.CancellationToken;
-        await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, Assets);
+        await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, RealApiServer.Assets());
         using var version = JsonDocument.Parse(await run.KubectlAsync(["get", "--raw", "/version"], cancellationToken));
 
         await run.ResizeAsync(1, cancellationToken);

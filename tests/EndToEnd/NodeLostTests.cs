@@ -42,7 +42,7 @@ public sealed partial class NodeLostTests
     public async Task A_drained_node_s_member_waits_for_it_and_no_second_node_can_be_drained_meanwhile()
     {
         LongTests.Only();
-        await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
+        await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token, RealApiServer.Assets());
         await run.ResizeAsync(3, Token);
         await run.StartWriterAsync(Token);
         var listed = await run.MembersAsync(Token);

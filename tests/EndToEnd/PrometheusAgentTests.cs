@@ -97,7 +97,7 @@ public sealed class PrometheusAgentTests
     {
         LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
-        await using var run = await PrometheusRun.StartAsync(cancellationToken);
+        await using var run = await PrometheusRun.StartOnRealServerAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Store, cancellationToken);
         await run.CommitAsync("agents.yaml", AgentMonitor, cancellationToken);
         await run.CommitAsync("edge.yaml", OnEachNode(), cancellationToken);

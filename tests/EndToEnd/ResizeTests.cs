@@ -47,10 +47,13 @@ public sealed class ResizeTests
     {
         LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
-        await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
+        await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, RealApiServer.Assets());
         await run.ResizeAsync(1, cancellationToken);
 
         await run.KubectlAsync(["create", "quota", "few", "--hard=pods=1"], cancellationToken);
+
+        // A quota takes effect when its controller has counted the pods.
+        await run.KubectlAsync(["wait", "quota/few", "--for=jsonpath={.status.used.pods}=1", Patience.Argument], cancellationToken);
         var commit = await run.CommitSizeAsync(2, cancellationToken);
         await run.UntilAsync(
             "the quota's words",

@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Sandbox.Kube;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 
@@ -28,11 +29,7 @@ public sealed class RealKubernetes : IAsyncDisposable
     /// <summary>Starts it at the first call. Skips the test where there is none.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        var assets = Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS");
-        Assert.SkipUnless(
-            assets is { Length: > 0 },
-            "KUBEBUILDER_ASSETS names no folder with kube-apiserver; `make test` and `make test-kube` name one where it can be fetched"
-        );
+        var assets = RealApiServer.Assets();
         await _once.WaitAsync(cancellationToken);
         try
         {

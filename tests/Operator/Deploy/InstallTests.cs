@@ -88,12 +88,10 @@ public sealed class InstallTests : IDisposable
 
     private async Task<KubeServer> StartAsync()
     {
-        var assets = Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS");
-        Assert.SkipUnless(assets is { Length: > 0 }, "KUBEBUILDER_ASSETS names no folder with kube-apiserver");
         var server = await KubeServer.StartAsync(
             new()
             {
-                Assets = assets!,
+                Assets = RealApiServer.Assets(),
                 Folder = Path.Combine(_folder.FullName, "server"),
                 Controllers = ["namespace"],
             },

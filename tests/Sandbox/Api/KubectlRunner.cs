@@ -17,7 +17,7 @@ internal sealed class KubectlRunner(string program, DirectoryInfo home, string n
     {
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':');
         var candidates = folders
-            .Prepend(RealApi.Assets ?? "")
+            .Prepend(Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS") ?? "")
             .Append(Path.Combine(SandboxFixture.Binaries, "tools"))
             .Where(folder => folder.Length > 0)
             .Select(folder => Path.Combine(folder, "kubectl"));

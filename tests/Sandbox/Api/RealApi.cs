@@ -1,4 +1,5 @@
 using GitOpsOperator.Sandbox.Kube;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
@@ -8,9 +9,6 @@ public sealed class RealApi : ApiUnderTest
 {
     private readonly DirectoryInfo _home = Directory.CreateTempSubdirectory("kube-");
     private KubeServer? _server;
-
-    /// <summary>The folder of kube-apiserver, etcd and kube-controller-manager; null: there is none.</summary>
-    public static string? Assets => Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS") is { Length: > 0 } folder ? folder : null;
 
     public override async ValueTask DisposeAsync()
     {
@@ -24,16 +22,11 @@ public sealed class RealApi : ApiUnderTest
 
     protected override async Task<string> StartAsync(CancellationToken cancellationToken)
     {
-        Assert.SkipUnless(
-            Assets is not null,
-            "KUBEBUILDER_ASSETS names no folder with kube-apiserver and etcd; run `make test-kube`, which fetches them"
-        );
-
         // No StatefulSets: the contract is the API server's, and its tests make pods of their own.
         _server = await KubeServer.StartAsync(
             new()
             {
-                Assets = Assets!,
+                Assets = RealApiServer.Assets(),
                 Folder = _home.FullName,
                 Controllers = ["garbagecollector", "namespace", "pvc-protection", "disruption"],
             },

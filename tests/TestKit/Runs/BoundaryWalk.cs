@@ -25,8 +25,11 @@ internal sealed class BoundaryWalk : IDisposable
     public int Kills { get; private set; }
 
     /// <summary>From now on writes stand still; begin it before what sets the operator off.</summary>
-    public static async Task<BoundaryWalk> BeginAsync(SandboxEnvironment environment, CancellationToken cancellationToken) =>
-        new(environment, await environment.HoldAsync(HoldPoint.Before, Any, cancellationToken));
+    public static async Task<BoundaryWalk> BeginAsync(SandboxEnvironment environment, CancellationToken cancellationToken)
+    {
+        RealApiServer.SkipHeldWrites(environment);
+        return new(environment, await environment.HoldAsync(HoldPoint.Before, Any, cancellationToken));
+    }
 
     /// <summary>Goes on until the change is over.</summary>
     /// <param name="over">Waits for that; asked anew after each write, so its deadline is one for a single step.</param>

@@ -51,7 +51,7 @@ internal sealed class EtcdRun : IAsyncDisposable
         _clone = clone;
     }
 
-    /// <param name="kubeAssets">Folder of a real kube-apiserver to run on; null for the sandbox's own.</param>
+    /// <param name="kubeAssets">Folder of a real kube-apiserver to run on; null for <see cref="RealApiServer.AssetsIfChosen"/>.</param>
     /// <param name="forge">Whose pull requests the operator reviews; null for no forge.</param>
     /// <param name="binaries">Folder with the programs of images; null for the usual one.</param>
     /// <param name="inPod">The operator runs in a pod that deploy/ makes, not beside the cluster; what it prints is not heard then.</param>
@@ -75,6 +75,7 @@ internal sealed class EtcdRun : IAsyncDisposable
     )
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
+        kubeAssets ??= RealApiServer.AssetsIfChosen();
         var folder = Directory.CreateTempSubdirectory("end-to-end-").FullName;
         var heard = new ConcurrentQueue<(long, string)>();
         var words = new OperatorOutput(line => heard.Enqueue((Now(), line)));
@@ -751,8 +752,11 @@ internal sealed class EtcdRun : IAsyncDisposable
         }
     }
 
-    public Task<HeldWrite> HoldAsync(HoldPoint point, string resource, CancellationToken cancellationToken) =>
-        _environment.HoldAsync(point, resource, cancellationToken);
+    public Task<HeldWrite> HoldAsync(HoldPoint point, string resource, CancellationToken cancellationToken)
+    {
+        RealApiServer.SkipHeldWrites(_environment);
+        return _environment.HoldAsync(point, resource, cancellationToken);
+    }
 
     public Task<BoundaryWalk> WalkAsync(CancellationToken cancellationToken) => BoundaryWalk.BeginAsync(_environment, cancellationToken);
 
@@ -908,6 +912,7 @@ internal sealed class EtcdRun : IAsyncDisposable
     /// <param name="variables">Of the shell, as <c>NAME=value</c>.</param>
     public Task<string> FollowAsync(string step, CancellationToken cancellationToken, params string[] variables)
     {
+        RealApiServer.SkipKubeletCalls(_environment, Runbook.Commands(step).Split(' '));
         Disturb();
         return ProgramRun.OutputAsync(
             [
@@ -928,6 +933,7 @@ internal sealed class EtcdRun : IAsyncDisposable
 
     private string[] Kubectl(IReadOnlyList<string> arguments)
     {
+        RealApiServer.SkipKubeletCalls(_environment, arguments);
         if (arguments[0] is "delete" or "patch" or "scale" or "label" or "drain" or "uncordon")
         {
             Disturb();

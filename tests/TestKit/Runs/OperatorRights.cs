@@ -12,10 +12,19 @@ public sealed class OperatorRights : IAsyncDisposable
     private static readonly Lock Lock = new();
     private static ImmutableHashSet<string>? _unused;
 
+    /// <summary>Null until a run on a real API server has ended. Some rights are needed only there.</summary>
+    private static ImmutableHashSet<string>? _usedOnRealServer;
+
     internal static async Task NoteAsync(SandboxEnvironment environment)
     {
         if (environment.HasRealKubernetes)
         {
+            var used = KubeAudit.UsedRules(await File.ReadAllTextAsync(environment.KubeAuditFile)).ToImmutableHashSet();
+            lock (Lock)
+            {
+                _usedOnRealServer = _usedOnRealServer?.Union(used) ?? used;
+            }
+
             return;
         }
 
@@ -29,7 +38,8 @@ public sealed class OperatorRights : IAsyncDisposable
     public ValueTask DisposeAsync()
     {
         // Of a part of the tests nothing follows; scripts/test.sh says when it runs them all.
-        if (LongTests.Chosen && Environment.GetEnvironmentVariable("TEST_WHOLE") == "1" && _unused is { Count: > 0 } unused)
+        var allHaveRun = LongTests.Chosen && Environment.GetEnvironmentVariable("TEST_WHOLE") == "1";
+        if (allHaveRun && _usedOnRealServer is { } used && _unused?.Except(used) is { Count: > 0 } unused)
         {
             throw new InvalidOperationException(
                 $"deploy/ grants what no end-to-end test needs: {string.Join("; ", unused.Order(StringComparer.Ordinal))}"

@@ -29,12 +29,15 @@ internal sealed class OutsideCommands(SandboxEnvironment environment, string fol
     public Task<string> OperatorAccountAsync(CancellationToken cancellationToken) =>
         KubeconfigAsync(OperatorAccess.Account, cancellationToken);
 
-    public Task<ProgramRun.Result> RunAsync(string kubeconfig, IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
-        ProgramRun.RunAsync(
+    public Task<ProgramRun.Result> RunAsync(string kubeconfig, IReadOnlyList<string> arguments, CancellationToken cancellationToken)
+    {
+        RealApiServer.SkipPortForwarding(environment);
+        return ProgramRun.RunAsync(
             [Path.Combine(AppContext.BaseDirectory, "gitops-operator"), .. arguments, "--kubeconfig", kubeconfig],
             null,
             cancellationToken
         );
+    }
 
     /// <summary>As <see cref="RunAsync"/>, with a configuration as CI jobs write it: where the repository is, from there.</summary>
     /// <param name="settings">Further lines of it, as YAML.</param>

@@ -32,17 +32,28 @@ internal sealed class PrometheusRun : IAsyncDisposable
     public IEnumerable<string> Heard => _heard;
 
     /// <param name="before">What the cluster has before the operator starts.</param>
-    public static async Task<PrometheusRun> StartAsync(
+    public static Task<PrometheusRun> StartAsync(
         CancellationToken cancellationToken,
         TimeSpan? projectionDelay = null,
         params IReadOnlyList<object> before
+    ) => StartAsync(RealApiServer.AssetsIfChosen(), projectionDelay, before, cancellationToken);
+
+    /// <summary>Starts a run on a real kube-apiserver. Skips the test if there is none.</summary>
+    public static Task<PrometheusRun> StartOnRealServerAsync(CancellationToken cancellationToken) =>
+        StartAsync(RealApiServer.Assets(), null, [], cancellationToken);
+
+    private static async Task<PrometheusRun> StartAsync(
+        string? kubeAssets,
+        TimeSpan? projectionDelay,
+        IReadOnlyList<object> before,
+        CancellationToken cancellationToken
     )
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         var folder = Directory.CreateTempSubdirectory("prometheus-").FullName;
         var heard = new ConcurrentQueue<string>();
         var environment = await SandboxEnvironment.StartAsync(
-            new(DemoPrograms.Beside, Path.Combine(folder, "environment"), Binaries.Folder, null)
+            new(DemoPrograms.Beside, Path.Combine(folder, "environment"), Binaries.Folder, kubeAssets)
             {
                 Deploy = Checkout.Deploy,
                 ProjectionDelay = projectionDelay,
@@ -76,8 +87,11 @@ internal sealed class PrometheusRun : IAsyncDisposable
 
     public Task<BoundaryWalk> WalkAsync(CancellationToken cancellationToken) => BoundaryWalk.BeginAsync(_environment, cancellationToken);
 
-    public Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
-        _environment.KubectlAsync(arguments, cancellationToken);
+    public Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken)
+    {
+        RealApiServer.SkipKubeletCalls(_environment, arguments);
+        return _environment.KubectlAsync(arguments, cancellationToken);
+    }
 
     /// <inheritdoc cref="SandboxEnvironment.FaultAsync"/>
     public Task FaultAsync(string fault, string pod, CancellationToken cancellationToken) =>
