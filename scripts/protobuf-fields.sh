@@ -1,26 +1,22 @@
 #!/usr/bin/env bash
 # scripts/protobuf-fields.sh API APIMACHINERY: what the sandbox's API server knows of Kubernetes' protobuf messages, from checkouts of
 # github.com/kubernetes/api and github.com/kubernetes/apimachinery. kubectl writes the built-in kinds in protobuf and nothing else.
-# A line is a message, with NAME:NUMBER:TYPE for each field: [TYPE] a list, {TYPE} a map from strings; + for NAME where the fields of the
-# message stand in the object itself. A scalar with ? is a pointer in Go: only there does a zero mean zero, and not "left out".
+# A line is a message, with NAME:NUMBER:TYPE for each field: [TYPE] a list, {TYPE} a map from strings;
+# a scalar with ? is a pointer in Go: only there does a zero mean zero, and not "left out".
 #   scripts/protobuf-fields.sh ../api ../apimachinery > sandbox/Api/Protobuf/fields.txt
 set -euo pipefail
 api=${1:?the folder of kubernetes/api} machinery=${2:?the folder of kubernetes/apimachinery}
 
-roots="core.Pod core.Service core.ConfigMap core.Secret core.PersistentVolumeClaim core.PersistentVolume core.Event core.Node core.Namespace
-  core.ServiceAccount core.ResourceQuota core.Endpoints core.Binding apps.StatefulSet apps.Deployment apps.DaemonSet apps.ControllerRevision
-  policy.PodDisruptionBudget
-  policy.Eviction networking.NetworkPolicy rbac.Role rbac.RoleBinding rbac.ClusterRole rbac.ClusterRoleBinding coordination.Lease
-  discovery.EndpointSlice authentication.TokenRequest autoscaling.Scale meta.DeleteOptions runtime.Unknown"
+# What the manual and the operator's messages have people make with `kubectl create`, and what `kubectl drain` sends.
+roots="core.Namespace core.ConfigMap core.Secret core.ServiceAccount rbac.Role rbac.RoleBinding authentication.TokenRequest
+  policy.Eviction runtime.Unknown"
 
 files=()
-for group in core apps policy networking rbac coordination discovery authentication autoscaling; do
+for group in core policy rbac authentication; do
   files+=("$api/$group/v1/types.go" "$api/$group/v1/generated.proto")
 done
 files+=("$machinery"/pkg/apis/meta/v1/{types.go,generated.proto})
-for package in runtime util/intstr api/resource; do
-  files+=("$machinery/pkg/$package/generated.proto")
-done
+files+=("$machinery/pkg/runtime/generated.proto")
 
 awk -v roots="$roots" '
   function short(package,   parts, count) {
@@ -40,7 +36,6 @@ awk -v roots="$roots" '
     if (message != "" && match($0, /protobuf:"[a-z0-9]+,[0-9]+/)) {
       number = substr($0, RSTART, RLENGTH); sub(/.*,/, "", number)
       if ($2 ~ /^\*/) pointer[message, number] = 1
-      if ($0 ~ /json:"(,inline)?"/) inline[message, number] = 1
     }
     next
   }
@@ -51,8 +46,7 @@ awk -v roots="$roots" '
     number = $NF; sub(/;.*/, "", number); name = $(NF - 2)
     if ($1 == "repeated") type = "[" typed($2) "]"
     else if ($1 ~ /^map</) { type = $2; sub(/>$/, "", type); type = "{" typed(type) "}" }
-    else { type = typed($2); if (type !~ /\.[^I]/ && (message, number) in pointer) type = type "?" }
-    if ((message, number) in inline) name = "+"
+    else { type = typed($2); if (type !~ /\./ && (message, number) in pointer) type = type "?" }
     fields[message] = fields[message] " " name ":" number ":" type
   }
   END {

@@ -25,9 +25,6 @@ internal static class Kinds
     public static ResourceKind ServiceAccount { get; } =
         new("", "v1", "ServiceAccount", "serviceaccounts", Schema.Of<V1ServiceAccount>(), ["sa"]);
 
-    public static ResourceKind ResourceQuota { get; } =
-        new("", "v1", "ResourceQuota", "resourcequotas", Schema.Of<V1ResourceQuota>(), ["quota"], HasStatus: true);
-
     public static ResourceKind StatefulSet { get; } =
         new("apps", "v1", "StatefulSet", "statefulsets", Schema.Of<V1StatefulSet>(), ["sts"], HasStatus: true, HasGeneration: true);
 
@@ -77,7 +74,6 @@ internal static class Kinds
         new("", "v1", "Event", "events", Schema.Of<Corev1Event>(), ["ev"]),
         new("", "v1", "Node", "nodes", Schema.Of<V1Node>(), ["no"], Namespaced: false, HasStatus: true),
         ServiceAccount,
-        ResourceQuota,
         new("", "v1", "Endpoints", "endpoints", Schema.Of<V1Endpoints>(), ["ep"]),
         StatefulSet,
         new("apps", "v1", "ControllerRevision", "controllerrevisions", Schema.Of<V1ControllerRevision>(), []),

@@ -165,7 +165,6 @@ internal sealed class Writes(Store store, TimeProvider time)
         Defaults.FirstStatus(kind, node);
         Allocations.Fill(kind, node, store);
         Validation.Check(kind, node, null);
-        Quotas.Check(store, kind, ns, node);
         ServiceAccounts.Check(store, kind, ns, node);
 
         var managed = ManagedFields.Read(null);

@@ -30,9 +30,6 @@ internal abstract record Schema
     /// <summary>Of a model of the client library.</summary>
     public static Struct Of<TModel>() => Of(typeof(TModel));
 
-    /// <summary>Owned in parts (true) or as a whole (false).</summary>
-    public bool Granular => this is Struct { Atomic: false } or MapOf or ListOf { Merge.Kind: not ListMergeKind.Atomic };
-
     /// <summary>The schema of a field of an object under this schema; null when there is none.</summary>
     public Schema? Field(string name) =>
         this switch

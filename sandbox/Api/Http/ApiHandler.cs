@@ -67,9 +67,7 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
             ("PUT", "status") when request.Kind.HasStatus => UpdateAsync(request, response, cancellationToken),
             ("PATCH", "") when !request.IsCollection => PatchAsync(request, response, cancellationToken),
             ("PATCH", "status") when request.Kind.HasStatus => PatchAsync(request, response, cancellationToken),
-            ("DELETE", "") => request.IsCollection
-                ? DeleteManyAsync(request, response, cancellationToken)
-                : DeleteAsync(request, response, cancellationToken),
+            ("DELETE", "") when !request.IsCollection => DeleteAsync(request, response, cancellationToken),
             ("GET" or "PUT" or "PATCH", "scale") when Kinds.Scalable.Contains(request.Kind) => ScaleAsync(
                 request,
                 response,
@@ -192,31 +190,6 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
         await Bodies.WriteAsync(response, 200, Success(200, details), cancellationToken);
     }
 
-    private async Task DeleteManyAsync(ApiRequest request, HttpResponse response, CancellationToken cancellationToken)
-    {
-        if (request.Kind.Namespaced && request.Namespace is null)
-        {
-            throw ApiException.MethodNotAllowed();
-        }
-
-        var delete = DeleteOptions.From(
-            await Bodies.ReadOptionalAsync(request.Http, options.MaxBodyBytes, cancellationToken),
-            request.Query
-        );
-        var representation = Representation.OfList(request.Http, options.Time);
-        var page = ListPage.Of(store, ListQuery.Of(request));
-        var deleted = new List<StoredObject>();
-        foreach (var stored in page.Objects)
-        {
-            if (store.Get(stored.Kind, stored.Namespace, stored.Name) is not null)
-            {
-                deleted.Add(_deletions.Delete(stored.Kind, stored.Namespace, stored.Name, delete).Last);
-            }
-        }
-
-        await Bodies.WriteAsync(response, 200, representation.List(request.Kind, page with { Objects = deleted }), cancellationToken);
-    }
-
     private async Task ScaleAsync(ApiRequest request, HttpResponse response, CancellationToken cancellationToken)
     {
         if (request.Http.Method == "GET")
@@ -278,7 +251,7 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
     private Task PortForwardAsync(ApiRequest request, CancellationToken cancellationToken)
     {
         _ = Existing(request);
-        return PortForward.ServeAsync(
+        return PortChannels.ServeAsync(
             Containers ?? throw ApiException.NotImplemented("pods/portforward without a node"),
             request,
             cancellationToken

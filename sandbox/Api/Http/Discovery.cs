@@ -89,12 +89,7 @@ internal sealed class Discovery(DefinedKinds kinds)
         var resources = new JsonArray();
         foreach (var kind in kinds.All.Where(kind => kind.Group == group && kind.Version == version))
         {
-            var resource = Resource(
-                kind.Plural,
-                kind,
-                kind.Kind,
-                ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"]
-            );
+            var resource = Resource(kind.Plural, kind, kind.Kind, ["create", "delete", "get", "list", "patch", "update", "watch"]);
             resource["singularName"] = kind.Kind.ToLowerInvariant();
             resource["shortNames"] = new JsonArray([.. kind.ShortNames.Select(name => (JsonNode)name)]);
             if (kind.Kind is "Pod" or "Service" or "StatefulSet" or "Deployment" or "DaemonSet")

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Sandbox.Api.Http;
 /// </summary>
 internal sealed class PortChannels : IDisposable
 {
-    public const string Protocol = "v4.channel.k8s.io";
+    private const string Protocol = "v4.channel.k8s.io";
 
     private const int BufferSize = 32 * 1024;
 
@@ -36,16 +36,23 @@ internal sealed class PortChannels : IDisposable
 
     public void Dispose() => _sending.Dispose();
 
-    /// <exception cref="ApiException">The query names no port.</exception>
+    /// <exception cref="ApiException">The pod does not run, the client speaks another protocol, or the query names no port.</exception>
     public static async Task ServeAsync(IContainers containers, ApiRequest request, CancellationToken cancellationToken)
     {
+        containers.CheckRuns(request.NamespaceOrNone, request.Name!);
+        var sockets = request.Http.HttpContext.WebSockets;
+        if (!sockets.IsWebSocketRequest || !sockets.WebSocketRequestedProtocols.Contains(Protocol))
+        {
+            throw ApiException.NotImplemented("kubectl port-forward (reach a pod's address with `gitops-sandbox exec`)");
+        }
+
         int[] ports = [.. request.Http.Query["ports"].SelectMany(value => (value ?? "").Split(',')).Select(PortOf)];
         if (ports.Length == 0)
         {
             throw ApiException.BadRequest("query parameter \"ports\" is required");
         }
 
-        using var socket = await request.Http.HttpContext.WebSockets.AcceptWebSocketAsync(Protocol);
+        using var socket = await sockets.AcceptWebSocketAsync(Protocol);
         using var channels = new PortChannels(containers, request, socket, ports);
         await channels.RunAsync(cancellationToken);
     }

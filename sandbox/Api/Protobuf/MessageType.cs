@@ -4,10 +4,10 @@ using System.Globalization;
 namespace GitOpsOperator.Sandbox.Api.Protobuf;
 
 /// <summary>What a field of a message holds.</summary>
-/// <param name="Name">As in JSON; null where the fields of the message below stand in the object itself.</param>
+/// <param name="Name">As in JSON.</param>
 /// <param name="Type">A scalar's name, or a message's.</param>
 /// <param name="ZeroCounts">A zero is a value, and not Go's way to leave the field out.</param>
-internal sealed record MessageField(string? Name, string Type, bool IsList, bool IsMap, bool ZeroCounts);
+internal sealed record MessageField(string Name, string Type, bool IsList, bool IsMap, bool ZeroCounts);
 
 /// <summary>Kubernetes' protobuf messages, from the table that scripts/protobuf-fields.sh makes of its own definitions.</summary>
 internal sealed record MessageType(string Name, IReadOnlyDictionary<int, MessageField> Fields)
@@ -16,20 +16,13 @@ internal sealed record MessageType(string Name, IReadOnlyDictionary<int, Message
         Lines().Select(Read).ToFrozenDictionary(type => type.Name, StringComparer.Ordinal)
     );
 
-    public static IEnumerable<MessageType> All => Known.Value.Values;
-
     /// <summary>Null for a scalar.</summary>
     public static MessageType? Find(string name) => Known.Value.GetValueOrDefault(name);
 
     /// <summary>The message of a kind of object; null where it is not known here.</summary>
     public static MessageType? OfKind(string apiVersion, string kind)
     {
-        // Options are written in the group of the object that they are about.
-        var package =
-            kind == "DeleteOptions" ? "meta"
-            : apiVersion.Split('/') is [var group, "v1"] ? group.Split('.')[0]
-            : apiVersion == "v1" ? "core"
-            : "";
+        var package = apiVersion == "v1" ? "core" : apiVersion.Split('/', '.')[0];
         return Find($"{package}.{kind}");
     }
 
@@ -55,7 +48,7 @@ internal sealed record MessageType(string Name, IReadOnlyDictionary<int, Message
                 .ToFrozenDictionary(
                     parts => int.Parse(parts[1], CultureInfo.InvariantCulture),
                     parts => new MessageField(
-                        parts[0] == "+" ? null : parts[0],
+                        parts[0],
                         parts[2].Trim('[', ']', '{', '}', '?'),
                         parts[2][0] == '[',
                         parts[2][0] == '{',

@@ -33,7 +33,7 @@ internal static class ProtobufBody
             var kind = envelope.Text("typeMeta", "kind") ?? "";
             var type =
                 MessageType.OfKind(apiVersion, kind)
-                ?? throw ApiException.UnsupportedMediaType($"application/json for {kind} of {apiVersion}");
+                ?? throw ApiException.UnsupportedMediaType($"application/json for {kind} of {apiVersion} (use kubectl apply)");
             var node = Message(Convert.FromBase64String(envelope.Text("raw") ?? ""), type);
             node["apiVersion"] = apiVersion;
             node["kind"] = kind;
@@ -70,20 +70,13 @@ internal static class ProtobufBody
         if (field.IsMap)
         {
             var (key, entry) = Entry(value.Bytes, field);
-            node.Object(field.Name!)[key] = entry;
+            node.Object(field.Name)[key] = entry;
         }
         else if (field.IsList)
         {
-            var list = node[field.Name!] as JsonArray;
-            node[field.Name!] = list ??= [];
+            var list = node[field.Name] as JsonArray;
+            node[field.Name] = list ??= [];
             list.Add(Value(field.Type, value));
-        }
-        else if (field.Name is null)
-        {
-            foreach (var (name, inner) in Message(value.Bytes, MessageType.Find(field.Type)!).ToList())
-            {
-                node[name] = inner?.DeepClone();
-            }
         }
         else if (Value(field.Type, value) is { } single && (field.ZeroCounts || !IsZero(single)))
         {
@@ -119,33 +112,25 @@ internal static class ProtobufBody
             "string" => (JsonNode)Strict.GetString(value.Bytes),
             "bytes" => Convert.ToBase64String(value.Bytes),
             "bool" => value.Number != 0,
-            "double" => BitConverter.UInt64BitsToDouble(value.Number),
             "int32" or "int64" => (long)value.Number,
-            "meta.Time" => Time(Message(value.Bytes, MessageType.Find(type)!), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
-            "meta.MicroTime" => Time(Message(value.Bytes, MessageType.Find(type)!), "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'"),
-            "resource.Quantity" => Message(value.Bytes, MessageType.Find(type)!).Text("string") ?? "0",
-            "intstr.IntOrString" => IntOrString(Message(value.Bytes, MessageType.Find(type)!)),
-            "meta.FieldsV1" => Raw(Message(value.Bytes, MessageType.Find(type)!), "Raw"),
-            "runtime.RawExtension" => Raw(Message(value.Bytes, MessageType.Find(type)!), "raw"),
+            "meta.Time" => Time(Message(value.Bytes, MessageType.Find(type)!)),
+            "meta.FieldsV1" => Raw(Message(value.Bytes, MessageType.Find(type)!)),
             _ => Message(value.Bytes, MessageType.Find(type) ?? throw new FormatException($"{type} is not known")),
         };
 
-    private static JsonValue? Time(JsonObject time, string format)
+    private static JsonValue? Time(JsonObject time)
     {
         if (time.Number("seconds") is not { } seconds)
         {
             return null;
         }
 
-        var at = DateTimeOffset.FromUnixTimeSeconds(seconds).AddTicks((time.Number("nanos") ?? 0) / 100);
-        return JsonValue.Create(at.ToString(format, CultureInfo.InvariantCulture));
+        var at = DateTimeOffset.FromUnixTimeSeconds(seconds);
+        return JsonValue.Create(at.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture));
     }
 
-    private static JsonNode IntOrString(JsonObject value) =>
-        value.Number("type") is 1 ? (JsonNode)(value.Text("strVal") ?? "") : (JsonNode)(value.Number("intVal") ?? 0);
-
-    private static JsonNode? Raw(JsonObject value, string field) =>
-        Convert.FromBase64String(value.Text(field) ?? "") is { Length: > 0 } json ? Json.Parse(json) : null;
+    private static JsonNode? Raw(JsonObject value) =>
+        Convert.FromBase64String(value.Text("Raw") ?? "") is { Length: > 0 } json ? Json.Parse(json) : null;
 
     private static bool IsZero(JsonNode node) =>
         node.GetValueKind() switch

@@ -252,28 +252,6 @@ public abstract class DeletionContract(ApiUnderTest api)
     }
 
     [Fact]
-    public async Task A_collection_is_deleted_by_selector()
-    {
-        using var session = await ApiSession.OpenAsync(api, Ct);
-        foreach (var (name, label) in new[] { ("a", "x"), ("b", "x"), ("c", "y") })
-        {
-            await session.Client.CoreV1.CreateNamespacedPodAsync(
-                Pod(name, new Dictionary<string, string> { ["l"] = label }),
-                session.Namespace,
-                cancellationToken: Ct
-            );
-        }
-
-        await session.Client.CoreV1.DeleteCollectionNamespacedPodAsync(session.Namespace, labelSelector: "l=x", cancellationToken: Ct);
-        Assert.Equal(
-            "c",
-            Assert
-                .Single((await session.Client.CoreV1.ListNamespacedPodAsync(session.Namespace, cancellationToken: Ct)).Items)
-                .Metadata.Name
-        );
-    }
-
-    [Fact]
     public async Task A_disruption_budget_stops_an_eviction()
     {
         using var session = await ApiSession.OpenAsync(api, Ct);

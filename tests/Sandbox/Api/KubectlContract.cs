@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.Json.Nodes;
 using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Sandbox.Tests.Api;
@@ -42,12 +40,10 @@ public abstract class KubectlContract(ApiUnderTest api)
     {
         await using var kubectl = await KubectlAsync();
         await kubectl.RunAsync(Manifest, "apply", "--server-side", "-f", "-");
-        var sets = (await kubectl.RunAsync(null, "get", "statefulsets")).Split('\n').Select(Words).ToList();
-        Assert.Equal(["NAME", "READY", "AGE"], sets[0]);
-        Assert.Equal(["web", "0/2"], sets[1][..2]);
-        var map = (await kubectl.RunAsync(null, "get", "configmap", "settings")).Split('\n').Select(Words).ToList();
-        Assert.Equal(["NAME", "DATA", "AGE"], map[0]);
-        Assert.Equal(["settings", "2"], map[1][..2]);
+        await kubectl.RunAsync(KubectlCommands.Workloads, "apply", "-f", "-");
+        var pods = (await kubectl.RunAsync(null, "get", "pods")).Split('\n').Select(Words).ToList();
+        Assert.Equal(["NAME", "READY", "STATUS", "RESTARTS", "AGE"], pods[0]);
+        Assert.Equal(["single", "0/1", "Pending", "0"], pods[1][..4]);
         Assert.Equal(
             "registry.example/etcd:3.5.16",
             await kubectl.RunAsync(null, "get", "sts", "web", "-o", "jsonpath={.spec.template.spec.containers[0].image}")
@@ -141,12 +137,11 @@ public abstract class KubectlContract(ApiUnderTest api)
     {
         LongTests.Only();
         await using var kubectl = await KubectlAsync();
+        await kubectl.RunAsync(KubectlCommands.Workloads, "apply", "-f", "-");
         var input = Path.Combine(kubectl.Folder, "input.yaml");
         await File.WriteAllTextAsync(input, "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: applied}\ndata: {a: b}\n", Ct);
-        var version = JsonNode.Parse(await kubectl.RunAsync(null, "get", "--raw", "/version"))!["minor"]!.ToString();
-        var minor = int.Parse(version.TrimEnd('+'), CultureInfo.InvariantCulture);
         var otherwise = new List<string>();
-        foreach (var command in KubectlCommands.All.Where(command => command.Since <= minor))
+        foreach (var command in KubectlCommands.All)
         {
             string Filled(string text) =>
                 text.Replace("NAMESPACE", kubectl.Namespace, StringComparison.Ordinal).Replace("INPUT", input, StringComparison.Ordinal);

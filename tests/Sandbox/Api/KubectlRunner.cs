@@ -31,9 +31,7 @@ internal sealed class KubectlRunner(string program, DirectoryInfo home, string n
         return new KubectlRunner(program, home, ns);
     }
 
-    public Process Start(params string[] arguments) => Start(new Dictionary<string, string>(), arguments);
-
-    public Process Start(IReadOnlyDictionary<string, string> environment, params string[] arguments)
+    public Process Start(params string[] arguments)
     {
         var start = new ProcessStartInfo(
             program,
@@ -53,11 +51,6 @@ internal sealed class KubectlRunner(string program, DirectoryInfo home, string n
             RedirectStandardError = true,
         };
         start.Environment["HOME"] = home.FullName;
-        foreach (var (name, value) in environment)
-        {
-            start.Environment[name] = value;
-        }
-
         return Process.Start(start)!;
     }
 

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Globalization;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Sandbox.Controllers.StatefulSets;
 using GitOpsOperator.Sandbox.Tests.Api;
 using GitOpsOperator.TestKit;
@@ -11,7 +9,7 @@ namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>What is asked of a pod that runs, with a real kubectl: its logs, its ports, its end.</summary>
 [Trait("starts", "processes")]
-public sealed partial class KubectlPodTests(SandboxFixture sandbox)
+public sealed class KubectlPodTests(SandboxFixture sandbox)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
@@ -53,35 +51,9 @@ public sealed partial class KubectlPodTests(SandboxFixture sandbox)
         Assert.Equal(0, follow.ExitCode);
     }
 
-    [Theory]
-    [InlineData("true")]
-    [InlineData("false")]
-    public async Task A_port_is_forwarded_over_a_WebSocket_and_over_SPDY_alone(string webSockets)
-    {
-        await using var kubectl = await KubectlAsync($"kubectl-forward-{webSockets}");
-        await StartEtcdAsync(kubectl);
-
-        var how = new Dictionary<string, string> { ["KUBECTL_PORT_FORWARD_WEBSOCKETS"] = webSockets };
-        using var forward = kubectl.Start(how, "port-forward", "etcd", ":2379", ":1");
-        var open = await PortAsync(forward, "2379");
-        var shut = await PortAsync(forward, "1");
-        using var http = new HttpClient { Timeout = Patience.Left };
-        var metrics = new Uri($"http://127.0.0.1:{open}/metrics");
-        var answers = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => http.GetStringAsync(metrics, Cancelled)));
-        Assert.All(answers, answer => Assert.Contains("etcd_server_has_leader 1", answer, StringComparison.Ordinal));
-        await Assert.ThrowsAsync<HttpRequestException>(() => http.GetStringAsync(new Uri($"http://127.0.0.1:{shut}/"), Cancelled));
-        Assert.Contains(
-            "error forwarding port 1 to pod etcd",
-            await forward.StandardError.ReadLineAsync(Cancelled),
-            StringComparison.Ordinal
-        );
-        forward.Kill();
-        await forward.WaitForExitAsync(Cancelled);
-    }
-
     /// <summary>With the streams of Kubernetes' own library, which expects what a kubelet says.</summary>
     [Fact]
-    public async Task Ports_are_forwarded_over_channels_as_well()
+    public async Task Ports_are_forwarded_over_channels_and_kubectl_is_told_another_way()
     {
         await using var kubectl = await KubectlAsync("kubectl-channels");
         await StartEtcdAsync(kubectl);
@@ -105,6 +77,7 @@ public sealed partial class KubectlPodTests(SandboxFixture sandbox)
         var begin = new char[Refused.Length];
         await words.ReadBlockAsync(begin, Cancelled);
         Assert.Equal(Refused, new(begin));
+        await RefusedAsync(kubectl, "gitops-sandbox exec", "port-forward", "etcd", ":2379");
     }
 
     [Fact]
@@ -136,8 +109,14 @@ public sealed partial class KubectlPodTests(SandboxFixture sandbox)
             kubectl.Namespace,
             cancellationToken: Cancelled
         );
-        await kubectl.RunAsync(null, "create", "poddisruptionbudget", "web", "--selector=app=web", "--max-unavailable=1");
-        await SandboxFixture.UntilAsync(() => RowAsync("poddisruptionbudget", "web"), row => row is ["web", "N/A", "1", "1", _], Cancelled);
+        const string Budget = """
+            apiVersion: policy/v1
+            kind: PodDisruptionBudget
+            metadata: {name: web}
+            spec: {selector: {matchLabels: {app: web}}, maxUnavailable: 1}
+            """;
+        await kubectl.RunAsync(Budget, "apply", "-f", "-");
+        await UntilAllowedAsync("1");
         var budget = await sandbox.Client.PolicyV1.ReadNamespacedPodDisruptionBudgetAsync(
             "web",
             kubectl.Namespace,
@@ -147,19 +126,25 @@ public sealed partial class KubectlPodTests(SandboxFixture sandbox)
         Assert.Equal(("DisruptionAllowed", "True"), (budget.Status.Conditions[0].Type, budget.Status.Conditions[0].Status));
 
         await kubectl.RunAsync(null, "patch", "pdb", "web", "-p", """{"spec":{"maxUnavailable":0}}""");
-        await SandboxFixture.UntilAsync(() => RowAsync("poddisruptionbudget", "web"), row => row is ["web", "N/A", "0", "0", _], Cancelled);
+        await UntilAllowedAsync("0");
 
-        var row = await RowAsync("persistentvolumeclaim", "data-web-0");
-        Assert.Equal(["Bound", "1Gi", "RWO", "<unset>"], [row[1], .. row[3..6]]);
-        var volume = row[2];
-        row = await RowAsync("persistentvolume", volume);
-        Assert.Equal(["1Gi", "RWO", "Delete", "Bound", $"{kubectl.Namespace}/data-web-0", "<unset>"], row[1..7]);
+        Assert.Equal("Bound 1Gi", await GetAsync("pvc/data-web-0", "{.status.phase} {.status.capacity.storage}"));
+        var volume = await GetAsync("pvc/data-web-0", "{.spec.volumeName}");
+        Assert.Equal(
+            "Bound 1Gi Delete data-web-0",
+            await GetAsync(
+                $"pv/{volume}",
+                "{.status.phase} {.spec.capacity.storage} {.spec.persistentVolumeReclaimPolicy} {.spec.claimRef.name}"
+            )
+        );
         await kubectl.RunAsync(null, "delete", "statefulset", "web");
         await kubectl.RunAsync(null, "delete", "persistentvolumeclaim", "--all");
         await kubectl.RunAsync(null, "wait", "--for=delete", $"persistentvolume/{volume}", $"--timeout={Patience.Left.TotalSeconds:0}s");
 
-        async Task<string[]> RowAsync(string kind, string name) =>
-            (await kubectl.RunAsync(null, "get", kind, name, "--no-headers")).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        Task<string> GetAsync(string what, string fields) => kubectl.RunAsync(null, "get", what, "-o", $"jsonpath={fields}");
+
+        Task UntilAllowedAsync(string count) =>
+            SandboxFixture.UntilAsync(() => GetAsync("pdb/web", "{.status.disruptionsAllowed}"), allowed => allowed == count, Cancelled);
     }
 
     [Fact]
@@ -207,22 +192,6 @@ public sealed partial class KubectlPodTests(SandboxFixture sandbox)
         Assert.Equal(1, exit);
         Assert.Contains(says, output, StringComparison.Ordinal);
     }
-
-    private static async Task<int> PortAsync(Process forward, string to)
-    {
-        while (await forward.StandardOutput.ReadLineAsync(Cancelled) is { } line)
-        {
-            if (Forwarding().Match(line) is { Success: true } match && match.Groups[2].Value == to)
-            {
-                return int.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture);
-            }
-        }
-
-        throw new InvalidOperationException(await forward.StandardError.ReadToEndAsync(Cancelled));
-    }
-
-    [GeneratedRegex(@"\AForwarding from 127\.0\.0\.1:(\d+) -> (\d+)\z")]
-    private static partial Regex Forwarding();
 
     /// <summary>An etcd that answers inside its pod alone.</summary>
     private async Task StartEtcdAsync(KubectlRunner kubectl)
