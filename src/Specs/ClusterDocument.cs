@@ -126,6 +126,12 @@ public abstract record ClusterDocument(
     /// </summary>
     public virtual (string Field, string Type)? OpenService => null;
 
+    /// <summary>The namespaces that it names to select objects from, each with its field.</summary>
+    public virtual IEnumerable<(string Field, string Namespace)> SelectedNamespaces => [];
+
+    /// <summary>The namespaces that it names to find scrape targets in, each with its field. <c>*</c> stands for all.</summary>
+    public virtual IEnumerable<(string Field, string Namespace)> ScrapedNamespaces => [];
+
     /// <summary>The files of documents that are parts of it, such as the monitors that a Prometheus may select.</summary>
     public virtual IEnumerable<string> PartFiles => [];
 

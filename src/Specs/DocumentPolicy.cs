@@ -12,6 +12,7 @@ namespace GitOpsOperator.Specs;
 public sealed record DocumentPolicy
 {
     private const string Option = "repositories.allow";
+    private const string ChooseNamespace = "choose one of these if it is new (what runs does not move, and would start empty there)";
 
     public static readonly DocumentPolicy Everything = new();
 
@@ -83,8 +84,9 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 "metadata.namespace",
-                $"{Shown.Quoted(document.Key.Namespace)} may not be used by this repository, only {Allowed(Namespaces)}",
-                DocumentRules.NamespaceNotAllowed
+                $"{DescribeNamespace(document)} may not be used by this repository, only {Allowed(Namespaces)}",
+                DocumentRules.NamespaceNotAllowed,
+                ChooseNamespace
             );
         }
 
@@ -93,8 +95,9 @@ public sealed record DocumentPolicy
             yield return CreateFinding(
                 document,
                 "metadata.namespace",
-                $"{Shown.Quoted(document.Key.Namespace)} is not seen by this operator, only {Allowed(VisibleNamespaces)}",
+                $"{DescribeNamespace(document)} is not seen by this operator, only {Allowed(VisibleNamespaces)}",
                 DocumentRules.NamespaceNotAllowed,
+                ChooseNamespace,
                 option: "namespaces"
             );
         }
@@ -176,6 +179,42 @@ public sealed record DocumentPolicy
                 DocumentRules.ImageNotAllowed
             );
         }
+
+        foreach (var warning in FindOtherNamespaces(document))
+        {
+            yield return warning;
+        }
+    }
+
+    /// <summary>Warns once for each field that names a namespace which the repository may not use.</summary>
+    private IEnumerable<Finding> FindOtherNamespaces(ClusterDocument document)
+    {
+        var selected = document
+            .SelectedNamespaces.Where(named => !Reaches(named.Namespace))
+            .Select(named => (named.Field, named.Namespace, Effect: "nothing is selected there"));
+        var scraped = document
+            .ScrapedNamespaces.Where(named => !Matches(Namespaces, named.Namespace))
+            .Select(named => (named.Field, named.Namespace, Effect: "allow does not keep a server from scraping targets there"));
+        return selected
+            .Concat(scraped)
+            .DistinctBy(named => named.Field)
+            .Select(named => new Finding(
+                FindingSeverity.Warning,
+                document.Location,
+                named.Field,
+                $"names the namespace {Shown.Quoted(named.Namespace)}, which this repository may not use; {named.Effect}",
+                DocumentRules.NamespaceNotAllowed.Id,
+                document.Key
+            ));
+    }
+
+    private static string DescribeNamespace(ClusterDocument document)
+    {
+        var name = Shown.Quoted(document.Key.Namespace);
+
+        // A document that was recalled from the cluster has no fields.
+        var isMissing = document.Fields.ContainsKey("metadata.name") && !document.Fields.ContainsKey("metadata.namespace");
+        return isMissing ? $"is missing, and the default {name}" : name;
     }
 
     private static Finding CreateFinding(

@@ -32,6 +32,7 @@ public sealed class RefusedWriteTests
     )]
     [InlineData(403, "admission webhook \\\"own\\\" denied the request: no team", "message of the policy")]
     [InlineData(403, "pods is forbidden: User \\\"a\\\" cannot create resource \\\"pods\\\"", "that right")]
+    [InlineData(403, "User \\\"a\\\" cannot impersonate resource \\\"serviceaccounts\\\"", "gitops-operator check --config")]
     [InlineData(422, "Pod \\\"a\\\" is invalid: spec.containers: Required value", "named field")]
     [InlineData(
         500,

@@ -120,7 +120,11 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         AlertmanagerDesired recalled,
         AlertmanagerLive live,
         ServerStep step
-    ) => ServerPolicy.FindViolation(new(policy, AlertmanagerKind.Instance.Name, recalled.Document), step);
+    ) => ServerPolicy.FindViolation(JudgeRecalled(policy, recalled, live), step);
+
+    /// <inheritdoc/>
+    protected override PolicyViolations JudgeRecalled(DocumentPolicy policy, AlertmanagerDesired recalled, AlertmanagerLive live) =>
+        new(policy, AlertmanagerKind.Instance.Name, recalled.Document);
 
     internal static AlertmanagerDocument DocumentOf(ClusterKey cluster, FollowedDocument followed) =>
         new(

@@ -93,6 +93,10 @@ public sealed partial class EtcdDomain
         new EtcdPolicy(policy, recalled, live).FindViolation(step);
 
     /// <inheritdoc/>
+    protected override PolicyViolations JudgeRecalled(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live) =>
+        new EtcdPolicy(policy, recalled, live).JudgeInForce();
+
+    /// <inheritdoc/>
     protected override EtcdLive MarkRefused(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live) =>
         new EtcdPolicy(policy, recalled, live).MarkRefused(EtcdHashes.Rendered);
 

@@ -144,7 +144,11 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
 
     /// <inheritdoc/>
     protected override Finding? FindViolation(DocumentPolicy policy, PrometheusDesired recalled, PrometheusLive live, ServerStep step) =>
-        ServerPolicy.FindViolation(new(policy, recalled.Kind, recalled.Document.Prometheus), step);
+        ServerPolicy.FindViolation(JudgeRecalled(policy, recalled, live), step);
+
+    /// <inheritdoc/>
+    protected override PolicyViolations JudgeRecalled(DocumentPolicy policy, PrometheusDesired recalled, PrometheusLive live) =>
+        new(policy, recalled.Kind, recalled.Document.Prometheus);
 
     internal static PrometheusDocument DocumentOf(ClusterKey cluster, FollowedDocument followed)
     {

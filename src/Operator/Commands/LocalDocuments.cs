@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -45,23 +46,17 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
     /// <summary>
     /// As <see cref="Interpret(DocumentReader)"/>, within what an operator lets the repository decide on that follows each document.
     /// </summary>
-    /// <param name="place">Null if it is not known where the folder belongs: what one repository allows is allowed then.</param>
+    /// <param name="place">Null if it is not known where the folder belongs: the repository that fits best is taken then.</param>
     public DesiredState Interpret(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration, FolderPlace? place)
     {
         if (place is null)
         {
-            return configuration
-                .Repositories.Select(configuration.PolicyOf)
-                .DefaultIfEmpty(DocumentPolicy.Everything)
-                .Select(policy => Interpret(new(kinds, policy: policy)))
-                .MinBy(state => state.Findings.Count(finding => finding.Severity == FindingSeverity.Error))!;
+            return InterpretAs(kinds, configuration, FindBestFit(kinds, configuration));
         }
 
         var states = Files
             .GroupBy(file => place.FindRepository(file.Path))
-            .Select(group =>
-                new DocumentReader(kinds, policy: group.Key is null ? null : configuration.PolicyOf(group.Key)).Read([.. group])
-            )
+            .Select(group => new LocalDocuments([.. group], []).InterpretAs(kinds, configuration, group.Key))
             .ToList();
         return new(
             [.. states.SelectMany(state => state.Documents).OrderBy(document => document.Key)],
@@ -70,5 +65,43 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
         {
             Parts = [.. states.SelectMany(state => state.Parts)],
         };
+    }
+
+    /// <summary>Interprets all files within the <c>allow</c> and the limits of one repository.</summary>
+    /// <param name="repository">Null if none is configured.</param>
+    public DesiredState InterpretAs(
+        ImmutableArray<DocumentKind> kinds,
+        OperatorConfiguration configuration,
+        RepositoryConfiguration? repository
+    )
+    {
+        if (repository is null)
+        {
+            return Interpret(new(kinds));
+        }
+
+        var limits = repository.Limits;
+        var reading = new ReadingLimits { Files = limits.MaxFiles, TotalBytes = limits.MaxTotalBytes };
+        return WithoutLargeFiles(limits).Interpret(new(kinds, reading, configuration.PolicyOf(repository)));
+    }
+
+    /// <summary>Returns the repository whose <c>allow</c> refuses least of the documents. Null if none is configured.</summary>
+    public RepositoryConfiguration? FindBestFit(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration)
+    {
+        return configuration.Repositories is [var only] ? only : configuration.Repositories.MinBy(CountErrors);
+
+        int CountErrors(RepositoryConfiguration repository) =>
+            Interpret(new(kinds, policy: configuration.PolicyOf(repository)))
+                .Findings.Count(finding => finding.Severity == FindingSeverity.Error);
+    }
+
+    private LocalDocuments WithoutLargeFiles(RepositoryLimits limits)
+    {
+        var errors =
+            from file in Files
+            let message = limits.ExplainTooLarge(file.Content.Length)
+            where message is not null
+            select new Finding(FindingSeverity.Error, new(file.Path, 1, 1), "", message, RepositoryLimits.FileTooLargeRule);
+        return new(Files.RemoveAll(file => file.Content.Length > limits.MaxFileBytes), Findings.AddRange(errors));
     }
 }

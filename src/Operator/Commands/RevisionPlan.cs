@@ -59,7 +59,8 @@ internal static class RevisionPlan
             ).ReviewAsync(proposal, withoutLiveState, cancellationToken);
     }
 
-    private static RepositoryConfiguration Choose(OperatorConfiguration configuration, string? name) =>
+    /// <summary>Returns the repository that <c>--repository</c> names, or else the only one.</summary>
+    public static RepositoryConfiguration Choose(OperatorConfiguration configuration, string? name) =>
         (name, configuration.Repositories) switch
         {
             (null, [var only]) => only,

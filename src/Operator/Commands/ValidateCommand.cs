@@ -28,6 +28,12 @@ internal static class ValidateCommand
         {
             Description = "Operator configuration: documents that it forbids are errors, and those that it ignores are warnings",
         };
+        var repository = new Option<string?>("--repository")
+        {
+            Description =
+                "With --config: the repository whose allow and limits apply; default: the one whose URL is a remote of the folder, or "
+                + "else the one that fits best",
+        };
         var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
         var color = new ColorOption();
@@ -45,9 +51,17 @@ internal static class ValidateCommand
             path,
             alsoRead,
             config,
+            repository,
             output,
             color,
         };
+        command.Validators.Add(parsed =>
+        {
+            if (parsed.GetValue(repository) is not null && parsed.GetValue(config) is null)
+            {
+                parsed.AddError("--repository goes with --config");
+            }
+        });
         foreach (var option in checks.SelectMany(check => check.Options))
         {
             command.Options.Add(option);
@@ -60,6 +74,7 @@ internal static class ValidateCommand
                     parsed.GetRequiredValue(path),
                     parsed.GetValue(alsoRead) ?? [],
                     parsed.GetValue(config),
+                    parsed.GetValue(repository),
                     async state => await Task.WhenAll(checks.Select(check => check.CheckAsync(state, parsed, cancellationToken))),
                     parsed.GetRequiredValue(output) == "json",
                     color.Read(parsed),
@@ -75,6 +90,7 @@ internal static class ValidateCommand
         string path,
         string[] alsoRead,
         string? config,
+        string? repository,
         Func<DesiredState, Task<DocumentCheckResult[]>> checkAsync,
         bool isJson,
         TerminalColors colors,
@@ -87,6 +103,10 @@ internal static class ValidateCommand
             ? new OperatorConfiguration(factory())
             : ConfigurationReader.Read(config, Environment.GetEnvironmentVariable, _ => { }, factory);
         var modules = configuration.Modules;
+        if (repository is not null)
+        {
+            configuration.Repositories = [RevisionPlan.Choose(configuration, repository)];
+        }
 
         // The operator's environment may enable a domain of which the file says nothing.
         var written = SettingsTree.Read(configuration.FileText);
@@ -95,7 +115,8 @@ internal static class ValidateCommand
         ]);
         var place = config is null ? null : FolderPlace.Find(path, configuration.Repositories, [], []);
         (read, var outside) = FolderDocuments.Divide(read, place, [.. kinds]);
-        var state = read.Interpret([.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);
+        var judged = JudgedFolder.Create(read, [.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);
+        var state = judged.State;
         var checks = await checkAsync(state);
         var findings = state.Findings.AddRange(checks.SelectMany(check => check.Findings));
         findings = config is null ? findings : [.. findings, .. outside, .. DisabledDomains.Find(read.Files, modules)];
@@ -104,7 +125,15 @@ internal static class ValidateCommand
             var clusters = ResultJson.Texts(state.Documents.Select(document => document.Key.ToString()));
             var unread = ResultJson.Texts(checks.Select(check => check.Unread).OfType<string>());
             await output.WriteLineAsync(
-                ResultJson.Write(findings, ("clusters", clusters), ("notChecked", unread)).AsMemory(),
+                ResultJson
+                    .Write(
+                        findings,
+                        ("clusters", clusters),
+                        ("notChecked", unread),
+                        ("repositories", ResultJson.Texts(judged.Repositories)),
+                        ("repositoryGuessed", judged.IsGuessed)
+                    )
+                    .AsMemory(),
                 cancellationToken
             );
         }
@@ -115,9 +144,9 @@ internal static class ValidateCommand
                 await output.WriteLineAsync(ColoredText.Format(finding, colors).AsMemory(), cancellationToken);
             }
 
-            foreach (var unread in checks.Select(check => check.Unread).OfType<string>())
+            foreach (var note in checks.Select(check => check.Unread).Append(judged.Describe()).OfType<string>())
             {
-                await output.WriteLineAsync(unread.AsMemory(), cancellationToken);
+                await output.WriteLineAsync(note.AsMemory(), cancellationToken);
             }
 
             await output.WriteLineAsync(Summarize(state, read.Files.Length, findings, kinds).AsMemory(), cancellationToken);

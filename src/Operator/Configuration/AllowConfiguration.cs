@@ -99,7 +99,7 @@ public sealed class AllowConfiguration
             )
         )
         {
-            yield return $"{where}.kinds: '{kind}' is no kind; known are {string.Join(", ", kinds.Select(known => known.Name))}";
+            yield return $"{where}.kinds: '{kind}' is no kind; known are {string.Join(", ", kinds.Select(known => known.Name).Distinct())}";
         }
 
         foreach (var privilege in (Privileges ?? []).Where(name => name != "*" && !PodPrivileges.Names.ContainsKey(name)))

@@ -9,13 +9,14 @@ namespace GitOpsOperator.Operator.Repositories;
 internal static class KeptClusters
 {
     /// <summary>Returns the clusters that errors are about, each with what its status says.</summary>
-    public static Dictionary<ClusterKey, Blocker> By(ImmutableArray<Finding> findings) =>
+    /// <param name="wasAccepted">Whether a cluster has had a document that was accepted.</param>
+    public static Dictionary<ClusterKey, Blocker> By(ImmutableArray<Finding> findings, Func<ClusterKey, bool> wasAccepted) =>
         findings
             .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: not null })
             .GroupBy(finding => finding.Subject!.Value)
-            .ToDictionary(errors => errors.Key, errors => Why(errors.First()));
+            .ToDictionary(errors => errors.Key, errors => Why(errors.First(), wasAccepted(errors.Key)));
 
-    private static Blocker Why(Finding error)
+    private static Blocker Why(Finding error, bool wasAccepted)
     {
         if (error.Rule == BulkChangeLimit.Rule.Id)
         {
@@ -29,10 +30,15 @@ internal static class KeptClusters
         return new(
             ReconcileBlockers.DocumentUnusable,
             $"the newest document cannot be used: {error.Location}: {field}{error.Message}",
-            "Correct it in git. Until then what was accepted before stays in force"
+            wasAccepted ? $"{Advise(error)}. Until then what was accepted before stays in force" : "Correct it in git"
         )
         {
             RefusesDocument = true,
         };
     }
+
+    private static string Advise(Finding error) =>
+        error.Rule == DocumentRules.NamespaceNotAllowed.Id
+            ? "Have the operator's configuration allow the namespace again: in another one the document would define another, empty cluster"
+            : "Correct it in git";
 }

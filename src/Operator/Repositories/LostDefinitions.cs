@@ -29,8 +29,8 @@ internal static class LostDefinitions
     {
         var unclear = findings
             .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: null } || RevisionFiles.Read.IsSkipped(finding))
-            .Select(finding => finding.Location.Path)
-            .ToHashSet();
+            .DistinctBy(finding => finding.Location.Path)
+            .ToList();
         var defining = documents.Select(document => document.Location.Path).ToHashSet();
         var defined = documents.Select(document => document.Key).Concat(findings.Select(finding => finding.Subject).OfType<ClusterKey>());
         return before
@@ -47,9 +47,10 @@ internal static class LostDefinitions
                 return NothingDefined(cluster, file);
             }
 
-            if (unclear.Any(path => file == path || file.StartsWith($"{path}/", StringComparison.Ordinal)) && !isLetGo(cluster))
+            var cause = unclear.Find(finding => $"{file}/".StartsWith($"{finding.Location.Path}/", StringComparison.Ordinal));
+            if (cause is not null && !isLetGo(cluster))
             {
-                return MaybeDefined(cluster, file);
+                return MaybeDefined(cluster, file, cause);
             }
 
             return !scope.Contains(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
@@ -76,16 +77,16 @@ internal static class LostDefinitions
             .Except(documents.Select(document => document.Key))
             .Except(errors.Select(error => error.Subject).OfType<ClusterKey>())
             .Order()
-            .Select(cluster => MaybeMoved(cluster, unclear.Location.Path));
+            .Select(cluster => MaybeMoved(cluster, unclear));
     }
 
-    private static Finding MaybeMoved(ClusterKey cluster, string file) =>
+    private static Finding MaybeMoved(ClusterKey cluster, Finding cause) =>
         new(
             FindingSeverity.Error,
-            new(file, 1, 1),
+            new(cause.Location.Path, 1, 1),
             "",
             $"no document defines {cluster} any more, unless it is in what cannot be read here; {cluster} is kept as it was accepted. "
-                + "Correct what the other finding names",
+                + $"Correct {cause.Location}: {cause.Message}",
             RepositoryRules.NothingDefined.Id,
             cluster
         );
@@ -101,13 +102,13 @@ internal static class LostDefinitions
             cluster
         );
 
-    private static Finding MaybeDefined(ClusterKey cluster, string file) =>
+    private static Finding MaybeDefined(ClusterKey cluster, string file, Finding cause) =>
         new(
             FindingSeverity.Error,
             new(file, 1, 1),
             "",
             $"the file defined {cluster}, and cannot be read as a whole now; {cluster} is kept as it was accepted. Correct "
-                + "the file or its folder, as the other finding says",
+                + $"{cause.Location}: {cause.Message}",
             RepositoryRules.NothingDefined.Id,
             cluster
         );

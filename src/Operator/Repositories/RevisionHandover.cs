@@ -65,18 +65,16 @@ internal sealed class RevisionHandover(
         // keeps only those that were defined at or below it, which are among the findings by now.
         var isWhole = !findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject is null);
         var named = desired.Select(document => document.Cluster).ToHashSet();
-        var kept = KeptClusters.By(findings);
+        var running = clusters.RunningFrom(repository).Select(entry => entry.Key).ToHashSet();
+        bool WasAccepted(ClusterKey cluster) => running.Contains(cluster) || managed.GetValueOrDefault(cluster) is not null;
+        var kept = KeptClusters.By(findings, WasAccepted);
         foreach (var cluster in kept.Keys.Where(cluster => named.Contains(cluster) || WhyNot(owners, cluster) is not null).ToList())
         {
             kept.Remove(cluster);
         }
 
         // New clusters are no part of a rollout, and neither are monitors and rules.
-        var running = clusters.RunningFrom(repository).Select(entry => entry.Key).ToHashSet();
-        ImmutableArray<ClusterKey> unusable =
-        [
-            .. kept.Keys.Where(cluster => running.Contains(cluster) || managed.GetValueOrDefault(cluster) is not null),
-        ];
+        ImmutableArray<ClusterKey> unusable = [.. kept.Keys.Where(WasAccepted)];
         if (isWhole)
         {
             findings = findings.AddRange(
@@ -91,7 +89,7 @@ internal sealed class RevisionHandover(
         var left = isWhole ? FindLeft(admitted, managed, [.. named, .. kept.Keys, .. notTaken.Keys]) : [];
         var tooMany = TooMany(desired, admitted, left, said);
         findings = findings.AddRange(tooMany).AddRange(Renamed(desired, [.. named, .. kept.Keys]));
-        foreach (var (cluster, why) in KeptClusters.By(tooMany))
+        foreach (var (cluster, why) in KeptClusters.By(tooMany, WasAccepted))
         {
             kept[cluster] = why;
         }

@@ -97,6 +97,24 @@ public static class ReconcileBlockers
     /// <remarks>It is retried automatically with back-off. The operator's log has the details.</remarks>
     public static readonly BlockerRule PassFailed = new("pass-failed");
 
+    /// <summary>Adds to a blocker which repairs the policy forbids for the recalled document, before one of them is needed.</summary>
+    /// <param name="held">Why the document in git is not in force.</param>
+    public static Blocker WithForbiddenRepairs(Blocker held, PolicyViolations violations)
+    {
+        if ((violations.Cluster ?? violations.Pods) is not { } violation)
+        {
+            return held;
+        }
+
+        var effect = violations.Cluster is null ? "no lost member or StatefulSet is replaced" : "nothing is repaired";
+        return held with
+        {
+            Remediation =
+                $"{held.Remediation}. But allow refuses {violation.Field} of the last accepted document, so {effect}, "
+                + "and no backup is taken",
+        };
+    }
+
     /// <summary>Returns the blocker for something that the policy refuses of a recalled document.</summary>
     /// <param name="what">The step or the object.</param>
     public static Blocker NotAllowed(string what, Finding violation) =>

@@ -107,6 +107,9 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// </summary>
     protected internal virtual Finding? FindViolation(DocumentPolicy policy, TDesired recalled, TLive live, TStep step) => null;
 
+    /// <summary>Returns all that the policy refuses of a recalled document. Null if the domain recalls none.</summary>
+    protected internal virtual PolicyViolations? JudgeRecalled(DocumentPolicy policy, TDesired recalled, TLive live) => null;
+
     /// <summary>Returns the live state with what the policy refuses of a recalled document, so that no step is planned for it.</summary>
     protected internal virtual TLive MarkRefused(DocumentPolicy policy, TDesired recalled, TLive live) => live;
 

@@ -36,8 +36,9 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         }
 
         NoteStep(pass, report);
-        status.NoteRefusal(pass.Target.Newer);
-        if (pass.Target.Newer is { } newer)
+        var newer = ExplainNewer(pass);
+        status.NoteRefusal(newer);
+        if (newer is not null)
         {
             report = report.NotNewest(newer);
         }
@@ -60,6 +61,13 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             logger.LogError(unreported, "{Cluster}: the status cannot say that the pass has failed", cluster);
         }
     }
+
+    /// <summary>Returns why the newest document is not in force, and what is not done meanwhile. Null if it is in force.</summary>
+    private Blocker? ExplainNewer(Pass<TDesired, TLive, TStep> pass) =>
+        pass.Target is { Newer: { } newer, Policy: { } policy }
+        && domain.JudgeRecalled(policy, pass.Target.Desired, pass.Live) is { } violations
+            ? ReconcileBlockers.WithForbiddenRepairs(newer, violations)
+            : pass.Target.Newer;
 
     /// <summary>Returns what is left to be done once the postponed step may run.</summary>
     private ImmutableArray<string> Remaining(Pass<TDesired, TLive, TStep> pass, TStep postponed) =>

@@ -9,8 +9,9 @@ namespace GitOpsOperator.Reconcile.Writing;
 public static class RefusedWrite
 {
     private const string GiveTheRight =
-        "Give the named user that right (deploy/rbac.yaml has all that is needed), or change the quota or policy that the message "
-        + "names; it is tried again automatically";
+        "Give the named user that right, or change the quota or policy that the message names; it is tried again automatically. "
+        + "gitops-operator check --config FILE --service-account NAMESPACE/NAME, with the operator's configuration and account, "
+        + "says which rights are missing and how to give them. A namespace that does not exist is refused in the same way: create it first";
 
     private const string DoAsThePolicySays =
         "Do what the message of the policy or webhook asks for, or commit a document that it allows; it is tried again automatically";

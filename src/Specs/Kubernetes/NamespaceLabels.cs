@@ -12,4 +12,12 @@ public static class NamespaceLabels
 
     /// <summary>Returns whether a selector of namespaces asks for no label but these.</summary>
     public static bool Suffice(LabelSelector selector) => selector.Labels.All(label => label == Name);
+
+    /// <summary>Returns the namespaces that a selector of namespaces asks for by name.</summary>
+    public static IEnumerable<string> ListNamed(SpecNode selector) =>
+        selector["matchExpressions"]
+            .Items.Where(expression => expression["key"].Text == Name && expression["operator"].Text == "In")
+            .SelectMany(expression => expression["values"].Texts)
+            .Prepend(selector["matchLabels"][Name].Text)
+            .OfType<string>();
 }

@@ -91,7 +91,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         {
             Refuse(
                 folder.Length == 0 ? file.Name : $"{folder}/{file.Name}",
-                "file-too-large",
+                RepositoryLimits.FileTooLargeRule,
                 $"the file has {size} bytes; at most {IgnoreFiles.MaxBytes} are read"
             );
             return;
@@ -190,9 +190,9 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             return;
         }
 
-        if (size > limits.MaxFileBytes)
+        if (limits.ExplainTooLarge(size) is { } tooLarge)
         {
-            Refuse(path, "file-too-large", $"the file has {size} bytes; at most {limits.MaxFileBytes} are read");
+            Refuse(path, RepositoryLimits.FileTooLargeRule, tooLarge);
             return;
         }
 

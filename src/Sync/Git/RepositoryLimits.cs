@@ -3,6 +3,9 @@ namespace GitOpsOperator.Sync.Git;
 /// <summary>What one repository may cost. Beyond a limit nothing of it changes, and the error names the limit.</summary>
 public sealed record RepositoryLimits
 {
+    /// <summary>The rule of the finding about a file that is not read because of its size.</summary>
+    public const string FileTooLargeRule = "file-too-large";
+
     /// <summary>The least memory with which git can work.</summary>
     private const long MinMemoryBytes = 64L * 1024 * 1024;
 
@@ -36,6 +39,13 @@ public sealed record RepositoryLimits
 
     /// <summary>Seconds of processor time to read the documents of one revision. A pull request has a quarter of them.</summary>
     public int MaxReadSeconds { get; init; } = 60;
+
+    /// <summary>Returns why a file of this size is not read. Null if it is read.</summary>
+    public string? ExplainTooLarge(long bytes) =>
+        bytes > MaxFileBytes
+            ? $"the file has {bytes} bytes; at most {MaxFileBytes} are read. Split it, name it in .gitopsignore, or have the operator's "
+                + "configuration allow more (repositories.limits.maxFileBytes)"
+            : null;
 
     internal IEnumerable<string> Validate()
     {

@@ -167,6 +167,37 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task A_team_for_which_nothing_exists_is_set_up_by_the_commands_of_one_run()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", Checkout.Deploy);
+        var configuration = world.Write(
+            "team.yaml",
+            $$"""repositories: [{name: shop, url: {{world.RepositoryUrl}}, impersonate: shop/deployer, allow: {namespaces: [shop]} }]"""
+        );
+        string[] arguments =
+        [
+            "--kubeconfig",
+            world.Kubeconfig,
+            "--config",
+            configuration,
+            "--service-account",
+            $"{Namespace}/gitops-operator",
+        ];
+
+        var (_, before) = await RunAsync(arguments);
+        var lines = before.Split('\n').Where(line => line.Contains("account of shop", StringComparison.Ordinal));
+        foreach (var command in lines.SelectMany(line => line.Split("kubectl ").Skip(1)))
+        {
+            await Kubectl.RunAsync(Token, ["--kubeconfig", world.Kubeconfig, .. command.TrimEnd(' ', '&').Split(' ')]);
+        }
+
+        var (_, after) = await RunAsync(arguments);
+        Assert.Contains("shop/deployer does not exist", before, StringComparison.Ordinal);
+        Assert.Matches("(?m)^ok +account of shop: .+ need in shop$", after);
+    }
+
+    [Fact]
     public async Task The_account_of_a_team_is_told_each_role_that_it_lacks_in_its_namespaces()
     {
         LongTests.Only();

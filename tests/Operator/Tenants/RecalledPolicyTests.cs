@@ -43,6 +43,8 @@ public sealed class RecalledPolicyTests
         Assert.Contains("only images of registry.example.com", why.Reason, StringComparison.Ordinal);
         Assert.Equal(NotAllowed, world.Plan("orders")?.Forecast.Stop?.Rule);
         Assert.Empty(await ListSetsAsync(world));
+        var accepted = world.Report(TeamA, "orders")!.Conditions.Single(condition => condition.Type == "Accepted");
+        Assert.Contains("no lost member or StatefulSet is replaced", accepted.Message, StringComparison.Ordinal);
         Assert.NotNull(await FindServiceAsync(world, "orders-client"));
 
         world.Commit(TeamA, ("orders.yaml", Cluster("orders", TeamA, "image: {repository: registry.example.com/etcd}")));

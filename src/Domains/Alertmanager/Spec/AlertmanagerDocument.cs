@@ -70,6 +70,11 @@ public sealed record AlertmanagerDocument(
             .. PodPrivileges.OfAnnotations(Spec["podMetadata"]["annotations"], "spec.podMetadata.annotations"),
         ];
 
+    public override IEnumerable<(string Field, string Namespace)> SelectedNamespaces =>
+        NamespaceLabels
+            .ListNamed(Spec["alertmanagerConfigNamespaceSelector"])
+            .Select(name => ("spec.alertmanagerConfigNamespaceSelector", name));
+
     public override (string Field, string Name)? ServiceAccount =>
         ("spec.serviceAccountName", Spec["serviceAccountName"].NonEmptyText ?? PodPrivileges.DefaultServiceAccount);
 

@@ -47,6 +47,9 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
                 : fact;
     }
 
+    /// <summary>Returns all that the policy refuses of the document that is in force.</summary>
+    public PolicyViolations JudgeInForce() => Judge(_inForce.Spec);
+
     /// <summary>Returns why the step is forbidden. Null if it may run.</summary>
     public Finding? FindViolation(EtcdStep step)
     {

@@ -80,6 +80,28 @@ public sealed record MonitoringDocument(
         }
     }
 
+    public override IEnumerable<(string Field, string Namespace)> SelectedNamespaces =>
+        from prefix in MonitorSelection.Prefixes
+        from name in NamespaceLabels.ListNamed(Spec[$"{prefix}NamespaceSelector"])
+        select ($"spec.{prefix}NamespaceSelector", name);
+
+    public override IEnumerable<(string Field, string Namespace)> ScrapedNamespaces
+    {
+        get
+        {
+            var (path, selector) =
+                Kind == "Probe"
+                    ? ("spec.targets.ingress.namespaceSelector", Spec["targets"]["ingress"]["namespaceSelector"])
+                    : ("spec.namespaceSelector", Spec["namespaceSelector"]);
+            if (selector["any"].Boolean == true)
+            {
+                return [($"{path}.any", "*")];
+            }
+
+            return selector["matchNames"].Texts.Select(name => ($"{path}.matchNames", name));
+        }
+    }
+
     public override (string Field, string Name)? ServiceAccount =>
         !DefinesCluster
             ? null

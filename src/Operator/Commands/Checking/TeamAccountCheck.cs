@@ -21,6 +21,7 @@ internal sealed class TeamAccountCheck(
     private readonly string _check = $"account of {repository.Name}";
     private readonly string _home = repository.Impersonate.Split('/')[0];
     private readonly string _name = repository.Impersonate.Split('/')[1];
+    private readonly string _operatorSubject = operatorAccount?.Replace('/', ':') ?? $"{operatorNamespace}:gitops-operator";
     private readonly AccessReviews _operator = new(client, operatorAccount);
 
     // In its pod the operator may not ask about others, but it may speak for this account.
@@ -31,13 +32,27 @@ internal sealed class TeamAccountCheck(
         try
         {
             var impersonate = new Right("", "serviceaccounts", "impersonate", _name) { Namespace = _home };
-            if ((await _operator.FindDeniedAsync([impersonate], cancellationToken)).Count > 0)
+            var mayImpersonate = (await _operator.FindDeniedAsync([impersonate], cancellationToken)).Count == 0;
+            var namespaces = await ListNamespacesAsync(cancellationToken);
+            var results = await FindMissingAsync(namespaces, cancellationToken);
+            if (!mayImpersonate)
             {
-                return [NotImpersonated()];
+                results.Add(NotImpersonated());
             }
 
-            var namespaces = await ListNamespacesAsync(cancellationToken);
-            return namespaces.Count == 0 ? [NoNamespace()] : await CheckRightsAsync(namespaces, cancellationToken);
+            // Without --service-account the team's rights are asked for in its name.
+            if (!mayImpersonate && operatorAccount is null)
+            {
+                return results;
+            }
+
+            results.AddRange(await CheckRightsAsync(namespaces, cancellationToken));
+            if (results.Count == 0)
+            {
+                results.Add(AllIsGiven(namespaces));
+            }
+
+            return results;
         }
         catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
         {
@@ -51,8 +66,57 @@ internal sealed class TeamAccountCheck(
             operatorAccount is null ? CheckSeverity.Warning : CheckSeverity.Error,
             _check,
             $"{_operator.Who} may not impersonate {_team.Who}",
-            $"Give the operator's account the verb impersonate on the serviceaccount {_name} in {_home}, as docs/security.md shows"
+            $"Let the operator speak for it: kubectl -n {_home} create role impersonate-{_name} --verb=impersonate "
+                + $"--resource=serviceaccounts --resource-name={_name} && kubectl -n {_home} create rolebinding impersonate-{_name} "
+                + $"--role=impersonate-{_name} --serviceaccount={_operatorSubject}"
         );
+
+    /// <summary>Without --service-account it is not the operator that was asked about, unless this runs in its pod.</summary>
+    private CheckResult AllIsGiven(List<string> namespaces) =>
+        CheckResult.Ok(
+            _check,
+            $"{_operator.Who} may impersonate {_team.Who}, which has all that its clusters need in {string.Join(", ", namespaces)}"
+        );
+
+    /// <summary>Warns of the team's namespaces and its account where they do not exist, in the order in which to create them.</summary>
+    private async Task<List<CheckResult>> FindMissingAsync(List<string> namespaces, CancellationToken cancellationToken)
+    {
+        var missing = new List<CheckResult>();
+        foreach (var space in namespaces.Prepend(_home).Distinct())
+        {
+            if (await IsMissingAsync(client.CoreV1.ReadNamespaceAsync(space, cancellationToken: cancellationToken)))
+            {
+                missing.Add(CheckResult.Warning(_check, $"there is no namespace {space}", $"Create it: kubectl create namespace {space}"));
+            }
+        }
+
+        if (await IsMissingAsync(client.CoreV1.ReadNamespacedServiceAccountAsync(_name, _home, cancellationToken: cancellationToken)))
+        {
+            missing.Add(
+                CheckResult.Warning(
+                    _check,
+                    $"{_team.Who} does not exist, though roles that name it apply",
+                    $"Create it: kubectl -n {_home} create serviceaccount {_name}"
+                )
+            );
+        }
+
+        return missing;
+    }
+
+    /// <summary>Returns false also for an object that may not be read, as the operator may not read accounts.</summary>
+    private static async Task<bool> IsMissingAsync(Task reading)
+    {
+        try
+        {
+            await reading;
+            return false;
+        }
+        catch (HttpOperationException e) when (AccessReviews.IsUnanswered(e))
+        {
+            return e.Response.StatusCode == HttpStatusCode.NotFound;
+        }
+    }
 
     private CheckResult NoNamespace() =>
         CheckResult.Warning(
@@ -63,6 +127,11 @@ internal sealed class TeamAccountCheck(
 
     private async Task<IReadOnlyList<CheckResult>> CheckRightsAsync(List<string> namespaces, CancellationToken cancellationToken)
     {
+        if (namespaces.Count == 0)
+        {
+            return [NoNamespace()];
+        }
+
         var policy = configuration.PolicyOf(repository);
         var asked = (
             from space in namespaces
@@ -75,13 +144,6 @@ internal sealed class TeamAccountCheck(
             select (File: file, Right: right with { Namespace = space })
         ).ToList();
         var denied = await _team.FindDeniedAsync(asked.Select(one => one.Right), cancellationToken);
-        if (denied.Count == 0)
-        {
-            // Without --service-account it is not the operator that was asked about, unless this runs in its pod.
-            var speaker = $"{_operator.Who} may impersonate {_team.Who}";
-            return [CheckResult.Ok(_check, $"{speaker}, which has all that its clusters need in {string.Join(", ", namespaces)}")];
-        }
-
         return
         [
             .. asked

@@ -63,7 +63,8 @@ internal static class StatusText
         var text = new StringBuilder($"{report.Cluster}: {ColoredText.Format(report.Phase, colors)}");
         text.Append(report.Since is { } since ? $" for {AgeText.Format(now - since)}\n" : "\n");
         Row("current", report.Summary);
-        Row("desired", report.Path is null ? report.Desired : $"{report.Desired}, {report.Path} at {Short(report.Revision)}");
+        var revision = report.Revision is null ? "" : $" at {Short(report.Revision)}";
+        Row("desired", report.Path is null ? report.Desired : $"{report.Desired}, {report.Path}{revision}");
         Row("repository", DescribeRepository(status.Repositories?.Find(repository => repository.Name == cluster.Repository)));
         Row("doing", report.Doing is { Length: > 0 } doing && report.Blocker is null ? doing + For(report.StepSince) : null);
         if (report.Blocker is { } blocker)

@@ -1,0 +1,125 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Operator.Commands;
+
+namespace GitOpsOperator.Operator.Tests.Commands;
+
+/// <summary><c>validate --config</c> judges a folder as one of the configured repositories, and says as which.</summary>
+public sealed class ValidateRepositoryTests : IDisposable
+{
+    private const string UrlOfA = "https://git.example.com/a.git";
+
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("validate-repository-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("https://git.example.com/other.git", "", 0, "Judged as repository b, which only fits best")]
+    [InlineData("https://git.example.com/other.git", "--repository a", 4, "Judged as repository a\n")]
+    [InlineData(UrlOfA, "", 4, "Judged as repository a\n")]
+    [InlineData(UrlOfA, "--repository b", 0, "Judged as repository b\n")]
+    public async Task It_says_whose_allow_applies(string remote, string options, int code, string says)
+    {
+        Write("clone/.git/config", $"[remote \"origin\"]\nurl = {remote}\n");
+        Write("clone/orders.yaml", Cluster("team-b"));
+
+        var answer = await ValidateAsync(options: options);
+
+        Assert.Contains(says, answer.Output, StringComparison.Ordinal);
+        Assert.Equal(code, answer.Code);
+    }
+
+    [Fact]
+    public async Task A_machine_is_told_that_the_repository_was_guessed()
+    {
+        Write("clone/orders.yaml", Cluster("team-b"));
+
+        var result = JsonNode.Parse((await ValidateAsync(options: "-o json")).Output)!;
+
+        Assert.Equal("b", (string?)Assert.Single(result["repositories"]!.AsArray()));
+        Assert.True((bool)result["repositoryGuessed"]!);
+    }
+
+    [Theory]
+    [InlineData("maxFileBytes: 500", "big.yaml:1:1: error: the file has 1000 bytes; at most 500 are read. Split it")]
+    [InlineData("maxFiles: 1", "[too-many-files]")]
+    [InlineData("maxTotalBytes: 500", "[too-many-bytes]")]
+    public async Task The_limits_of_the_repository_apply(string limit, string error)
+    {
+        Write("clone/orders.yaml", Cluster("team-a"));
+        Write("clone/big.yaml", new('#', 1000));
+        var guessed = await ValidateAsync(limit);
+        Write("clone/.git/config", $"[remote \"origin\"]\nurl = {UrlOfA}\n");
+        var recognised = await ValidateAsync(limit);
+
+        Assert.Equal((4, 4), (guessed.Code, recognised.Code));
+        Assert.Contains(error, guessed.Output, StringComparison.Ordinal);
+        Assert.Contains(error, recognised.Output, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ServiceMonitor", "{selector: {}, endpoints: [{port: web}], namespaceSelector: {matchNames: [NAME]}}", "scraping targets")]
+    [InlineData(
+        "Prometheus",
+        "{podMonitorNamespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: In, values: [team-a, NAME]}]}}",
+        "nothing is selected there"
+    )]
+    [InlineData(
+        "Alertmanager",
+        "{alertmanagerConfigNamespaceSelector: {matchLabels: {kubernetes.io/metadata.name: NAME}}}",
+        "nothing is selected there"
+    )]
+    public async Task A_selector_that_names_another_teams_namespace_is_a_warning(string kind, string spec, string effect)
+    {
+        var document = $"apiVersion: monitoring.coreos.com/v1\nkind: {kind}\nmetadata: {{name: main, namespace: team-a}}\nspec: {spec}\n";
+        Write("clone/main.yaml", document.Replace("NAME", "team-a", StringComparison.Ordinal));
+        Assert.DoesNotContain("namespace-not-allowed", (await ValidateAsync()).Output, StringComparison.Ordinal);
+
+        Write("clone/main.yaml", document.Replace("NAME", "team-b", StringComparison.Ordinal));
+        var (code, output) = await ValidateAsync();
+
+        Assert.Matches($"warning: spec.+ \"team-b\", which this repository may not use; .*{effect}", output);
+        Assert.Equal(0, code);
+    }
+
+    [Fact]
+    public async Task A_namespace_that_is_left_out_is_said_to_be_missing()
+    {
+        Write("clone/orders.yaml", Cluster("team-a").Replace(", namespace: team-a", "", StringComparison.Ordinal));
+
+        var (_, output) = await ValidateAsync();
+
+        Assert.Contains("metadata.namespace: is missing, and the default \"default\" may not be used", output, StringComparison.Ordinal);
+    }
+
+    private static string Cluster(string @namespace) =>
+        $"apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {{name: orders, namespace: {@namespace}}}\n"
+        + "spec: {size: 3, version: 3.5.16, storage: {size: 1Gi}}\n";
+
+    private string Write(string name, string content)
+    {
+        var path = Path.Combine(_folder.FullName, name);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, content);
+        return path;
+    }
+
+    private async Task<(int Code, string Output)> ValidateAsync(string limitOfA = "maxFiles: 10", string options = "")
+    {
+        var config = Write(
+            "config.yaml",
+            $$"""
+            repositories:
+              - {name: a, url: "{{UrlOfA}}", allow: {namespaces: [team-a]}, limits: { {{limitOfA}} } }
+              - {name: b, url: "https://git.example.com/b.git", allow: {namespaces: [team-b]} }
+            """
+        );
+        using var output = new StringWriter();
+        var clone = Path.Combine(_folder.FullName, "clone");
+        var code = await CommandLine.RunAsync(
+            ["validate", clone, "--config", config, .. options.Split(' ', StringSplitOptions.RemoveEmptyEntries)],
+            Modules.Create,
+            new() { Output = output, Error = output }
+        );
+        return (code, output.ToString());
+    }
+}

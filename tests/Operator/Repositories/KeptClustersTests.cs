@@ -1,0 +1,56 @@
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Tests.Repositories;
+
+/// <summary>What the status advises and promises while <c>allow</c> refuses a cluster's document.</summary>
+public sealed class KeptClustersTests
+{
+    private static readonly SourceFile Orders = new(
+        "orders.yaml",
+        "b10b",
+        """
+        apiVersion: gitops-operator.dev/v1alpha1
+        kind: EtcdCluster
+        metadata: {name: orders, namespace: team-a}
+        spec: {size: 3, version: 3.5.16, storage: {size: 1Gi}}
+        """u8.ToArray()
+    );
+
+    private static readonly DocumentPolicy OtherImages = new() { Images = ["registry.example.com"] };
+    private static readonly DocumentPolicy OtherNamespaces = new() { Namespaces = ["team-a-*"] };
+
+    [Fact]
+    public void A_cluster_that_runs_is_not_sent_to_another_namespace()
+    {
+        var why = Refuse(OtherNamespaces, wasAccepted: true);
+
+        Assert.StartsWith("Have the operator's configuration allow the namespace again", why.Remediation, StringComparison.Ordinal);
+        Assert.Contains("choose one of these if it is new", why.Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Nothing_is_said_to_stay_in_force_for_a_new_cluster() =>
+        Assert.Equal("Correct it in git", Refuse(OtherImages, wasAccepted: false).Remediation);
+
+    [Fact]
+    public void Repairs_that_allow_forbids_are_named_before_one_is_needed()
+    {
+        var recalled = Assert.Single(new DocumentReader(Modules.AllKinds).Read([Orders]).Documents);
+        var held = Refuse(OtherImages, wasAccepted: true);
+
+        Assert.Equal(held.Remediation, Advise(DocumentPolicy.Everything));
+        Assert.Matches("allow refuses spec.image.+ no lost member or StatefulSet is replaced, and no backup", Advise(OtherImages));
+        Assert.Matches("allow refuses metadata.namespace .+ nothing is repaired", Advise(OtherNamespaces));
+
+        string Advise(DocumentPolicy policy) =>
+            ReconcileBlockers.WithForbiddenRepairs(held, new(policy, "EtcdCluster", recalled)).Remediation;
+    }
+
+    private static Blocker Refuse(DocumentPolicy policy, bool wasAccepted)
+    {
+        var findings = new DocumentReader(Modules.AllKinds, policy: policy).Read([Orders]).Findings;
+        return Assert.Single(KeptClusters.By(findings, _ => wasAccepted)).Value;
+    }
+}
