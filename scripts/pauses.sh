@@ -5,23 +5,37 @@
 set -uo pipefail
 
 stopped=()
+followers=()
 
 # One that a test has stopped itself has to stay so.
 runs() { [[ $(cat "/proc/$1/stat" 2>/dev/null) == *') '[!TZ]* ]]; }
+
+# These stop themselves when their child stops. One that was stopped with it would do so only after the pause, and never go on.
+follows_its_child() { [[ $(cat "/proc/$1/comm" 2>/dev/null) =~ ^(nsenter|unshare)$ ]]; }
+
+stop() {
+  runs "$1" || return 0
+  if follows_its_child "$1"; then
+    followers+=("$1")
+  else
+    kill -STOP "$1" 2>/dev/null && stopped+=("$1")
+  fi
+}
 
 stop_below() {
   local child
   for child in $(pgrep -P "$1"); do
     [ "$child" != $$ ] || continue
-    runs "$child" && kill -STOP "$child" 2>/dev/null && stopped+=("$child")
+    stop "$child"
     stop_below "$child"
   done
 }
 
 go_on() {
   local process
-  for process in "${stopped[@]}"; do kill -CONT "$process" 2>/dev/null; done
+  for process in "${stopped[@]}" "${followers[@]}"; do kill -CONT "$process" 2>/dev/null; done
   stopped=()
+  followers=()
 }
 
 trap go_on EXIT
