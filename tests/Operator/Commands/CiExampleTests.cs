@@ -43,7 +43,7 @@ public sealed class CiExampleTests : IDisposable
     [InlineData("gitlab-ci.yaml")]
     public async Task A_good_pull_request_passes_and_a_broken_or_refused_one_does_not(string example)
     {
-        LongTests.OnlyUnless(example == "github-actions.yaml");
+        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         _git.Commit("One cluster", ("orders.yaml", world.Document));
         await StartOperatorAsync(world);

@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit.Runs;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Tests.Running;
@@ -125,6 +126,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
     [MemberData(nameof(Cases))]
     public async Task A_command_ends_with_0_only_if_all_was_read_and_is_in_order(string situation, string command)
     {
+        LongTests.OnlyUnless(situation is "broken document" or "refused document" or "nothing to read");
         var (_, _, code, says) = Rows.Single(row => (row.Situation, row.Command) == (situation, command));
         var arguments = await situations.ReadAsync(situation, command);
 

@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit.Runs;
 using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Configuration;
@@ -92,6 +93,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     [Fact]
     public async Task The_operator_of_a_live_cluster_is_found_by_itself_and_so_is_its_shard()
     {
+        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         await client.CoreV1.CreateNamespaceAsync(new() { Metadata = new() { Name = OperatorOptions.Namespace } }, cancellationToken: Token);
@@ -163,6 +165,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     [Fact]
     public async Task The_stop_outlasts_a_change_of_the_number_of_shards()
     {
+        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         var whole = await world.StartOperatorAsync("whole");

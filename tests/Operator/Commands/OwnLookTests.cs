@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit.Runs;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;
@@ -52,6 +53,7 @@ public sealed class OwnLookTests
     [Fact]
     public async Task Diff_with_a_configuration_waits_for_a_newer_document_and_not_for_a_member()
     {
+        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         var host = await StartAsync(world, clusters: 1);
         await world.StopOperatorAsync(host);

@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit.Runs;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Sandbox.Api;
@@ -17,6 +18,7 @@ public sealed class WhichClusterTests
     [Fact]
     public async Task In_a_pod_the_variable_KUBECONFIG_comes_before_the_service_account()
     {
+        LongTests.Only();
         await using var production = await OperatorWorld.StartAsync();
         await using var runner = await ApiServer.StartAsync(new(), Token);
         var own = new Uri(runner.ClientConfiguration().Host);

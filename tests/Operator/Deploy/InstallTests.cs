@@ -53,7 +53,7 @@ public sealed class InstallTests : IDisposable
     [InlineData(Helm.Newest)]
     public async Task Helm_installs_upgrades_uninstalls_and_installs_again_and_the_credentials_stay(string helm)
     {
-        LongTests.OnlyUnless(helm == Helm.Newest);
+        LongTests.Only();
         // The chart takes git.example.com for its own placeholder.
         const string Url = "https://git.example.org/private.git";
         await Helm.RunAsync(helm, Token, "version");

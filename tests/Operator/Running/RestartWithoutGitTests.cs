@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit.Runs;
 using GitOpsOperator.Domains.Alertmanager;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Drift.Owners;
@@ -122,6 +123,7 @@ public sealed class RestartWithoutGitTests
     [Fact]
     public async Task The_status_branch_says_that_the_ref_is_missing_and_keeps_the_files_of_clusters()
     {
+        LongTests.Only();
         const string Orders = "status/default/orders.yaml";
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("first", writeBack: true);

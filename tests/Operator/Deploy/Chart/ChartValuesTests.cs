@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit.Runs;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.TestKit;
@@ -154,6 +155,7 @@ public sealed class ChartValuesTests : IDisposable
     [Fact]
     public async Task Every_value_does_something()
     {
+        LongTests.Only();
         var values = Manifests.Parse(await File.ReadAllTextAsync(Checkout.File("deploy", "chart", "values.yaml"), Token))!.AsObject();
         values.Remove("config");
         Assert.Equal(Others.Keys.Order(StringComparer.Ordinal), Leaves(values, "").Order(StringComparer.Ordinal));

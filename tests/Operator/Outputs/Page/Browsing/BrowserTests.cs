@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit.Runs;
 using System.Text.Json.Nodes;
 using GitOpsOperator.TestKit;
 
@@ -15,6 +16,7 @@ public sealed class BrowserTests
     [Fact]
     public async Task Everybody_can_read_it()
     {
+        LongTests.Only();
         await using var browser = await Browser.StartAsync();
         var sample = new PageSample(healthy: 70).WithTroubles();
         await using var page = await ServedPage.StartAsync(sample);
