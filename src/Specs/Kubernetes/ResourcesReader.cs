@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
 
-namespace GitOpsOperator.Specs.Reading;
+namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>Quantities, and the <c>resources</c> of a container as Kubernetes has them.</summary>
 public static class ResourcesReader
