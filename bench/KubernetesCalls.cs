@@ -1,5 +1,5 @@
 using System.Diagnostics.Metrics;
-using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Outputs.Metrics;
 
 namespace GitOpsOperator.Bench;
 
@@ -14,7 +14,7 @@ internal sealed class KubernetesCalls : IDisposable
     {
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (instrument.Meter.Name == KubernetesCallMeter.MeterName)
+            if (instrument.Meter.Name == KubernetesCallMetrics.MeterName)
             {
                 listener.EnableMeasurementEvents(instrument);
             }

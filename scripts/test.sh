@@ -106,7 +106,7 @@ alone=() beside=()
 for what in "${projects[@]}"; do
   case $what in
     tests/EndToEnd/*) alone+=("$what") ;;
-    tests/Domains/*) beside=("$what" "${beside[@]}") ;;
+    tests/Domains/* | tests/Operator/*) beside=("$what" "${beside[@]}") ;;
     *) beside+=("$what") ;;
   esac
 done

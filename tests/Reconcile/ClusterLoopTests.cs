@@ -25,7 +25,7 @@ public sealed class ClusterLoopTests
     private static readonly ClusterKey World = NumberDomain.Cluster;
 
     private readonly Brake _admission = new();
-    private readonly StepTurns _turns = new(1);
+    private readonly StepConcurrencyLimiter _turns = new(1);
     private readonly ConcurrentQueue<string> _seen = [];
     private Action<ClusterReport> _reported = _ => { };
     private static readonly Blocker Unusable = new(new("unusable"), "the newest document has an error", "Correct it");
@@ -317,12 +317,12 @@ public sealed class ClusterLoopTests
     public async Task A_step_that_takes_long_gives_its_turn_to_others()
     {
         var time = new FakeTimeProvider();
-        var turns = new StepTurns(1, time);
+        var turns = new StepConcurrencyLimiter(1, time);
         var slow = await turns.TakeAsync(Token);
         var next = turns.TakeAsync(Token);
         Assert.False(next.IsCompleted);
 
-        time.Advance(StepTurns.Longest);
+        time.Advance(StepConcurrencyLimiter.Longest);
         (await next).Dispose();
 
         // It frees its turn once.
@@ -758,12 +758,13 @@ public sealed class ClusterLoopTests
 
         /// <param name="newer">Why a newer document is not in force yet.</param>
         /// <param name="known">What the last status in git says.</param>
-        public bool Desire(string wanted, Blocker? newer = null, KnownStatus? known = null) =>
+        public bool Desire(string wanted, Blocker? newer = null, RecordedClusterStatus? known = null) =>
             _control.Desire(NumberDomain.Document(wanted), new("", "c0ffee") { Held = newer, Known = known });
 
         /// <param name="why">Why the newest document cannot be used.</param>
         /// <param name="known">What the last status in git says.</param>
-        public bool Keep(Blocker why, KnownStatus? known = null) => _control.KeepAccepted(new("", "c0ffee") { Held = why, Known = known });
+        public bool Keep(Blocker why, RecordedClusterStatus? known = null) =>
+            _control.KeepAccepted(new("", "c0ffee") { Held = why, Known = known });
 
         public Task LookAgainAsync() => _control.LookAgainAsync();
 

@@ -45,10 +45,10 @@ public sealed class HostileTextTests
             Assert.DoesNotContain("hunter2", SecretMask.Hide(SecretMask.Shorten(text, 1000), ["hunter2"]), StringComparison.Ordinal),
         ["a comment"] = text => MarkdownText.Escape(text),
         ["a line for a terminal"] = text => Assert.DoesNotContain(MarkdownText.Printable(text), char.IsControl),
-        ["two reasons"] = text => PassingWords.SaySame(text, $"{text}a"),
+        ["two reasons"] = text => VolatileText.EqualIgnoringVolatileParts(text, $"{text}a"),
         ["a path in a container"] = text => MountedEntry.OfCertificate($"/etc/prometheus/{text}"),
         ["metrics"] = text =>
-            ServerMetrics
+            ScrapedValues
                 .ReadAsync(new MemoryStream(Encoding.UTF8.GetBytes(text)), ["a", "err="], long.MaxValue, CancellationToken.None)
                 .GetAwaiter()
                 .GetResult(),

@@ -16,8 +16,8 @@ public sealed class ReportNewsTests
         var lists = typeof(ClusterReport).GetProperties().Where(property => property.PropertyType.IsAssignableTo(typeof(IEnumerable)));
         Assert.All(lists, list => Assert.NotEmpty((IEnumerable)list.GetValue(Report())!));
 
-        Assert.True(Report().SaysTheSameAs(Report()));
-        Assert.False(Report().SaysTheSameAs(null));
+        Assert.True(Report().EqualsIgnoringFigures(Report()));
+        Assert.False(Report().EqualsIgnoringFigures(null));
     }
 
     [Fact]
@@ -25,8 +25,8 @@ public sealed class ReportNewsTests
     {
         var member = Report().Members[0];
 
-        Assert.True(Report().SaysTheSameAs(Report() with { Members = [member with { Figures = [new("index", 2, null, "2")] }] }));
-        Assert.False(Report().SaysTheSameAs(Report() with { Members = [member with { Detail = "does not answer" }] }));
+        Assert.True(Report().EqualsIgnoringFigures(Report() with { Members = [member with { Figures = [new("index", 2, null, "2")] }] }));
+        Assert.False(Report().EqualsIgnoringFigures(Report() with { Members = [member with { Detail = "does not answer" }] }));
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class ReportNewsTests
             },
         ];
 
-        Assert.All(others, other => Assert.False(report.SaysTheSameAs(other)));
+        Assert.All(others, other => Assert.False(report.EqualsIgnoringFigures(other)));
     }
 
     /// <summary>With one item in each list, and each made anew.</summary>

@@ -153,7 +153,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         await _objects.WaitFreshAsync(takesFromCluster: null, cancellationToken);
         var rendered = live with { Rendered = await _assembly.RenderAsync(desired.Document, live, cancellationToken) };
         rendered = ProcessOutput.Mask(rendered, View.Secrets?.Find(desired.Cluster.Namespace, desired.Names.Configuration));
-        return rendered with { Drifts = _detection.Look(desired, rendered) };
+        return rendered with { Drifts = _detection.DetectDrift(desired, rendered) };
     }
 
     /// <inheritdoc/>

@@ -75,7 +75,7 @@ public sealed partial class EtcdDomain
     private EtcdLive WithDrifts(EtcdDesired desired, EtcdLive live) =>
         live with
         {
-            Drifts = _detection.Look(desired, live),
+            Drifts = _detection.DetectDrift(desired, live),
             KeptElsewhere = _observer.FindKeptElsewhere(live, Services.Owner, desired.Spec.Restore),
         };
 }

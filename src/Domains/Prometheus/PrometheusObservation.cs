@@ -30,6 +30,6 @@ internal sealed class PrometheusObservation(
         var shards = Math.Max(desired.Shards, live.Shards.Select(shard => shard.Index + 1).DefaultIfEmpty(0).Max());
         var rendered = live with { Rendered = await assembly.RenderAsync(desired.Document, shards, live, cancellationToken) };
         rendered = ProcessOutput.Mask(rendered, view, desired);
-        return rendered with { Drifts = detection.Look(desired, rendered) };
+        return rendered with { Drifts = detection.DetectDrift(desired, rendered) };
     }
 }

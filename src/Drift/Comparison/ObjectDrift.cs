@@ -172,7 +172,12 @@ public static class ObjectDrift
 
     /// <summary>Compares a rendered object with the watched one.</summary>
     /// <param name="whenMissing">What is done if the object does not exist.</param>
-    public static ImmutableArray<DriftFact> Look<T>(T rendered, CachedKind<T> copy, string whenMissing, Func<T, bool>? sameDesired = null)
+    public static ImmutableArray<DriftFact> DetectDrift<T>(
+        T rendered,
+        CachedKind<T> copy,
+        string whenMissing,
+        Func<T, bool>? sameDesired = null
+    )
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         copy.Find(rendered.Metadata.NamespaceProperty, rendered.Metadata.Name) is { } live
             ? Compare(rendered, live, sameDesired?.Invoke(live) == true)

@@ -14,12 +14,12 @@ internal sealed class ClusterOwners(
     RepositoryScopes scopes,
     IReadOnlyDictionary<ClusterKey, string> managed,
     IReadOnlyDictionary<ClusterKey, ClusterOrigin> made,
-    KnownClusters known
+    ClusterReportStore known
 )
 {
     /// <summary>Why the repository may not have the cluster, for its people; null where it may.</summary>
     /// <param name="repository">By its name.</param>
-    public string? WhyNot(ClusterKey cluster, string repository)
+    public string? FindOwnershipConflict(ClusterKey cluster, string repository)
     {
         if (managed.TryGetValue(cluster, out var manager))
         {
@@ -48,7 +48,7 @@ internal sealed class ClusterOwners(
     /// <param name="repository">By its name.</param>
     public IReadOnlyDictionary<ClusterKey, string> OfOthers(IEnumerable<ClusterKey> clusters, string repository) =>
         clusters
-            .Select(cluster => (Cluster: cluster, WhyNot: WhyNot(cluster, repository)))
+            .Select(cluster => (Cluster: cluster, WhyNot: FindOwnershipConflict(cluster, repository)))
             .Where(asked => asked.WhyNot is not null)
             .ToDictionary(asked => asked.Cluster, asked => asked.WhyNot!);
 

@@ -18,7 +18,7 @@ namespace GitOpsOperator.Operator.Clusters;
 internal sealed class ClusterSupervisor(
     IEnumerable<IClusterDomain> domains,
     RepositoryScopes scopes,
-    KnownClusters known,
+    ClusterReportStore known,
     Shard? shard = null,
     Action<ClusterEvent>? notify = null
 ) : IAsyncDisposable
@@ -68,7 +68,7 @@ internal sealed class ClusterSupervisor(
 
             if (managed.Control.Desire(document, source))
             {
-                known.Desire(document.Key);
+                known.MarkReportPending(document.Key);
             }
 
             managed.Last = document;
@@ -127,7 +127,7 @@ internal sealed class ClusterSupervisor(
                 if (managed is { IsAsked: true, Control.IsCurrent: false })
                 {
                     // Its report says nothing yet of the document that cannot be used.
-                    known.Desire(cluster);
+                    known.MarkReportPending(cluster);
                 }
             }
         }

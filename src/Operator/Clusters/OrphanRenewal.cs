@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Clusters;
 internal sealed partial class OrphanRenewal(
     IEnumerable<IClusterDomain> domains,
     RepositoryScopes scopes,
-    KnownClusters known,
+    ClusterReportStore known,
     TimeProvider time,
     ILogger<OrphanRenewal> logger
 )

@@ -79,7 +79,7 @@ internal sealed class ConfigurationOptions(ModuleFactory modules)
     public bool IsThere(ParseResult parsed) => IsNamed(parsed) || File.Exists(PathIn(parsed));
 
     /// <summary>Whether there is a file with a section.</summary>
-    public bool Says(ParseResult parsed, string section) =>
+    public bool HasConfiguredSection(ParseResult parsed, string section) =>
         IsThere(parsed) && SettingsTree.Has(SettingsTree.Read(File.ReadAllText(PathIn(parsed))), section);
 
     private static bool IsInEnvironment => EnvironmentSetting.Read("GITOPS_OPERATOR_CONFIG") is not null;

@@ -173,7 +173,7 @@ internal static class ExplainCommand
     )
     {
         using var loggers = OperatorLogging.ForReading();
-        await using var look = await LiveLook.BeginAsync(configuration, loggers, cancellationToken);
+        await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
         var (documents, findings) = await look.ReadRepositoriesAsync(cancellationToken);
         all.AddRange(findings);
         foreach (var finding in findings)

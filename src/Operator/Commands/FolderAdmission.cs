@@ -16,7 +16,7 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
 {
     /// <summary>Returns an error for each document whose cluster another repository still defines.</summary>
     /// <param name="known">What the running operator says of clusters. Empty if it does not answer.</param>
-    public ImmutableArray<Finding> FindOfOthers(FolderDocuments folder, IEnumerable<WrittenReport> known)
+    public ImmutableArray<Finding> FindOfOthers(FolderDocuments folder, IEnumerable<ClusterReportDto> known)
     {
         if (folder.Place is not { IsGuessed: false } place)
         {
@@ -59,7 +59,7 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
         yield return $"Not checked: whether this repository may have {string.Join(", ", doubtful.Select(entry => entry.Cluster))}. {why}.";
     }
 
-    private static bool IsDefined(WrittenReport cluster) =>
+    private static bool IsDefined(ClusterReportDto cluster) =>
         cluster.Phase != nameof(ClusterPhase.Orphaned) && cluster.Blocked?.Rule != ReconcileBlockers.DocumentUnread.Id;
 
     private bool IsOwn(FolderPlace? place, SourcedDocument entry) =>

@@ -34,7 +34,7 @@ internal sealed record FolderDocuments(
         LocalDocuments read,
         string path,
         OperatorConfiguration configuration,
-        IReadOnlyCollection<WrittenReport> known
+        IReadOnlyCollection<ClusterReportDto> known
     )
     {
         var kinds = configuration
@@ -91,7 +91,7 @@ internal sealed record FolderDocuments(
         );
     }
 
-    private static IEnumerable<ClusterKey> FindGone(FolderPlace place, DesiredState state, IEnumerable<WrittenReport> known) =>
+    private static IEnumerable<ClusterKey> FindGone(FolderPlace place, DesiredState state, IEnumerable<ClusterReportDto> known) =>
         from cluster in known
         where cluster.Revision is not null && cluster.Phase != nameof(ClusterPhase.Orphaned) && place.Has(cluster)
         let key = ClusterKey.TryParse(cluster.Cluster, out var parsed) ? parsed : (ClusterKey?)null

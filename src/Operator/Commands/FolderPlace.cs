@@ -34,7 +34,7 @@ internal sealed class FolderPlace
         string folder,
         IEnumerable<RepositoryConfiguration> configured,
         IEnumerable<ClusterDocument> documents,
-        IReadOnlyCollection<WrittenReport> known
+        IReadOnlyCollection<ClusterReportDto> known
     )
     {
         var common = documents
@@ -73,7 +73,7 @@ internal sealed class FolderPlace
     }
 
     /// <summary>Returns whether the document that defines a live cluster belongs into the folder.</summary>
-    public bool Has(WrittenReport cluster) =>
+    public bool Has(ClusterReportDto cluster) =>
         cluster.Path is { } file
         && (_path.Length == 0 || file == _path || file.StartsWith($"{_path}/", StringComparison.Ordinal))
         && _repositories.Any(repository =>

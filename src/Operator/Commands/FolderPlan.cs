@@ -56,7 +56,7 @@ internal static class FolderPlan
             // Only the folder is looked at.
             configuration.Repositories = [];
             using var loggers = OperatorLogging.ForReading();
-            await using var look = await LiveLook.BeginAsync(configuration, loggers, cancellationToken);
+            await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
             var admission = new FolderAdmission(scopes, look.Domains.Values.SelectMany(domain => domain.ManagedClusters).ToDictionary());
             var ofOthers = admission.FindOfOthers(folder, known);
             folder = folder with

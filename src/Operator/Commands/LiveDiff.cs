@@ -13,7 +13,7 @@ internal static class LiveDiff
     public static async Task<ClusterAnswers> CompareAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
     {
         using var loggers = OperatorLogging.ForReading();
-        await using var look = await LiveLook.BeginAsync(configuration, loggers, cancellationToken);
+        await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
         var (documents, findings) = await look.ReadRepositoriesAsync(cancellationToken);
         var answers = new List<CommandAnswer>();
         var unknown = new List<string>();
@@ -52,7 +52,7 @@ internal static class LiveDiff
         return new(answers, findings)
         {
             Commits = look.Commits,
-            Unknown = documents.IsEmpty && findings.IsEmpty ? [LiveLook.NothingDefined] : [.. unknown],
+            Unknown = documents.IsEmpty && findings.IsEmpty ? [LiveClusterSession.NothingDefined] : [.. unknown],
             Waiting = [.. waiting.Select(MarkdownText.Printable)],
             LeftOut = [.. leftOut.Distinct().Select(MarkdownText.Printable)],
         };

@@ -17,7 +17,7 @@ namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>Plans documents on live clusters from where the command runs.</summary>
 /// <param name="loss">What is lost first. Null for a plan of the documents alone.</param>
-internal sealed class LivePlans(LiveLook look, Loss? loss)
+internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
 {
     /// <summary>Plans what the configured repositories say now.</summary>
     public static async Task<ClusterAnswers> PlanRepositoriesAsync(
@@ -28,14 +28,14 @@ internal sealed class LivePlans(LiveLook look, Loss? loss)
     )
     {
         using var loggers = OperatorLogging.ForReading();
-        await using var look = await LiveLook.BeginAsync(configuration, loggers, cancellationToken);
+        await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
         var read = await look.ReadRepositoriesAsync(cancellationToken);
         var stopped = await FindStoppedAsync(running, cancellationToken);
         var (answers, unknown) = await new LivePlans(look, loss).PlanAsync(read.Documents, stopped, cancellationToken);
         return new(answers, read.Findings)
         {
             Commits = look.Commits,
-            Unknown = read.Documents.IsEmpty && read.Findings.IsEmpty ? [LiveLook.NothingDefined] : unknown,
+            Unknown = read.Documents.IsEmpty && read.Findings.IsEmpty ? [LiveClusterSession.NothingDefined] : unknown,
         };
     }
 

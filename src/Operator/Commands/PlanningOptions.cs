@@ -144,7 +144,7 @@ internal sealed class PlanningOptions(ModuleFactory modules)
             .. modules()
                 .Select(module => module.Options)
                 .OfType<DomainOptions>()
-                .Where(section => !section.Assumed.IsEmpty && !_configuration.Says(parsed, section.Section)),
+                .Where(section => !section.Assumed.IsEmpty && !_configuration.HasConfiguredSection(parsed, section.Section)),
         ];
     }
 

@@ -38,7 +38,7 @@ internal static class RevisionPlan
             return new(await ReviewAsync(new NoClusters(), "only the documents were asked for"), ignored);
         }
 
-        await using var look = await LiveLook.BeginAsync(configuration, loggers, cancellationToken);
+        await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
         var live = new LiveClusters(
             look.Domains.Values,
             look.Services.GetRequiredService<ClusterSupervisor>(),

@@ -49,7 +49,7 @@ internal static class SyncCommand
             OperatorLogging.Configure(logging, LogLevel.Information, toStandardError: true)
         );
         await using var services = OperatorServices.Build(configuration, loggers, TimeProvider.System);
-        await ApiServerProbe.SayAsync(services.GetRequiredService<ApiConnection>().Client);
+        await ApiServerProbe.PrintApiAddressAsync(services.GetRequiredService<ApiConnection>().Client);
         await services.GetRequiredService<BackgroundWork>().StartWithinAsync(KubernetesAccess.Timeout, cancellationToken);
         await using var leadership = await AcquireAsync(services.GetRequiredService<LeaseElections>(), cancellationToken);
         try
@@ -137,7 +137,7 @@ internal static class SyncCommand
 
         if (reports.Count + unseen.Count == 0 && state.Repositories.All.All(repository => repository.Report.Findings.IsEmpty))
         {
-            await Console.Error.WriteLineAsync(LiveLook.NothingDefined);
+            await Console.Error.WriteLineAsync(LiveClusterSession.NothingDefined);
             return ExitCode.Error;
         }
 
@@ -153,7 +153,7 @@ internal static class SyncCommand
 
     private static async Task UntilIdleAsync(
         ClusterSupervisor clusters,
-        KnownClusters known,
+        ClusterReportStore known,
         TimeSpan timeout,
         CancellationToken cancellationToken
     )

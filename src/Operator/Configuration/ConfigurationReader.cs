@@ -167,7 +167,7 @@ public static class ConfigurationReader
             .WithNodeDeserializer(new ExplainedValues.Forms(), where => where.OnTop())
             .WithObjectFactory(new ConfigurationFactory(modules));
         return isStrict
-            ? builder.WithTypeInspector(inner => new KnownOptions(Sections(inner))).Build()
+            ? builder.WithTypeInspector(inner => new OptionSuggestingInspector(Sections(inner))).Build()
             : builder.WithTypeInspector(Sections).IgnoreUnmatchedProperties().Build();
 
         ITypeInspector Sections(ITypeInspector inner) => new EmptyValues(new DomainSections(inner, modules));

@@ -12,7 +12,7 @@ internal static class ApiServerProbe
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     /// <summary>Names the API server that a command acts on, apart from its results.</summary>
-    public static Task SayAsync(IKubernetes client) => Console.Error.WriteLineAsync($"Kubernetes API: {client.BaseUri}");
+    public static Task PrintApiAddressAsync(IKubernetes client) => Console.Error.WriteLineAsync($"Kubernetes API: {client.BaseUri}");
 
     /// <inheritdoc cref="AskAsync(Kubernetes, TimeSpan, TimeProvider, CancellationToken)"/>
     public static Task<string> AskAsync(Kubernetes client, TimeProvider time, CancellationToken cancellationToken) =>

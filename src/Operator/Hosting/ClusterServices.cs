@@ -29,8 +29,8 @@ internal static class ClusterServices
                 : LeadershipState.Unconditional(provider.GetRequiredService<TimeProvider>())
         );
         services.AddSingleton(
-            new KnownRepositories(
-                configuration.Repositories.Select(repository => new KnownRepository(repository.Name, repository.Url)
+            new RepositorySnapshots(
+                configuration.Repositories.Select(repository => new RepositorySnapshot(repository.Name, repository.Url)
                 {
                     Links = ForgeLinks.FromUrl(repository.Url, repository.PullRequests?.Forge),
                 })
@@ -123,7 +123,7 @@ internal static class ClusterServices
                 () => provider.GetRequiredService<StopSwitch>().Map.Current?.GetAnnotation(ClusterDocument.RestartAnnotation),
                 provider.GetRequiredService<TimeProvider>()
             ),
-            Turns = new(StepTurns.Usual, provider.GetRequiredService<TimeProvider>()),
+            Turns = new(StepConcurrencyLimiter.Usual, provider.GetRequiredService<TimeProvider>()),
             Notify = provider.GetRequiredService<EventWriter>().Write,
             Connections = provider.GetService<PodConnections>(),
             Recorder = provider.GetService<PassRecorder>(),

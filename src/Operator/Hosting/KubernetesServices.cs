@@ -1,6 +1,7 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Election;
+using GitOpsOperator.Operator.Outputs.Metrics;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Writing;
@@ -21,7 +22,7 @@ internal static class KubernetesServices
                     KubernetesAccess.Configuration(configuration.Kubeconfig, configuration.Context),
                     configuration.Timing.Staleness,
                     provider.GetRequiredService<TimeProvider>(),
-                    new KubernetesCallMeter(provider.GetRequiredService<TimeProvider>()),
+                    new KubernetesCallMetrics(provider.GetRequiredService<TimeProvider>()),
                     new Impersonation()
                 )
             )

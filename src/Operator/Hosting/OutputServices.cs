@@ -6,6 +6,7 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Operator.Outputs.Events;
 using GitOpsOperator.Operator.Outputs.Http;
+using GitOpsOperator.Operator.Outputs.Metrics;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Operator.Outputs.Viewers;
 using GitOpsOperator.Operator.Repositories;
@@ -156,7 +157,7 @@ internal static class OutputServices
                     configuration.Http.PageAt,
                     [.. configuration.Http.Viewers.Select(viewer => viewer.Viewer)],
                     (shows, namespaces) => PlanSettings.Write(configuration, shows, namespaces),
-                    [KubernetesCallMeter.MeterName, .. configuration.Modules.SelectMany(module => module.Meters)]
+                    [KubernetesCallMetrics.MeterName, .. configuration.Modules.SelectMany(module => module.Meters)]
                 )
                 {
                     CommonId = configuration.OperatorId,

@@ -110,7 +110,7 @@ internal static class RepositoryServices
     {
         var mirror = provider.GetRequiredKeyedService<GitMirror>(repository.Name);
         var clusters = provider.GetRequiredService<ClusterSupervisor>();
-        var known = provider.GetRequiredService<KnownRepositories>();
+        var known = provider.GetRequiredService<RepositorySnapshots>();
         var memory = provider.GetRequiredKeyedService<RepositoryMemory>(repository.Name);
         return new(
             repository.Name,
@@ -123,8 +123,10 @@ internal static class RepositoryServices
                 provider.GetRequiredKeyedService<MaintenanceWindows>(repository.Name),
                 async cancellationToken =>
                     provider.GetKeyedService<StatusBranch>(repository.Name) is { } branch
-                        ? WrittenStatuses.In(await memory.ReadStatusesAsync(spend => branch.ReadAsync("status", spend, cancellationToken)))
-                        : KnownStatuses.None
+                        ? RecordedStatusReader.ReadStatuses(
+                            await memory.ReadStatusesAsync(spend => branch.ReadAsync("status", spend, cancellationToken))
+                        )
+                        : RecordedClusterStatuses.None
             ),
             new(
                 repository.Name,

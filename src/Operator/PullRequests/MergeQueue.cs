@@ -18,10 +18,10 @@ internal sealed partial class MergeQueue(
     ILogger logger
 )
 {
-    private readonly KnownPulls _known = new(settings.Repository, time, logger);
+    private readonly PullRequestTracker _known = new(settings.Repository, time, logger);
     private PullPause? _pause;
 
-    public async Task LookAsync(string target, CancellationToken cancellationToken)
+    public async Task ReviewQueuedMergesAsync(string target, CancellationToken cancellationToken)
     {
         if (_pause?.IsActive(null, time.GetUtcNow()) == true)
         {
@@ -48,7 +48,11 @@ internal sealed partial class MergeQueue(
 
         foreach (var merge in queued)
         {
-            await _known.LookAsync(merge.Last.Number, merge.Last.Head, known => JudgeAsync(merge, known, target, cancellationToken));
+            await _known.RunWithBackoffAsync(
+                merge.Last.Number,
+                merge.Last.Head,
+                known => JudgeAsync(merge, known, target, cancellationToken)
+            );
         }
 
         foreach (var number in _known.Except(queued.Select(merge => merge.Last.Number)))
@@ -60,7 +64,7 @@ internal sealed partial class MergeQueue(
 
     private static string NameOf(int number) => $"queued-{number}";
 
-    private async Task JudgeAsync(QueuedMerge merge, KnownPull known, string target, CancellationToken cancellationToken)
+    private async Task JudgeAsync(QueuedMerge merge, PullRequestMemory known, string target, CancellationToken cancellationToken)
     {
         var head = merge.Last.Head;
         if (known.Status is { } said && said.Commit == head && said.Status.State != CommitState.Pending)

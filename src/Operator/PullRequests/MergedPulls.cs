@@ -13,8 +13,8 @@ internal sealed class MergedPulls(
     Proposals proposals,
     ILiveClusters clusters,
     ReviewedPlans reviewedPlans,
-    KnownPulls pulls,
-    PlanComments comments
+    PullRequestTracker pulls,
+    PlanCommentWriter comments
 )
 {
     /// <summary>Merges that are looked up after a start; older ones keep the comment they have.</summary>
@@ -78,7 +78,7 @@ internal sealed class MergedPulls(
     }
 
     /// <summary>Updates the comment of a pull request that is no longer open, and forgets it when nothing is left to report.</summary>
-    public async Task FollowUpAsync(int number, KnownPull known, CancellationToken cancellationToken)
+    public async Task FollowUpAsync(int number, PullRequestMemory known, CancellationToken cancellationToken)
     {
         if (known.Merged is null && known.Proposal is not null)
         {
@@ -120,7 +120,7 @@ internal sealed class MergedPulls(
         }
 
         var progress = new Progress(mirror, proposals, clusters, known.Review).Evaluate(commit, known.WithHeld ?? proposal);
-        await comments.SayAsync(
+        await comments.WriteCommentAsync(
             number,
             known,
             comments.Render(room => ProgressMarkdown.Write(progress, known.Reviewed, room)),

@@ -10,7 +10,7 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
 {
     /// <returns>Null where it has moved on meanwhile; the next pass tries again.</returns>
     /// <exception cref="IOException">It cannot be fetched, or the mirror is damaged.</exception>
-    public Task<Proposal?> ReadAsync(PullRequest pull, KnownPull known, string target, CancellationToken cancellationToken) =>
+    public Task<Proposal?> ReadAsync(PullRequest pull, PullRequestMemory known, string target, CancellationToken cancellationToken) =>
         ReadAsync(forge.HeadRef(pull.Number), $"{pull.Number}", pull.Head, known, target, cancellationToken);
 
     /// <param name="name">Under which the mirror keeps it.</param>
@@ -20,7 +20,7 @@ internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals pr
         string remoteRef,
         string name,
         string head,
-        KnownPull known,
+        PullRequestMemory known,
         string target,
         CancellationToken cancellationToken
     )

@@ -27,8 +27,8 @@ internal sealed partial class PullRequestPass(
 {
     private static readonly TimeSpan OverBudgetPause = TimeSpan.FromMinutes(10);
 
-    private readonly KnownPulls _known = new(settings.Repository, time, logger);
-    private readonly PlanComments _comments = new(forge, PlanComment.StartFor(settings.OperatorId, settings.Repository), time);
+    private readonly PullRequestTracker _known = new(settings.Repository, time, logger);
+    private readonly PlanCommentWriter _comments = new(forge, PlanComment.StartFor(settings.OperatorId, settings.Repository), time);
     private readonly ProposedHeads _heads = new(forge, mirror, proposals);
     private readonly MergeQueue _queue = new(settings, forge, mirror, new(forge, mirror, proposals), reviewer, time, logger);
     private string? _error;
@@ -70,7 +70,7 @@ internal sealed partial class PullRequestPass(
             throw new IOException(other.Message);
         }
 
-        await _queue.LookAsync(target, cancellationToken);
+        await _queue.ReviewQueuedMergesAsync(target, cancellationToken);
         await Merged.ResumeAsync(target, cancellationToken);
         var open = await ListOpenAsync(cancellationToken);
         if (
@@ -79,7 +79,7 @@ internal sealed partial class PullRequestPass(
             { } longestAgo
         )
         {
-            await _known.LookAsync(
+            await _known.RunWithBackoffAsync(
                 longestAgo.Number,
                 longestAgo.Head,
                 known => _comments.CheckAsync(longestAgo.Number, known, cancellationToken)
@@ -88,7 +88,7 @@ internal sealed partial class PullRequestPass(
 
         foreach (var pull in open)
         {
-            await _known.LookAsync(pull.Number, pull.Head, known => ReviewAsync(pull, known, target, cancellationToken));
+            await _known.RunWithBackoffAsync(pull.Number, pull.Head, known => ReviewAsync(pull, known, target, cancellationToken));
         }
 
         openPullRequests.Set(
@@ -101,7 +101,7 @@ internal sealed partial class PullRequestPass(
         );
         foreach (var number in _known.Except(open.Select(pull => pull.Number)))
         {
-            await _known.LookAsync(number, null, known => Merged.FollowUpAsync(number, known, cancellationToken));
+            await _known.RunWithBackoffAsync(number, null, known => Merged.FollowUpAsync(number, known, cancellationToken));
         }
     }
 
@@ -117,7 +117,7 @@ internal sealed partial class PullRequestPass(
         return listed.Into(settings.Branch);
     }
 
-    private async Task ReviewAsync(PullRequest pull, KnownPull known, string target, CancellationToken cancellationToken)
+    private async Task ReviewAsync(PullRequest pull, PullRequestMemory known, string target, CancellationToken cancellationToken)
     {
         if (
             known.Proposal is not { } proposal
@@ -138,7 +138,7 @@ internal sealed partial class PullRequestPass(
             known.ReadAgainAt = proposal.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;
         }
 
-        known.Hear(pull.IsLocked);
+        known.RecordLockState(pull.IsLocked);
         known.WithHeld = proposal = await IncludeHeldAsync(proposal, cancellationToken);
         var review = await reviewer.ReviewAsync(proposal, settings.Distrust(pull), cancellationToken) with
         {
@@ -166,7 +166,7 @@ internal sealed partial class PullRequestPass(
         ForgeException? refusal = null;
         try
         {
-            await _comments.SayAsync(pull.Number, known, comment, worthAComment, cancellationToken);
+            await _comments.WriteCommentAsync(pull.Number, known, comment, worthAComment, cancellationToken);
         }
         catch (ForgeException error) when (error is { RetryAt: null, Kind: not ForgeErrorKind.Auth })
         {

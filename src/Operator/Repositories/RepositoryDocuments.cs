@@ -37,10 +37,10 @@ internal sealed class RepositoryDocuments(
     DriftMode mode,
     ReviewedPlans reviewed,
     MaintenanceWindows windows,
-    Func<CancellationToken, Task<KnownStatuses>> readStatuses
+    Func<CancellationToken, Task<RecordedClusterStatuses>> readStatuses
 )
 {
-    private KnownStatuses _statuses = KnownStatuses.None;
+    private RecordedClusterStatuses _statuses = RecordedClusterStatuses.None;
 
     /// <summary>Why the statuses could not be read at the last try; null where they were. No cluster is founded without them.</summary>
     public string? StatusUnread { get; private set; }

@@ -17,7 +17,7 @@ internal sealed partial class RepositoryFollower(
     RepositoryDocuments documents,
     RevisionHandover handover,
     ClusterSupervisor clusters,
-    KnownRepositories known,
+    RepositorySnapshots known,
     TimeProvider time,
     ILogger<RepositoryFollower> logger,
     AcceptedRevisions? accepted = null,
@@ -110,7 +110,7 @@ internal sealed partial class RepositoryFollower(
     /// <summary>
     /// Writes down what the next start has to know if git cannot be read then, and looks after the clusters by it if that is so now.
     /// </summary>
-    private async Task RememberAsync(KnownRepository after, string? error, CancellationToken cancellationToken)
+    private async Task RememberAsync(RepositorySnapshot after, string? error, CancellationToken cancellationToken)
     {
         if (after.Applied is not null)
         {
@@ -126,7 +126,7 @@ internal sealed partial class RepositoryFollower(
 
     /// <summary>Reads what the repository says now of its clusters, and applies nothing. What is live has to be known by then.</summary>
     /// <exception cref="IOException">It cannot be read; the message says why.</exception>
-    public async Task<RevisionDocuments> LookAsync(CancellationToken cancellationToken)
+    public async Task<RevisionDocuments> ReadWithoutApplyingAsync(CancellationToken cancellationToken)
     {
         if (await PollAsync(isApplied: false, cancellationToken) is { } error)
         {
@@ -193,8 +193,8 @@ internal sealed partial class RepositoryFollower(
         all.Without(clusters.Owners.OfOthers(all.Documents.Select(document => document.Cluster), name));
 
     /// <returns>What is known after it, and why the revision's documents cannot be applied at all; null where they were.</returns>
-    private async Task<(KnownRepository After, string? Error)> ApplyAsync(
-        KnownRepository before,
+    private async Task<(RepositorySnapshot After, string? Error)> ApplyAsync(
+        RepositorySnapshot before,
         string revision,
         CancellationToken cancellationToken
     )
@@ -224,8 +224,8 @@ internal sealed partial class RepositoryFollower(
         }
     }
 
-    private async Task<KnownRepository> ApplyAsync(
-        KnownRepository before,
+    private async Task<RepositorySnapshot> ApplyAsync(
+        RepositorySnapshot before,
         string revision,
         RevisionFiles.Read read,
         IReadingMeter? meter,

@@ -19,7 +19,7 @@ internal sealed class RevisionHandover(
     string repository,
     GitMirror mirror,
     ClusterSupervisor clusters,
-    KnownRepositories known,
+    RepositorySnapshots known,
     BulkChangeLimit limit,
     RepositoryRollout? rollout = null,
     MaintenanceWindows? windows = null,
@@ -165,7 +165,7 @@ internal sealed class RevisionHandover(
         owners.IsNew(cluster)
         && known.All.TakeWhile(other => other.Name != repository).FirstOrDefault(other => !other.IsPolled) is { } first
             ? $"{cluster} is new, and the repository '{first.Name}', which may define it as well, was not asked yet; it is taken then"
-            : owners.WhyNot(cluster, repository);
+            : owners.FindOwnershipConflict(cluster, repository);
 
     /// <param name="defined">The clusters that documents define, with those whose documents have an error.</param>
     private IEnumerable<Finding> Renamed(ImmutableArray<SourcedDocument> desired, HashSet<ClusterKey> defined)

@@ -6,8 +6,8 @@ using GitOpsOperator.Operator.Webhooks;
 namespace GitOpsOperator.Operator.Requests;
 
 /// <summary>Polls repositories now, for whoever wants to know what was pushed a moment ago.</summary>
-/// <param name="time">The clock of <see cref="KnownRepository.PollBegan"/>.</param>
-internal sealed class FreshPolls(PollHints hints, KnownRepositories repositories, TimeProvider time)
+/// <param name="time">The clock of <see cref="RepositorySnapshot.PollBegan"/>.</param>
+internal sealed class FreshPolls(PollHints hints, RepositorySnapshots repositories, TimeProvider time)
 {
     /// <summary>Returns once each repository was polled by a poll that began after this call.</summary>
     /// <param name="names">As the configuration has them.</param>

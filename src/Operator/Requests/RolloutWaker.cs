@@ -63,7 +63,7 @@ internal sealed class RolloutWaker(
         cancellationToken.ThrowIfCancellationRequested();
     }
 
-    private void Note(ClusterNews news)
+    private void Note(ClusterChangeNotice news)
     {
         if (rollouts.TryGetValue(news.Repository, out var rollout) && rollout.Concerns(news.Cluster))
         {

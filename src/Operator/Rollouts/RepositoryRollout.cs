@@ -19,7 +19,13 @@ internal delegate IReadOnlyDictionary<ClusterKey, SourcedDocument> DocumentsAt(s
 internal sealed record HeldCluster(Blocker Why, SourcedDocument? Document);
 
 /// <summary>Has the clusters of one repository follow it in waves.</summary>
-internal sealed class RepositoryRollout(string repository, Waves waves, RepositoryRecords records, KnownClusters known, TimeProvider time)
+internal sealed class RepositoryRollout(
+    string repository,
+    Waves waves,
+    RepositoryRecords records,
+    ClusterReportStore known,
+    TimeProvider time
+)
 {
     private static readonly Blocker Stopped = new(
         AdmissionBlockers.WaveNotBegun,

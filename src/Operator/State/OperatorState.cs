@@ -12,7 +12,7 @@ internal sealed class OperatorState
     private volatile string? _stoppedBecause;
     private volatile HandledRequest? _handledRequest;
 
-    public OperatorState(LeadershipState leadership, KnownRepositories repositories)
+    public OperatorState(LeadershipState leadership, RepositorySnapshots repositories)
     {
         Leadership = leadership;
         Repositories = repositories;
@@ -21,9 +21,9 @@ internal sealed class OperatorState
         repositories.Polled += repository => Clusters.SetFindings(repository, repositories[repository].Report.Findings);
     }
 
-    public KnownClusters Clusters { get; } = new();
+    public ClusterReportStore Clusters { get; } = new();
 
-    public KnownRepositories Repositories { get; }
+    public RepositorySnapshots Repositories { get; }
 
     /// <summary>Why the status of a repository is not written back, by the name of the repository; none where it is.</summary>
     public ConcurrentDictionary<string, string> NotWritten { get; } = [];

@@ -87,7 +87,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             && _target?.Newer == source.Held
             && _applied is var (applied, from)
             && applied.Equals(document)
-            && from.SaysTheSame(source)
+            && from.LeadsToSameDecisions(source)
         )
         {
             return false;
@@ -106,7 +106,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
 
         // The last valid document is known unless the operator has restarted since; then the cluster's record has it.
         var desired = _target?.Desired;
-        if (_applied is null && _kept?.SaysTheSame(source) != true)
+        if (_applied is null && _kept?.LeadsToSameDecisions(source) != true)
         {
             desired = _domain.Accepted(_cluster, source) ?? desired;
             _kept = source.Decisive;
@@ -239,8 +239,10 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         );
 
     /// <summary>Waits until few enough clusters execute a step. Returns null if this pass has none.</summary>
-    private async Task<StepTurns.Turn?> TakeTurnAsync(Pass<TDesired, TLive, TStep> pass, CancellationToken cancellationToken) =>
-        pass.Decision is Decision<TStep>.Act ? await _services.Turns.TakeAsync(cancellationToken) : null;
+    private async Task<StepConcurrencyLimiter.Turn?> TakeTurnAsync(
+        Pass<TDesired, TLive, TStep> pass,
+        CancellationToken cancellationToken
+    ) => pass.Decision is Decision<TStep>.Act ? await _services.Turns.TakeAsync(cancellationToken) : null;
 
     private void ReportPass(Pass<TDesired, TLive, TStep> pass)
     {

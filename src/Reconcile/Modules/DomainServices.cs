@@ -34,7 +34,7 @@ public sealed record DomainServices(
     public RestartRequests Restarts { get; init; } = new(() => null, Time);
 
     /// <summary>Limits how many clusters execute a step at the same time.</summary>
-    public StepTurns Turns { get; init; } = new(StepTurns.Usual);
+    public StepConcurrencyLimiter Turns { get; init; } = new(StepConcurrencyLimiter.Usual);
 
     /// <summary>Connects to members from outside the cluster's network. Null if they are reached directly.</summary>
     public PodConnections? Connections { get; init; }

@@ -130,7 +130,7 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     public ReviewedPlan? Reviewed { get; init; }
 
     /// <summary>The cluster's identity, as its last status in git says. Null if it says none.</summary>
-    public KnownStatus? Known { get; init; }
+    public RecordedClusterStatus? Known { get; init; }
 
     /// <summary>Reads the cluster's last status in git. Returns null if there is none.</summary>
     public Func<ClusterReport?> Written { get; init; } = Nothing;
@@ -154,7 +154,7 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     internal DocumentSource Decisive => this with { Written = Nothing, Known = Known is null ? null : new(Known.Uid, Known.NextMember) };
 
     /// <summary>Returns whether two sources lead to the same decisions. Their lists are compared by content.</summary>
-    internal bool SaysTheSame(DocumentSource other) =>
+    internal bool LeadsToSameDecisions(DocumentSource other) =>
         Decisive == other.Decisive with { Approvals = Approvals, PartCommits = PartCommits }
         && Approvals.SequenceEqual(other.Approvals)
         && PartCommits.Count == other.PartCommits.Count
@@ -164,7 +164,7 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
 /// <summary>The identity of a cluster as its status in git says.</summary>
 /// <param name="Uid">Unique id of the cluster's incarnation.</param>
 /// <param name="NextMember">Name for the next new member. Null if the status does not contain it.</param>
-public sealed record KnownStatus(string Uid, string? NextMember)
+public sealed record RecordedClusterStatus(string Uid, string? NextMember)
 {
     /// <summary>The last commit that changed the document which the cluster followed.</summary>
     public string? Revision { get; init; }

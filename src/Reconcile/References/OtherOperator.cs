@@ -75,11 +75,11 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
 
     /// <summary>Returns why its objects are not taken over yet. Null if it has released them.</summary>
     /// <param name="made">Names of its StatefulSets.</param>
-    public Blocker? Blocks(OperatorHold? hold, string @namespace, string name, string made) =>
+    public Blocker? Blocks(OtherOperatorState? hold, string @namespace, string name, string made) =>
         hold switch
         {
-            null or OperatorHold.Released => null,
-            OperatorHold.Unknown => new(
+            null or OtherOperatorState.Released => null,
+            OtherOperatorState.Unknown => new(
                 ReconcileBlockers.OtherOperatorActive,
                 $"{Name} has made {made}, and whether it still looks after it cannot be told: this operator may not read objects of "
                     + $"kind {Kind}",
@@ -114,7 +114,12 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
             );
 
     /// <summary>Reads <c>spec.paused</c> of its custom resource. It does nothing for one that is paused or does not exist.</summary>
-    private async Task<OperatorHold> HoldAsync(IKubernetes client, string @namespace, string name, CancellationToken cancellationToken)
+    private async Task<OtherOperatorState> HoldAsync(
+        IKubernetes client,
+        string @namespace,
+        string name,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -135,12 +140,12 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
                     && spec.TryGetProperty("paused", out var paused)
                     && paused.ValueKind == JsonValueKind.True
                 )
-                ? OperatorHold.Released
-                : OperatorHold.Managed;
+                ? OtherOperatorState.Released
+                : OtherOperatorState.Managed;
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            return OperatorHold.Unknown;
+            return OtherOperatorState.Unknown;
         }
     }
 
@@ -159,10 +164,10 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
 }
 
 /// <summary>A StatefulSet of another operator, or a DaemonSet represented as one.</summary>
-public sealed record OperatedSet(V1StatefulSet Set, ImmutableArray<V1Pod> Pods, OperatorHold Hold);
+public sealed record OperatedSet(V1StatefulSet Set, ImmutableArray<V1Pod> Pods, OtherOperatorState Hold);
 
 /// <summary>Whether another operator still manages its objects.</summary>
-public enum OperatorHold
+public enum OtherOperatorState
 {
     /// <summary>Its custom resource is paused or does not exist.</summary>
     Released,

@@ -41,11 +41,11 @@ public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider tim
             // what an earlier life has said.
             ClusterEventKind.Blocked or ClusterEventKind.Refused or ClusterEventKind.Failed => Entries is [.., var last]
                 && last.Reason == news.Reason
-                && PassingWords.SaySame(last.Text, news.Text),
+                && VolatileText.EqualIgnoringVolatileParts(last.Text, news.Text),
 
             // It stands beside what the cluster itself does, which may have been told since.
             ClusterEventKind.DocumentRefused => Entries.Any(entry =>
-                entry.Reason == news.Reason && PassingWords.SaySame(entry.Text, news.Text)
+                entry.Reason == news.Reason && VolatileText.EqualIgnoringVolatileParts(entry.Text, news.Text)
             ),
             _ => false,
         };

@@ -144,7 +144,7 @@ public sealed record ClusterReport
     public static string DescribeLeftOut(int count) => $"{count} {(count == 1 ? "part" : "parts")} refused or left out";
 
     /// <summary>Returns whether two reports are equal, apart from the members' figures, which differ at each observation.</summary>
-    public bool SaysTheSameAs(ClusterReport? other) =>
+    public bool EqualsIgnoringFigures(ClusterReport? other) =>
         other is not null
         && Conditions.SequenceEqual(other.Conditions)
         && Members.Select(WithoutFigures).SequenceEqual(other.Members.Select(WithoutFigures))

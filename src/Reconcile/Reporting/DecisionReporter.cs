@@ -24,7 +24,10 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
 
     private void Report(ClusterEvent news, string commit)
     {
-        if (_reported is { } last && (last.Text == news.Text || (last.Commit == commit && PassingWords.SaySame(last.Text, news.Text))))
+        if (
+            _reported is { } last
+            && (last.Text == news.Text || (last.Commit == commit && VolatileText.EqualIgnoringVolatileParts(last.Text, news.Text)))
+        )
         {
             return;
         }

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// Carries the times of unchanged parts from one report to the next. A text that differs only in passing words is kept as it was, so that
+/// Carries the times of unchanged parts from one report to the next. A text that differs only in volatile parts is kept as it was, so that
 /// it is not published again.
 /// </summary>
 public static class ReportTimes
@@ -13,22 +13,22 @@ public static class ReportTimes
     public static ClusterReport Continue(ClusterReport report, ClusterReport? before, IReadOnlySet<string> disturbed, DateTimeOffset now)
     {
         var second = new DateTimeOffset(now.Ticks - (now.Ticks % TimeSpan.TicksPerSecond), now.Offset);
-        var words = new Words(IsOn: report.Revision == before?.Revision);
+        var texts = new TextStabilizer(IsOn: report.Revision == before?.Revision);
         ImmutableArray<MemberReport> members =
         [
-            .. report.Members.Select(member => Continue(member, before, words, disturbed.Contains(member.Name), second)),
+            .. report.Members.Select(member => Continue(member, before, texts, disturbed.Contains(member.Name), second)),
         ];
-        return ContinueStep(ContinueBlocker(report, before, words, second), before, words, second) with
+        return ContinueStep(ContinueBlocker(report, before, texts, second), before, texts, second) with
         {
             Since = (report.Phase == before?.Phase ? before.Since : null) ?? second,
-            Conditions = [.. report.Conditions.Select(condition => Continue(condition, before, words, second))],
+            Conditions = [.. report.Conditions.Select(condition => Continue(condition, before, texts, second))],
             Members = members,
             Progress = StepProgress.After(before, report),
             LastIncident = Incident.After(before?.LastIncident, members, report.Phase == ClusterPhase.Converged, second),
         };
     }
 
-    private static ClusterReport ContinueBlocker(ClusterReport report, ClusterReport? before, Words words, DateTimeOffset now)
+    private static ClusterReport ContinueBlocker(ClusterReport report, ClusterReport? before, TextStabilizer texts, DateTimeOffset now)
     {
         if (report.Blocker is not { } blocker)
         {
@@ -42,35 +42,41 @@ public static class ReportTimes
 
         return report with
         {
-            Blocker = blocker with { Reason = words.Keep(known.Reason, blocker.Reason) },
+            Blocker = blocker with { Reason = texts.Keep(known.Reason, blocker.Reason) },
             BlockedSince = before.BlockedSince,
         };
     }
 
-    private static ClusterReport ContinueStep(ClusterReport report, ClusterReport? before, Words words, DateTimeOffset now)
+    private static ClusterReport ContinueStep(ClusterReport report, ClusterReport? before, TextStabilizer texts, DateTimeOffset now)
     {
         if (report.CurrentStep is not { } current)
         {
             return report with { StepSince = null };
         }
 
-        var step = words.Keep(before?.CurrentStep, current);
+        var step = texts.Keep(before?.CurrentStep, current);
         return report with { CurrentStep = step, StepSince = step == before?.CurrentStep ? before.StepSince : now };
     }
 
-    private static Condition Continue(Condition condition, ClusterReport? before, Words words, DateTimeOffset now) =>
+    private static Condition Continue(Condition condition, ClusterReport? before, TextStabilizer texts, DateTimeOffset now) =>
         before?.Conditions.FirstOrDefault(known => known.Type == condition.Type && known.Status == condition.Status) is { } known
             ? condition with
             {
                 Since = known.Since,
-                Message = words.Keep(known.Message, condition.Message),
+                Message = texts.Keep(known.Message, condition.Message),
             }
             : condition with
             {
                 Since = now,
             };
 
-    private static MemberReport Continue(MemberReport member, ClusterReport? before, Words words, bool isDisturbed, DateTimeOffset now)
+    private static MemberReport Continue(
+        MemberReport member,
+        ClusterReport? before,
+        TextStabilizer texts,
+        bool isDisturbed,
+        DateTimeOffset now
+    )
     {
         if (before?.Members.FirstOrDefault(known => known.Name == member.Name) is not { } known)
         {
@@ -90,13 +96,14 @@ public static class ReportTimes
         {
             Since = known.Since,
             IsLost = known.IsLost,
-            Detail = words.Keep(known.Detail, member.Detail),
+            Detail = texts.Keep(known.Detail, member.Detail),
         };
     }
 
     /// <param name="IsOn">Whether the document is the same. After a change, equal words may be about something else.</param>
-    private sealed record Words(bool IsOn)
+    private sealed record TextStabilizer(bool IsOn)
     {
-        public string Keep(string? before, string now) => IsOn && before is not null && PassingWords.SaySame(before, now) ? before : now;
+        public string Keep(string? before, string now) =>
+            IsOn && before is not null && VolatileText.EqualIgnoringVolatileParts(before, now) ? before : now;
     }
 }

@@ -184,7 +184,7 @@ internal static class ClusterReviewMarkdown
             text.Append($"- clients: {Escape(impact)}\n");
         }
 
-        if (AboutTime.Describe(steps) is { } takes)
+        if (ApproximateDuration.Describe(steps) is { } takes)
         {
             text.Append($"- takes {takes}, as such steps did lately\n");
         }

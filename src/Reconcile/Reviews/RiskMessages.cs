@@ -59,7 +59,7 @@ internal static class RiskMessages
             );
             yield return $"tolerates {Less(before, lowest)} "
                 + (
-                    AboutTime.Describe(weak) is { } time
+                    ApproximateDuration.Describe(weak) is { } time
                         ? $"for {time}"
                         : $"during {weak.Count()} of {ReviewMessages.Count(figures.Length, "step")}"
                 );

@@ -58,12 +58,12 @@ public sealed class ServerSession
 
     /// <summary>Reads some of the server's metrics.</summary>
     /// <param name="names">Metrics without labels.</param>
-    public async Task<ServerMetrics> MetricsAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
+    public async Task<ScrapedValues> MetricsAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
         using var answer = await GetAsync("metrics", cancellationToken);
         answer.EnsureSuccessStatusCode();
         await using var text = await answer.Content.ReadAsStreamAsync(cancellationToken);
-        return await ServerMetrics.ReadAsync(text, names, MaxBytes, cancellationToken);
+        return await ScrapedValues.ReadAsync(text, names, MaxBytes, cancellationToken);
     }
 
     private Task<HttpResponseMessage> GetAsync(string path, CancellationToken cancellationToken) =>

@@ -20,7 +20,7 @@ public abstract record ServersLive
     public ImmutableArray<string> Foreign { get; init; } = [];
 
     /// <summary>What prometheus-operator does with sets that it has made of the same document. Null if there are none.</summary>
-    public OperatorHold? OtherOperator { get; init; }
+    public OtherOperatorState? OtherOperator { get; init; }
 
     /// <inheritdoc cref="ServerNames.FilesApart"/>
     public bool FilesApart { get; init; }

@@ -34,7 +34,7 @@ public static class CopiedFields
     /// <summary>Copies the value unless it is empty.</summary>
     public static void CopyNonEmpty(this ConfigMapping target, string key, SpecNode value)
     {
-        if (SaysSomething(value))
+        if (HasNonEmptyValue(value))
         {
             target.Add(key, Copy(value));
         }
@@ -49,7 +49,7 @@ public static class CopiedFields
     }
 
     /// <summary>Text, numbers, lists and maps: an empty text, zero and an empty list are as good as absent.</summary>
-    public static bool SaysSomething(SpecNode value) =>
+    public static bool HasNonEmptyValue(SpecNode value) =>
         value.Exists
         && (value.IsMapping || value.IsList ? value.Count > 0 : value.Text != "" && value.WholeNumber != 0 && value.Boolean != false);
 

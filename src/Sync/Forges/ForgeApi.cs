@@ -16,11 +16,11 @@ internal sealed class ForgeApi
     };
 
     private readonly ForgeOptions _options;
-    private readonly ForgeManners _manners;
+    private readonly ForgeApiConventions _manners;
     private readonly HttpClient _http;
 
     /// <param name="network">For tests: what requests are sent through in the end.</param>
-    public ForgeApi(ForgeOptions options, ForgeManners manners, TimeProvider time, HttpMessageHandler? network = null)
+    public ForgeApi(ForgeOptions options, ForgeApiConventions manners, TimeProvider time, HttpMessageHandler? network = null)
     {
         _options = options;
         _manners = manners;
@@ -135,4 +135,10 @@ internal interface IIdentified
 /// <param name="TokenPrefix">What comes before the token there.</param>
 /// <param name="RateLimitHeaders">As <see cref="ForgeHttp"/> takes it.</param>
 /// <param name="Permissions">Advice where the token may not do something.</param>
-internal sealed record ForgeManners(string Name, string TokenHeader, string TokenPrefix, string RateLimitHeaders, string Permissions);
+internal sealed record ForgeApiConventions(
+    string Name,
+    string TokenHeader,
+    string TokenPrefix,
+    string RateLimitHeaders,
+    string Permissions
+);

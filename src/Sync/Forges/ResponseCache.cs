@@ -17,11 +17,11 @@ internal sealed class ResponseCache
     private const int MaxBytes = 16 * 1024 * 1024;
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<Uri, Known> _answers = [];
+    private readonly Dictionary<Uri, CachedResponse> _answers = [];
     private long _clock;
 
     /// <returns>The answer that the forge is asked to confirm, for this request alone: another may replace it meanwhile.</returns>
-    public Known? Ask(HttpRequestMessage request)
+    public CachedResponse? Ask(HttpRequestMessage request)
     {
         lock (_lock)
         {
@@ -36,7 +36,7 @@ internal sealed class ResponseCache
     }
 
     /// <param name="asked">What <see cref="Ask"/> gave for this request.</param>
-    public HttpResponseMessage Answer(HttpRequestMessage request, HttpResponseMessage response, Known? asked)
+    public HttpResponseMessage Answer(HttpRequestMessage request, HttpResponseMessage response, CachedResponse? asked)
     {
         if (response.StatusCode == HttpStatusCode.NotModified && asked is not null)
         {
@@ -57,7 +57,7 @@ internal sealed class ResponseCache
         return response;
     }
 
-    private void Confirm(Uri uri, Known asked)
+    private void Confirm(Uri uri, CachedResponse asked)
     {
         lock (_lock)
         {
@@ -101,5 +101,5 @@ internal sealed class ResponseCache
         return body.ToArray();
     }
 
-    internal sealed record Known(EntityTagHeaderValue Tag, byte[] Body, MediaTypeHeaderValue? Type, string[] Link, long Used);
+    internal sealed record CachedResponse(EntityTagHeaderValue Tag, byte[] Body, MediaTypeHeaderValue? Type, string[] Link, long Used);
 }

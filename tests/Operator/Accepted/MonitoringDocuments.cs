@@ -29,11 +29,11 @@ internal static class MonitoringDocuments
         """;
 
     public static DocumentGenerator OfPrometheus() =>
-        new(MonitoringKind.All, DocumentFields.FromTable(MonitoringFields.Table, "PrometheusSpec"), Prometheus);
+        new(MonitoringKind.All, DocumentFields.FromTable(MonitoringFieldTable.Table, "PrometheusSpec"), Prometheus);
 
     public static DocumentGenerator OfAgents() =>
-        new(MonitoringKind.All, DocumentFields.FromTable(MonitoringFields.Table, "PrometheusAgentSpec"), Agent);
+        new(MonitoringKind.All, DocumentFields.FromTable(MonitoringFieldTable.Table, "PrometheusAgentSpec"), Agent);
 
     public static DocumentGenerator OfAlertmanager() =>
-        new([AlertmanagerKind.Instance], DocumentFields.FromTable(AlertmanagerFields.Table, "AlertmanagerSpec"), Alertmanager);
+        new([AlertmanagerKind.Instance], DocumentFields.FromTable(AlertmanagerFieldTable.Table, "AlertmanagerSpec"), Alertmanager);
 }

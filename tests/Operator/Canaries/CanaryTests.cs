@@ -68,7 +68,7 @@ public sealed class CanaryTests : IDisposable
                 await follower.PassAsync(Token);
                 return await CommittedAsync(follower, source);
             case "exception":
-                return (await Assert.ThrowsAsync<IOException>(() => follower.LookAsync(Token))).ToString();
+                return (await Assert.ThrowsAsync<IOException>(() => follower.ReadWithoutApplyingAsync(Token))).ToString();
             default:
                 // Words of the server, on the way of a revision that somebody asks for.
                 return (await mirror.FetchProposalAsync("refs/heads/feature", "7", Token)).Error!.ToString();

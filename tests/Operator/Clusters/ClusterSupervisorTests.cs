@@ -26,7 +26,7 @@ public sealed class ClusterSupervisorTests
     [Fact]
     public async Task Until_a_kept_cluster_was_looked_at_its_report_is_of_the_commit_before()
     {
-        var known = new KnownClusters();
+        var known = new ClusterReportStore();
         await using var clusters = new ClusterSupervisor([new RecordingDomain()], new(), known);
         known.Report("platform", ClusterReport.Unseen(Orders, revision: null) with { Phase = ClusterPhase.Converged });
 

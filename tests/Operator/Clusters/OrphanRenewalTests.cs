@@ -24,7 +24,7 @@ public sealed class OrphanRenewalTests
     {
         var domain = new RecordingDomain { Renew = _ => [new("orders-tls-0", Expires, Expires.AddDays(-30))] };
         domain.There[Orders] = new("https://git.example/fleet.git", "orders.yaml");
-        var known = new KnownClusters();
+        var known = new ClusterReportStore();
         var scopes = new RepositoryScopes([new("fleet", "https://git.example/fleet.git", "", [])]);
         await using var clusters = new ClusterSupervisor([domain], scopes, known);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
@@ -54,7 +54,7 @@ public sealed class OrphanRenewalTests
                     ? [new("orders-ca", Expires.AddYears(9), Expires), new("orders-tls-0", Expires, Expires.AddDays(-30))]
                     : throw new IOException("no answer"),
         };
-        var known = new KnownClusters();
+        var known = new ClusterReportStore();
         known.Settle("fleet", [], [Broken, Orders]);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var renewal = new OrphanRenewal([domain], new(), known, time, NullLogger<OrphanRenewal>.Instance).RunAsync(stop.Token);

@@ -15,7 +15,7 @@ public sealed class FolderAdmissionTests : IDisposable
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory();
 
-    private readonly WrittenReport _orders = new()
+    private readonly ClusterReportDto _orders = new()
     {
         Cluster = "etcd/orders",
         Repository = "a",
@@ -60,7 +60,7 @@ public sealed class FolderAdmissionTests : IDisposable
         Assert.Equal("", Judge(Clone, Elsewhere, [_orders], file: "a/orders.yaml"));
 
     /// <summary>Returns the errors, or else what was not checked.</summary>
-    private string Judge(string urlOfA, string urlOfB, WrittenReport[] known, string file = "b/orders.yaml", string? origin = null)
+    private string Judge(string urlOfA, string urlOfB, ClusterReportDto[] known, string file = "b/orders.yaml", string? origin = null)
     {
         _folder.CreateSubdirectory(".git");
         _folder.CreateSubdirectory(Path.GetDirectoryName(file)!);

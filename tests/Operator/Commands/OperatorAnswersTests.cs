@@ -79,7 +79,7 @@ public sealed class OperatorAnswersTests
     [Fact]
     public async Task A_cluster_that_was_not_looked_at_since_the_last_commit_is_named()
     {
-        _sample.State.Clusters.Desire(First);
+        _sample.State.Clusters.MarkReportPending(First);
         await ExpectAsync(ExitCode.Error, ExitCode.Error, "etcd/team-000: the operator has not looked at it since git has changed");
     }
 

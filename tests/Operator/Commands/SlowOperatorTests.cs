@@ -84,7 +84,7 @@ public sealed class SlowOperatorTests
         await using var server = await ServeAsync(async context =>
         {
             var map = await client.CoreV1.ReadNamespacedConfigMapAsync("requests", "default", cancellationToken: Token);
-            var request = new WrittenRequest
+            var request = new ReconcileRequestDto
             {
                 Value = map.GetAnnotation(ReconcileRequest.Annotation),
                 Error = "it goes on",
@@ -157,10 +157,10 @@ public sealed class SlowOperatorTests
         Assert.Matches(@"nobody holds its Lease default/gitops-operator-default\. Its Lease was released \S+ ago\n$", text);
     }
 
-    private static WrittenStatus Status(string phase) => new() { Clusters = [new() { Cluster = "etcd/orders", Phase = phase }] };
+    private static OperatorStatusDto Status(string phase) => new() { Clusters = [new() { Cluster = "etcd/orders", Phase = phase }] };
 
-    private static Task SayAsync(HttpContext context, WrittenStatus status) =>
-        context.Response.WriteAsJsonAsync(status, WrittenStatus.Json, Token);
+    private static Task SayAsync(HttpContext context, OperatorStatusDto status) =>
+        context.Response.WriteAsJsonAsync(status, OperatorStatusDto.Json, Token);
 
     private static Task Fail(HttpContext context, HttpStatusCode code)
     {

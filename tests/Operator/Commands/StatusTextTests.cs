@@ -12,14 +12,14 @@ public sealed class StatusTextTests
     private const string Fault = "rules.yaml:1: PrometheusRule a/b is left out: bad expression";
     private const string Error = "RefMissing: there is no refs/heads/master";
 
-    private readonly WrittenRepository _platform = new()
+    private readonly RepositoryStatusDto _platform = new()
     {
         Name = "platform",
         Revision = "91cca633d8e7f605",
         Polled = "2026-03-14T09:00:00Z",
     };
 
-    private readonly WrittenReport _main = new()
+    private readonly ClusterReportDto _main = new()
     {
         Cluster = "prometheus/main",
         Repository = "platform",
@@ -28,7 +28,7 @@ public sealed class StatusTextTests
         LeftOut = [Fault],
     };
 
-    private WrittenStatus Status => field ??= new() { Repositories = [_platform], Clusters = [_main] };
+    private OperatorStatusDto Status => field ??= new() { Repositories = [_platform], Clusters = [_main] };
 
     private string Table => StatusText.Format(Status, TerminalColors.Disabled);
 

@@ -30,7 +30,7 @@ public sealed class WaitProgressTests
         string text
     )
     {
-        var status = new WrittenStatus
+        var status = new OperatorStatusDto
         {
             Repositories = [new() { Name = "platform", HasRevision = isFollowed }],
             Clusters =
@@ -73,13 +73,13 @@ public sealed class WaitProgressTests
     public void A_missing_approval_is_final_under_the_rule_of_any_domain(string? digest, bool isFinal)
     {
         var remediation = $"Wait, or put the annotation {ClusterDocument.ApprovalAnnotation} on the document";
-        var report = new WrittenReport { Cluster = $"{Orders}", Phase = "Blocked" }.Read()! with
+        var report = new ClusterReportDto { Cluster = $"{Orders}", Phase = "Blocked" }.Read()! with
         {
             Blocker = new(new("silences-in-pod"), "reason", remediation) { Approval = digest },
         };
-        var sent = JsonSerializer.Serialize(WrittenReport.FromReport(report), WrittenStatus.Json);
+        var sent = JsonSerializer.Serialize(ClusterReportDto.FromReport(report), OperatorStatusDto.Json);
 
-        var progress = Judge(JsonSerializer.Deserialize<WrittenReport>(sent, WrittenStatus.Json)!);
+        var progress = Judge(JsonSerializer.Deserialize<ClusterReportDto>(sent, OperatorStatusDto.Json)!);
 
         Assert.Equal((isFinal, ExitCode.Blocked, remediation), (progress.IsFinal, progress.Code, progress.Remediation));
     }
@@ -111,7 +111,7 @@ public sealed class WaitProgressTests
     [InlineData("a", ExitCode.Success), InlineData("b", ExitCode.Progressing), InlineData(null, ExitCode.Progressing)]
     public void Of_several_entries_the_one_that_defines_the_cluster_has_to_follow_the_commit(string? repository, ExitCode code)
     {
-        var status = new WrittenStatus
+        var status = new OperatorStatusDto
         {
             Repositories =
             [
@@ -154,7 +154,7 @@ public sealed class WaitProgressTests
     [InlineData(null, ExitCode.Success), InlineData("the server does not answer", ExitCode.Progressing)]
     public void Without_a_commit_the_repository_has_to_be_readable(string? error, ExitCode code)
     {
-        var status = new WrittenStatus
+        var status = new OperatorStatusDto
         {
             Repositories = [new() { Name = "platform", Error = error }, new() { Name = "other", Error = "the server does not answer" }],
             Clusters =
@@ -176,7 +176,7 @@ public sealed class WaitProgressTests
     [InlineData(SyncErrorKind.Rewritten, ExitCode.Progressing), InlineData(SyncErrorKind.Unreachable, ExitCode.Success)]
     public void A_followed_commit_does_not_count_while_the_branch_is_rewritten(SyncErrorKind kind, ExitCode code)
     {
-        var status = new WrittenStatus
+        var status = new OperatorStatusDto
         {
             Repositories =
             [
@@ -207,7 +207,7 @@ public sealed class WaitProgressTests
     [Fact]
     public void A_part_that_is_left_out_keeps_a_commit_from_being_carried_out()
     {
-        var status = new WrittenStatus
+        var status = new OperatorStatusDto
         {
             Repositories = [new() { Name = "platform", HasRevision = true }],
             Clusters =
@@ -238,7 +238,7 @@ public sealed class WaitProgressTests
     [Fact]
     public void What_is_wrong_is_said_of_a_cluster_that_has_converged()
     {
-        var status = new WrittenStatus
+        var status = new OperatorStatusDto
         {
             Repositories = [new() { Name = "platform", HasRevision = true }],
             Clusters =
@@ -276,7 +276,7 @@ public sealed class WaitProgressTests
         bool isCertain
     )
     {
-        var status = new WrittenStatus
+        var status = new OperatorStatusDto
         {
             Repositories =
             [
@@ -298,7 +298,7 @@ public sealed class WaitProgressTests
     public void An_operator_without_repositories_is_one_that_is_not_active() =>
         Assert.False(WaitProgress.IsCertain(new() { Repositories = [], Clusters = [] }, Orders));
 
-    private static WaitProgress Judge(WrittenReport report)
+    private static WaitProgress Judge(ClusterReportDto report)
     {
         report.Cluster = $"{Orders}";
         return WaitProgress.FromStatus(new() { Clusters = [report] }, Orders, revision: null);

@@ -6,7 +6,7 @@ using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Outputs.Metrics;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
@@ -166,7 +166,7 @@ public sealed class AccessTests
         {
             InstrumentPublished = (instrument, listening) =>
             {
-                if (instrument.Meter.Name == KubernetesCallMeter.MeterName)
+                if (instrument.Meter.Name == KubernetesCallMetrics.MeterName)
                 {
                     listening.EnableMeasurementEvents(instrument);
                 }

@@ -68,7 +68,7 @@ public sealed class LiveClustersTests
         state.Clusters.Report("platform", ClusterReport.Unseen(cluster, "c0ffee05"));
         Assert.NotNull(clusters.Report(cluster));
 
-        state.Clusters.Desire(cluster);
+        state.Clusters.MarkReportPending(cluster);
 
         Assert.Null(clusters.Report(cluster));
     }

@@ -85,8 +85,8 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     public async Task What_the_clusters_followed_before_the_restart_is_no_change()
     {
         Commit(("a", 5, ""), ("b", 5, ""), ("c", 5, ""));
-        var followed = new KnownStatus("uid", null) { Revision = _repository.Git(_repository.Work, "rev-parse", "HEAD") };
-        var statuses = new KnownStatuses(
+        var followed = new RecordedClusterStatus("uid", null) { Revision = _repository.Git(_repository.Work, "rev-parse", "HEAD") };
+        var statuses = new RecordedClusterStatuses(
             Enumerable.Range('a', 3).ToImmutableDictionary(name => $"etcd/{(char)name}", _ => followed, StringComparer.Ordinal)
         );
         await using var world = Open(new() { Remembers = _ => true }, statuses);
@@ -261,7 +261,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
             ]
         );
 
-    private FollowedRepository Open(RecordingDomain domain, KnownStatuses? statuses = null, RepositoryRecords? records = null) =>
+    private FollowedRepository Open(RecordingDomain domain, RecordedClusterStatuses? statuses = null, RepositoryRecords? records = null) =>
         new(
             "platform",
             _repository,

@@ -13,7 +13,7 @@ public sealed class DamagedMirrorTests : IAsyncDisposable
     private readonly TestRepository _repository = new();
     private readonly GitNetwork _network = new(TimeProvider.System);
     private readonly ClusterSupervisor _clusters = new([], new(), new());
-    private readonly KnownRepositories _known;
+    private readonly RepositorySnapshots _known;
 
     public DamagedMirrorTests() => _known = new([new("platform", _repository.FileUrl)]);
 

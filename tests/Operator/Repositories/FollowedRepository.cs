@@ -19,9 +19,9 @@ internal sealed class OperatorLife(RecordingDomain domain, params IReadOnlyColle
 {
     public RecordingDomain Domain => domain;
 
-    public KnownClusters Known { get; } = new();
+    public ClusterReportStore Known { get; } = new();
 
-    public KnownRepositories Repositories { get; } = new(scopes.Select(scope => new KnownRepository(scope.Name, scope.Url)));
+    public RepositorySnapshots Repositories { get; } = new(scopes.Select(scope => new RepositorySnapshot(scope.Name, scope.Url)));
 
     public ClusterSupervisor Clusters => field ??= new([domain], new(scopes), Known, Shard);
 
@@ -49,7 +49,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
         int limit = 0,
         string path = "",
         string? url = null,
-        KnownStatuses? statuses = null,
+        RecordedClusterStatuses? statuses = null,
         RepositoryRecords? records = null,
         Waves? waves = null
     )
@@ -84,14 +84,14 @@ internal sealed class FollowedRepository : IAsyncDisposable
         string name,
         GitMirror mirror,
         ClusterSupervisor clusters,
-        KnownRepositories known,
+        RepositorySnapshots known,
         DocumentReader? reader = null,
         int limit = 0,
         ILogger<RepositoryFollower>? log = null,
-        KnownStatuses? statuses = null,
+        RecordedClusterStatuses? statuses = null,
         RepositoryRecords? records = null,
         RepositoryRollout? rollout = null,
-        Func<KnownStatuses>? readStatuses = null
+        Func<RecordedClusterStatuses>? readStatuses = null
     ) =>
         new(
             name,
@@ -102,7 +102,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
                 DriftMode.Correct,
                 new(),
                 new([], TimeProvider.System),
-                _ => Task.FromResult(readStatuses?.Invoke() ?? statuses ?? KnownStatuses.None)
+                _ => Task.FromResult(readStatuses?.Invoke() ?? statuses ?? RecordedClusterStatuses.None)
             ),
             new(name, mirror, clusters, known, new(limit), rollout, records: records),
             clusters,

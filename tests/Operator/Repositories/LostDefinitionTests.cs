@@ -96,10 +96,10 @@ public sealed class LostDefinitionTests : IDisposable
         _repository.Commit("A slip", ("all.yaml", $"{Document("stock")}---\nkind: [EtcdCluster\n"));
         var domain = new RecordingDomain();
         domain.There[Orders] = new(_repository.FileUrl, "all.yaml");
-        var statuses = new KnownStatuses(
+        var statuses = new RecordedClusterStatuses(
             wasManaged
-                ? ImmutableDictionary<string, KnownStatus>.Empty.Add($"{Orders}", new("uid", null))
-                : ImmutableDictionary<string, KnownStatus>.Empty
+                ? ImmutableDictionary<string, RecordedClusterStatus>.Empty.Add($"{Orders}", new("uid", null))
+                : ImmutableDictionary<string, RecordedClusterStatus>.Empty
         );
         await using var life = new OperatorLife(domain, Scope);
         await using var repository = new FollowedRepository("platform", _repository, life, statuses: statuses);
@@ -122,7 +122,7 @@ public sealed class LostDefinitionTests : IDisposable
         domain.There[Orders] = new(_repository.FileUrl, "orders.yaml");
 
         // The status has no uid, as that of a Prometheus or Alertmanager.
-        var statuses = KnownStatuses.None with
+        var statuses = RecordedClusterStatuses.None with
         {
             ReportOf = cluster => ClusterReport.Unseen(cluster, null) with { Phase = written },
         };
@@ -207,7 +207,9 @@ public sealed class LostDefinitionTests : IDisposable
         _repository.Commit("A clash", ("Prod/notes.txt", "hello"));
         var domain = new RecordingDomain();
         domain.There[Orders] = new(_repository.FileUrl, "prod/orders.yaml");
-        var statuses = new KnownStatuses(ImmutableDictionary<string, KnownStatus>.Empty.Add($"{Orders}", new("uid", null)));
+        var statuses = new RecordedClusterStatuses(
+            ImmutableDictionary<string, RecordedClusterStatus>.Empty.Add($"{Orders}", new("uid", null))
+        );
         await using var life = new OperatorLife(domain, Scope);
         await using var repository = new FollowedRepository("platform", _repository, life, statuses: statuses);
 

@@ -16,7 +16,7 @@ public sealed class FreshPollsTests
     public async Task Who_asks_again_needs_no_later_poll_than_the_first_question_did()
     {
         var time = new FakeTimeProvider();
-        var repositories = new KnownRepositories([new("platform", "/srv/git/platform.git")]);
+        var repositories = new RepositorySnapshots([new("platform", "/srv/git/platform.git")]);
         await using var services = new ServiceCollection().AddLogging().AddQuartz().BuildServiceProvider();
         var polls = new FreshPolls(new(services.GetRequiredService<ISchedulerFactory>(), time), repositories, time);
         time.Advance(TimeSpan.FromSeconds(1));

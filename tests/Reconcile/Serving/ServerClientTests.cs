@@ -80,7 +80,7 @@ public sealed class ServerClientTests
         });
         using var client = new ServerClient(TimeProvider.System);
 
-        var metrics = Assert.IsType<ServerMetrics>(
+        var metrics = Assert.IsType<ScrapedValues>(
             await AskAsync(client, server, async (session, token) => await session.MetricsAsync(["hash", "last", "missing"], token))
         );
 
@@ -100,7 +100,7 @@ public sealed class ServerClientTests
         {
             await using var stream = new SlowStream(Encoding.UTF8.GetBytes(text), size);
 
-            var metrics = await ServerMetrics.ReadAsync(stream, ["a", "b"], long.MaxValue, Token);
+            var metrics = await ScrapedValues.ReadAsync(stream, ["a", "b"], long.MaxValue, Token);
 
             Assert.Equal((a, b), (metrics["a"], metrics["b"]));
         }

@@ -205,7 +205,7 @@ internal sealed class ConfigurationAssembly(
 
             if ((isSelected || config.Name == document.BaseConfig) && document.BrokenConfigs.Contains(config.Key))
             {
-                configs.SayKept(config.Name, SelectedConfigs.Unreadable);
+                configs.MarkKeptAsBefore(config.Name, SelectedConfigs.Unreadable);
             }
         }
 

@@ -32,7 +32,7 @@ internal sealed class ConfigurationSize
     /// <summary>Returns by how many bytes a configuration is too large for a Secret; zero or less if it fits.</summary>
     public static long ExcessOf(ConfigurationFiles files) => files.All.Sum(file => BytesOf(file.Value)) - MaxBytes;
 
-    /// <summary>Returns who gives way to save so many bytes, and what is merged instead (<see cref="SharedRoom"/>).</summary>
+    /// <summary>Returns who gives way to save so many bytes, and what is merged instead (<see cref="SecretSpaceAllocation"/>).</summary>
     /// <param name="before">What each gave to the configuration that was last at work, by name.</param>
     public IReadOnlyList<(ConfigRendering Config, ConfigRendering? Instead)> ChooseToGiveWay(
         IReadOnlyDictionary<string, ConfigRendering> before,
@@ -49,7 +49,7 @@ internal sealed class ConfigurationSize
             .ToList();
         return
         [
-            .. SharedRoom
+            .. SecretSpaceAllocation
                 .ChooseToGiveWay(contributions, excess)
                 .Select(chosen => (configs[chosen.Name], chosen.HasGrown ? before.GetValueOrDefault(chosen.Name) : null)),
         ];

@@ -51,11 +51,11 @@ internal sealed class SelectedConfigs
     {
         Remove(atWork);
         _merged.Add(atWork);
-        SayKept(atWork.Config.Name, why);
+        MarkKeptAsBefore(atWork.Config.Name, why);
     }
 
     /// <summary>Says that an AlertmanagerConfig is used as it was before its document changed.</summary>
-    public void SayKept(string name, string why)
+    public void MarkKeptAsBefore(string name, string why)
     {
         var verdict = _verdicts[name];
         var note = $"{verdict.Place}: {verdict.Name} stays as it was last at work: {why}";

@@ -77,7 +77,7 @@ public sealed class AmtoolCheck : IDisposable
             }
 
             var fault = said?.Replace("amtool: error: failed to validate 1 file(s)", "", StringComparison.Ordinal).Trim();
-            return _known[key] = fault is null ? null : SecretWords.MaskIn(fault, text);
+            return _known[key] = fault is null ? null : SensitiveConfigValues.MaskIn(fault, text);
         }
         finally
         {

@@ -44,7 +44,7 @@ internal sealed partial class PartRendering(ReferencedEntries entries, Alertmana
     public ConfigMapping Render(SpecNode part, string type)
     {
         var rendered = new ConfigMapping();
-        foreach (var field in AlertmanagerFields.Table.GetFields(type))
+        foreach (var field in AlertmanagerFieldTable.Table.GetFields(type))
         {
             var value = part[field.Name];
             if (

@@ -19,7 +19,7 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
 {
     private const string RecreatedByController = "the StatefulSet's controller recreates it";
 
-    public ImmutableArray<DriftFact> Look(AlertmanagerDesired desired, AlertmanagerLive live)
+    public ImmutableArray<DriftFact> DetectDrift(AlertmanagerDesired desired, AlertmanagerLive live)
     {
         var s = new AlertmanagerComparison(desired, live, AlertmanagerHashes.Rendered);
         if (!ServerDrift.IsPossible(s))
@@ -36,11 +36,11 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
             .. ServerDrift.FindDesiredChange(s, "Alertmanager"),
             .. live.ServiceIsOthers
                 ? []
-                : ObjectDrift.Look(AlertmanagerRendering.GoverningService(desired), view.Services, "applied again"),
+                : ObjectDrift.DetectDrift(AlertmanagerRendering.GoverningService(desired), view.Services, "applied again"),
             .. live.Shard(0) is { DisruptionBudgetHash: not null } shard && s.WantsDisruptionBudget(shard)
-                ? ObjectDrift.Look(AlertmanagerRendering.DisruptionBudget(desired), view.DisruptionBudgets, "applied again")
+                ? ObjectDrift.DetectDrift(AlertmanagerRendering.DisruptionBudget(desired), view.DisruptionBudgets, "applied again")
                 : [],
-            .. ObjectDrift.Look(set, view.StatefulSets, "recreated; its volumes are kept", _ => s.IsReached),
+            .. ObjectDrift.DetectDrift(set, view.StatefulSets, "recreated; its volumes are kept", _ => s.IsReached),
             .. live.Set is { } there
                 ? Enumerable.Range(0, Math.Min(desired.Replicas, there.Replicas)).SelectMany(index => Pod(s, set, index))
                 : [],

@@ -20,7 +20,7 @@ internal static class ProcessOutput
             live.Rendered.ForWhatRuns?.Text,
             live.Rendered.Fallback?.Text,
         ];
-        return texts.OfType<string>().Distinct().Aggregate(words, SecretWords.MaskIn);
+        return texts.OfType<string>().Distinct().Aggregate(words, SensitiveConfigValues.MaskIn);
     }
 
     /// <summary>The same for all that the containers of an Alertmanager have said.</summary>

@@ -53,7 +53,7 @@ public static class AlertmanagerForecast
     internal static Forecast<AlertmanagerLive, ServerStep> Follow(AlertmanagerDesired desired, AlertmanagerLive start)
     {
         // What comes once prometheus-operator has released it is what people want to know before they have it do so.
-        start = Release(start) is null ? start : start with { OtherOperator = OperatorHold.Released };
+        start = Release(start) is null ? start : start with { OtherOperator = OtherOperatorState.Released };
         var model = new AlertmanagerModel(desired, AlertmanagerHashes.Rendered);
         return Forecast.Unfold<AlertmanagerLive, ServerStep>(
             start.Cluster,

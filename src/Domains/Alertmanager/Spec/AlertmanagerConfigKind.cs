@@ -53,7 +53,7 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
         var type = Version == "v1beta1" ? "AlertmanagerConfigSpecV1beta1" : "AlertmanagerConfigSpec";
-        var read = new SpecReader(spec.Findings, AlertmanagerFields.Table, unknown: _unknownFields).Read(spec.Mapping, type);
+        var read = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, unknown: _unknownFields).Read(spec.Mapping, type);
         new ConfigFaults(spec.Findings).Find(spec.Mapping);
         return metadata is null
             ? null

@@ -34,7 +34,7 @@ public sealed class AlertmanagerKind : DocumentKind
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
-        var read = new SpecReader(spec.Findings, AlertmanagerFields.Table, FieldsWithoutEffect.Advise, FindingSeverity.Warning).Read(
+        var read = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, FieldsWithoutEffect.Advise, FindingSeverity.Warning).Read(
             spec.Mapping,
             "AlertmanagerSpec"
         );

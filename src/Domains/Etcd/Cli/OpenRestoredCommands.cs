@@ -61,7 +61,7 @@ internal static class OpenRestoredCommands
                     TimeProvider.System,
                     cancellationToken
                 );
-                await ProveSnapshotCommand.SayAsync(new(served, Object: null), cancellationToken);
+                await ProveSnapshotCommand.WriteProofAsync(new(served, Object: null), cancellationToken);
                 return ExitCode.Success;
             }
         );

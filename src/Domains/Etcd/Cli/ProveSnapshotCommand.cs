@@ -51,7 +51,7 @@ internal static class ProveSnapshotCommand
             {
                 var served = await AskAsync(parsed.GetRequiredValue(url), LongestStart, TimeProvider.System, cancellationToken);
                 var there = parsed.GetValue(store) is { } given ? SnapshotStoreCommands.Read(given) : null;
-                await SayAsync(
+                await WriteProofAsync(
                     new(served, there is null ? null : await StoreAsync(there))
                     {
                         // Kubernetes keeps 4 KiB of what a container says at its end.
@@ -64,7 +64,7 @@ internal static class ProveSnapshotCommand
                 async Task<string> StoreAsync(EtcdObjectStore there)
                 {
                     using var snapshots = new SnapshotStore(there, TimeProvider.System);
-                    return await SnapshotStoreCommands.SayingWhyAsync(() =>
+                    return await SnapshotStoreCommands.TranslateStoreErrorsAsync(() =>
                         snapshots.PutAsync(
                             parsed.GetRequiredValue(file),
                             parsed.GetRequiredValue(folder),
@@ -84,7 +84,7 @@ internal static class ProveSnapshotCommand
     }
 
     /// <summary>Leaves the proof where the operator reads it.</summary>
-    internal static async Task SayAsync(SnapshotProof proof, CancellationToken cancellationToken)
+    internal static async Task WriteProofAsync(SnapshotProof proof, CancellationToken cancellationToken)
     {
         var words = JsonSerializer.Serialize(proof);
         Console.WriteLine(words);

@@ -31,7 +31,7 @@ internal static class SnapshotStoreCommands
             async (parsed, cancellationToken) =>
             {
                 using var snapshots = new SnapshotStore(Read(parsed.GetRequiredValue(store)), TimeProvider.System);
-                await SayingWhyAsync(() =>
+                await TranslateStoreErrorsAsync(() =>
                     snapshots.GetAsync(parsed.GetRequiredValue(name), parsed.GetRequiredValue(path), cancellationToken)
                 );
                 return ExitCode.Success;
@@ -43,7 +43,7 @@ internal static class SnapshotStoreCommands
     internal static EtcdObjectStore Read(string store) =>
         JsonSerializer.Deserialize<EtcdObjectStore>(store) ?? throw new CommandException("--store is null");
 
-    internal static async Task<string> SayingWhyAsync(Func<Task<string>> call)
+    internal static async Task<string> TranslateStoreErrorsAsync(Func<Task<string>> call)
     {
         try
         {

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal sealed class EtcdHistory
 #pragma warning restore CA1001
 {
-    private readonly Dictionary<int, EtcdSilence> _silences = [];
+    private readonly Dictionary<int, MemberSilenceTimer> _silences = [];
     private readonly Dictionary<int, string?> _templates = [];
     private readonly Dictionary<ulong, long> _foreignSilences = [];
     private readonly SemaphoreSlim _turn = new(1, 1);
@@ -36,7 +36,7 @@ internal sealed class EtcdHistory
     /// <summary>How old the snapshot is that was restored.</summary>
     public SnapshotAge Restored { get; } = new();
 
-    /// <summary>Addresses of the members of a cluster that is taken over, as in <see cref="ForeignQuestions"/>.</summary>
+    /// <summary>Addresses of the members of a cluster that is taken over, as in <see cref="ForeignMemberQueries"/>.</summary>
     public Dictionary<ulong, string> ForeignAddresses { get; } = [];
 
     /// <summary>What etcd said last of its users; null where it was not asked.</summary>
@@ -115,7 +115,7 @@ internal sealed class EtcdHistory
             _silences[index] = silence = new(run, now);
         }
 
-        return silence.Look(run, grace, now, time);
+        return silence.RecordSilentObservation(run, grace, now, time);
     }
 
     /// <summary>

@@ -6,7 +6,7 @@ public sealed partial class EtcdObserver
     private async Task<EtcdLive> AskFurtherAsync(
         EtcdLive seen,
         EtcdRecord? record,
-        MemberQuestions questions,
+        MemberQueries questions,
         EtcdHistory history,
         CancellationToken cancellationToken
     )

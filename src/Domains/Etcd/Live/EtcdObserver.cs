@@ -60,7 +60,7 @@ public sealed partial class EtcdObserver(
     {
         var names = new EtcdNames(cluster);
         var endpoints = allEndpoints.ForCluster(cluster);
-        var questions = new MemberQuestions(endpoints, names);
+        var questions = new MemberQueries(endpoints, names);
         var objects = new EtcdObjects(view, cluster, owner);
         var known = objects.Indexes();
 
@@ -74,12 +74,14 @@ public sealed partial class EtcdObserver(
         var answers = await questions.GetEndpointsAsync([.. running], cancellationToken);
         var (membership, otherLists) = await questions.ListMembersAsync(answers, cancellationToken);
         var (record, fault) = objects.Record is { } configMap ? history.Read(configMap) : (null, null);
-        var foreign = new ForeignQuestions(endpoints, questions, secrets, history.ForeignAddresses, cluster.Namespace);
+        var foreign = new ForeignMemberQueries(endpoints, questions, secrets, history.ForeignAddresses, cluster.Namespace);
         var (import, lists) = await foreign.AskAsync(record, askedImport, isNew: known.IsEmpty && mayBegin, membership, cancellationToken);
         import = import is null ? null : history.Evaluate(import, grace, time);
-        membership = ForeignQuestions.Agreed(membership, lists);
+        membership = ForeignMemberQueries.Agreed(membership, lists);
         var listOfOne =
-            membership is null && record is { Encrypted: not null } ? await questions.ListOfOneAsync(answers, cancellationToken) : null;
+            membership is null && record is { Encrypted: not null }
+                ? await questions.GetNewestMembershipAsync(answers, cancellationToken)
+                : null;
 
         CloseOthers(
             endpoints,
@@ -122,7 +124,7 @@ public sealed partial class EtcdObserver(
             RecordVersion = objects.Record?.Metadata.ResourceVersion,
             RecordFault = fault,
             RecordGone = fault is null ? history.RecordGone(record) : null,
-            OtherWriter = history.Writers.Look(
+            OtherWriter = history.Writers.DetectRivalOperator(
                 objects.Record?.GetAnnotation(EtcdRecordStore.WriterAnnotation),
                 objects.Record?.GetAnnotation(EtcdRecordStore.ContenderAnnotation),
                 objects.Record?.Metadata.ResourceVersion,

@@ -35,7 +35,7 @@ internal sealed class RecordWriters(string own)
     /// <param name="contender">Whom the writer tells by it that both of them write; null where nobody is told.</param>
     /// <param name="version">resourceVersion of the record that is seen.</param>
     /// <returns>The other operator that writes in turn with this one; null where there is none.</returns>
-    public OtherOperator? Look(string? writer, string? contender, string? version, TimeProvider time)
+    public OtherOperator? DetectRivalOperator(string? writer, string? contender, string? version, TimeProvider time)
     {
         if (version != _version && version is not null)
         {

@@ -111,7 +111,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         }
 
         translated.Put(TranslatedSpec.Mapping(claim.Location), pod.PathOf("persistentVolumeClaimSpec"), "storage");
-        translated.Tell("spec.storage.size", $"{pod.PathOf("persistentVolumeClaimSpec")}.resources.requests.storage");
+        translated.SetOriginPath("spec.storage.size", $"{pod.PathOf("persistentVolumeClaimSpec")}.resources.requests.storage");
         translated.Take(claim, "storageClassName", "storage", "storageClassName");
         if (claim.GetSection("resources") is { } resources)
         {
@@ -170,7 +170,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
             translated.Put(TranslatedSpec.List(at, container), pod.PathOf("etcdEnv"), "podTemplate", "spec", "containers");
             foreach (var (index, (_, path)) in others.Index())
             {
-                translated.Tell($"spec.podTemplate.spec.containers[0].env[{index}]", path);
+                translated.SetOriginPath($"spec.podTemplate.spec.containers[0].env[{index}]", path);
             }
         }
     }

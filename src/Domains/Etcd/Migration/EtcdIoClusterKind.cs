@@ -75,7 +75,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         }
 
         translated.Put(TranslatedSpec.Mapping(storage.Location), spec.PathOf("storageSpec"), "storage");
-        translated.Tell("spec.storage.size", storage.PathOf("volumeSizeRequest"));
+        translated.SetOriginPath("spec.storage.size", storage.PathOf("volumeSizeRequest"));
         translated.Take(storage, "volumeSizeRequest", "storage", "size");
         translated.Take(storage, "storageClassName", "storage", "storageClassName");
         PassOver(storage, "volumeSizeLimit", "says nothing here, where a claim asks for what it requests");

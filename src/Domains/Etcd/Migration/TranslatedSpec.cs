@@ -49,11 +49,11 @@ internal sealed class TranslatedSpec(Fields theirs)
         }
 
         Set(mapping, path[^1], value);
-        Tell(FindingList.Below(below, path[^1]), origin);
+        SetOriginPath(FindingList.Below(below, path[^1]), origin);
     }
 
     /// <summary>Has what is found below a path of this operator told of another one.</summary>
-    public void Tell(string path, string origin) => _origins[path] = origin;
+    public void SetOriginPath(string path, string origin) => _origins[path] = origin;
 
     public static YamlMapping Mapping(SourceLocation location, params IEnumerable<(string Key, YamlNode Value)> entries)
     {

@@ -94,7 +94,7 @@ internal static class AdditionRules
         || IsMadeFromFormer(context, learner)
         || IsSurplus(context)
         || IsNewerWaiting(context)
-        || RollingRules.IsDueBeforeGrowth(context)
+        || RollingRestartRules.IsDueBeforeGrowth(context)
         // No member is defragmented while there is a learner.
         || MaintenanceRules.IsRoomToBeHad(context)
             ? GiveUpJoining(context, learner, RemovalReason.Lost, $"does not run ({reason}), makes way")

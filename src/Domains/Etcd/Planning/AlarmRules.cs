@@ -171,7 +171,7 @@ internal static class AlarmRules
     /// <summary>Refuses a smaller quota that the data fills: the first member that is restarted with it would stop all writes.</summary>
     public static Refused? QuotaRefused(EtcdPlanningContext context)
     {
-        var quota = EtcdRoom.QuotaOf(context.Desired.Spec);
+        var quota = EtcdVolumeSizing.QuotaOf(context.Desired.Spec);
         if (quota >= QuotaOf(context))
         {
             return null;
@@ -210,8 +210,8 @@ internal static class AlarmRules
     /// <summary>A larger one holds once no member waits for its restart any more.</summary>
     private static long QuotaOf(EtcdPlanningContext context)
     {
-        var quota = EtcdRoom.QuotaOf(context.Accepted.Spec);
-        return context.Record.Waiting is { } waiting ? Math.Min(quota, EtcdRoom.QuotaOf(context.Desired.Ran(waiting))) : quota;
+        var quota = EtcdVolumeSizing.QuotaOf(context.Accepted.Spec);
+        return context.Record.Waiting is { } waiting ? Math.Min(quota, EtcdVolumeSizing.QuotaOf(context.Desired.Ran(waiting))) : quota;
     }
 
     private static bool Has(MemberLive member, string alarm) => MemberHealth.Status(member)?.Alarms.Contains(alarm) == true;

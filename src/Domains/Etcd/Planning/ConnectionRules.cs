@@ -101,7 +101,7 @@ internal static class ConnectionRules
         var next = followers[context.Record.Reconnects % followers.Length];
         return Gated(
             context,
-            RollingRules.Update(context, next),
+            RollingRestartRules.Update(context, next),
             () =>
                 new EtcdStep.WriteRecord(
                     context.Record with

@@ -96,7 +96,7 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
     /// <summary>Returns why a member's StatefulSet may not be put back. Null if it may, or if the target is something else.</summary>
     private Finding? JudgeSet(string target, EtcdHashes hashes) =>
         live.Members.FirstOrDefault(member => target == $"StatefulSet/{new EtcdNames(live.Cluster).Member(member.Index)}") is { } owner
-            ? Judge(MadeFrom.Document(_inForce, live, owner, hashes).Spec).Pods
+            ? Judge(StatefulSetOrigin.Document(_inForce, live, owner, hashes).Spec).Pods
             : null;
 
     private static string Describe(Finding violation) => $"{violation.Field}: {violation.Message}";

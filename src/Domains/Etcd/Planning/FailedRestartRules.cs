@@ -26,7 +26,7 @@ internal static class FailedRestartRules
 
         if (!MemberHealth.IsSilent(member))
         {
-            return IsAtFormerAddress(context, member) ? new Act(RollingRules.Update(context, member)) : null;
+            return IsAtFormerAddress(context, member) ? new Act(RollingRestartRules.Update(context, member)) : null;
         }
 
         // Whoever answers lists it no more: it may have been told to end by a member that was forced to be alone.
@@ -46,7 +46,7 @@ internal static class FailedRestartRules
             return null;
         }
 
-        if (RollingRules.IsToRestart(context, member))
+        if (RollingRestartRules.IsToRestart(context, member))
         {
             return context.IsOutdated(member) && VersionChangeRules.VersionRefusal(context, version) is { } far
                 ? new Blocked(far)
@@ -137,7 +137,7 @@ internal static class FailedRestartRules
             || (context.Live.Membership is null && !isLost && (!MemberHealth.IsOutOfReach(member) || context.Live.Members.Length == 1));
         if (isFree && DowngradeRules.Unready(context).Length == 0)
         {
-            return new Act(RollingRules.Update(context, member));
+            return new Act(RollingRestartRules.Update(context, member));
         }
 
         // Nobody can ask it to hand over.

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class MaintenanceRules
 {
     /// <summary>Less than that is not worth a pause: etcd writes into it soon.</summary>
-    private const long LeastWaste = 16 * EtcdRoom.Mebibyte;
+    private const long LeastWaste = 16 * EtcdVolumeSizing.Mebibyte;
 
     /// <summary>
     /// While etcd has no space it takes no writes, so that nothing is spared by waiting: old values go first, then the room that they had.

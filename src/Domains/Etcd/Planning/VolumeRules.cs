@@ -115,7 +115,7 @@ internal static class VolumeRules
             return AreAllEphemeral(context) ? null : Refuse($"{change} would have every member lose its data with its pod");
         }
 
-        var large = context.Voters.FirstOrDefault(m => MemberHealth.Status(m)?.DbSizeBytes + EtcdRoom.Log > (long)size.Units);
+        var large = context.Voters.FirstOrDefault(m => MemberHealth.Status(m)?.DbSizeBytes + EtcdVolumeSizing.Log > (long)size.Units);
         return large is null ? null : Refuse($"{change} has no room for what {context.Name(large.Index)} has stored, and for etcd's log");
     }
 

@@ -17,7 +17,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
     private const string Recreated = "recreated; the member's data is kept";
     private const string RecreatedByController = "the StatefulSet's controller recreates it";
 
-    public ImmutableArray<DriftFact> Look(EtcdDesired desired, EtcdLive live)
+    public ImmutableArray<DriftFact> DetectDrift(EtcdDesired desired, EtcdLive live)
     {
         // Before there is a cluster, and where it is not certainly ours, there is nothing that could have drifted.
         if (live.Record is not { ClusterId: not null, Deleted: null, Accepted: { } accepted } record || !live.Foreign.IsEmpty)
@@ -46,16 +46,18 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         var minAvailable = VoterBudget.MinAvailable(inForce, live, hashes);
         return
         [
-            .. ObjectDrift.Look(EtcdRendering.PeerService(inForce), view.Services, "applied again"),
-            .. ObjectDrift.Look(EtcdRendering.ClientService(inForce), view.Services, "applied again"),
+            .. ObjectDrift.DetectDrift(EtcdRendering.PeerService(inForce), view.Services, "applied again"),
+            .. ObjectDrift.DetectDrift(EtcdRendering.ClientService(inForce), view.Services, "applied again"),
             .. minAvailable is { } least
-                ? ObjectDrift.Look(EtcdRendering.DisruptionBudget(inForce, least), view.DisruptionBudgets, "applied again")
+                ? ObjectDrift.DetectDrift(EtcdRendering.DisruptionBudget(inForce, least), view.DisruptionBudgets, "applied again")
                 : [],
         ];
     }
 
     private ImmutableArray<DriftFact> NetworkPolicy(EtcdDesired inForce) =>
-        view.NetworkPolicies is { } policies ? ObjectDrift.Look(EtcdRendering.NetworkPolicy(inForce), policies, "applied again") : [];
+        view.NetworkPolicies is { } policies
+            ? ObjectDrift.DetectDrift(EtcdRendering.NetworkPolicy(inForce), policies, "applied again")
+            : [];
 
     private IEnumerable<DriftFact> Member(
         EtcdDesired inForce,
@@ -71,7 +73,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
             return [];
         }
 
-        var own = MadeFrom.Document(inForce, live, member, hashes);
+        var own = StatefulSetOrigin.Document(inForce, live, member, hashes);
         var set = EtcdRendering.StatefulSet(own, member.Index, RevertedObject.IsVoter(member));
         var boot = EtcdRendering.SealedBoot(inForce, member.Index, record.Incarnation);
 
@@ -79,7 +81,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         var isRestarting = EtcdStateDrift.IsRestarting(record.Intent, member);
         return
         [
-            .. ObjectDrift.Look(
+            .. ObjectDrift.DetectDrift(
                 set,
                 view.StatefulSets,
                 Recreated,
@@ -87,7 +89,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
                     there.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } asked
                     && asked == set.GetAnnotation(ObjectLabels.DesiredHashAnnotation)
             ),
-            .. IsUnsealedByUs(boot) ? [] : ObjectDrift.Look(boot, view.ConfigMaps, "recreated, sealed"),
+            .. IsUnsealedByUs(boot) ? [] : ObjectDrift.DetectDrift(boot, view.ConfigMaps, "recreated, sealed"),
             .. Volume(own, member, names),
             .. member.StatefulSet is null || isRestarting ? [] : PodOf(set, names.Pod(member.Index), member.Pod),
             .. isRestarting ? [] : EtcdStateDrift.Member(inForce, member, names, hashes),

@@ -131,7 +131,7 @@ public static partial class EtcdRendering
             $"--advertise-client-urls={names.ClientUrl(index, transport.Clients == TlsMode.Required)}",
             string.Create(CultureInfo.InvariantCulture, $"--snapshot-count={spec.Options.SnapshotCount ?? 10000}"),
             "--logger=zap",
-            .. EtcdRoom.QuotaThatFits(spec) is { } quota
+            .. EtcdVolumeSizing.QuotaThatFits(spec) is { } quota
                 ? [string.Create(CultureInfo.InvariantCulture, $"--quota-backend-bytes={quota}")]
                 : Array.Empty<string>(),
             .. CertificateFlags(transport),

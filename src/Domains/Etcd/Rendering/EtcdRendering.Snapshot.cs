@@ -32,7 +32,9 @@ public static partial class EtcdRendering
 
     private static Quantity SnapshotRoom(EtcdSpec spec, EtcdStorage.Persistent storage)
     {
-        var needed = Quantity.OfMebibytes(((spec.KeptSnapshots + 1) * EtcdRoom.QuotaOf(spec) + EtcdRoom.Mebibyte - 1) / EtcdRoom.Mebibyte);
+        var needed = Quantity.OfMebibytes(
+            ((spec.KeptSnapshots + 1) * EtcdVolumeSizing.QuotaOf(spec) + EtcdVolumeSizing.Mebibyte - 1) / EtcdVolumeSizing.Mebibyte
+        );
         return storage.Size < needed ? needed : storage.Size;
     }
 

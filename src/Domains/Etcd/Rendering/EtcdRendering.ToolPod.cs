@@ -37,8 +37,8 @@ public static partial class EtcdRendering
     /// </summary>
     private static string SaveLimit(EtcdSpec spec)
     {
-        const long BytesPerMinute = 600 * EtcdRoom.Mebibyte;
-        return string.Create(CultureInfo.InvariantCulture, $"--command-timeout={5 + (EtcdRoom.QuotaOf(spec) / BytesPerMinute)}m");
+        const long BytesPerMinute = 600 * EtcdVolumeSizing.Mebibyte;
+        return string.Create(CultureInfo.InvariantCulture, $"--command-timeout={5 + (EtcdVolumeSizing.QuotaOf(spec) / BytesPerMinute)}m");
     }
 
     /// <summary>

@@ -12,7 +12,7 @@ internal static class EtcdFigures
     /// <param name="leader">Null where there is none, or it does not answer.</param>
     public static ImmutableArray<Figure> FromStatus(EndpointStatus status, EndpointStatus? leader, EtcdSpec spec)
     {
-        var quota = EtcdRoom.QuotaOf(spec);
+        var quota = EtcdVolumeSizing.QuotaOf(spec);
         var behind = leader is null ? null : (double?)Math.Max(0, (double)leader.RaftIndex - status.AppliedIndex);
         return
         [

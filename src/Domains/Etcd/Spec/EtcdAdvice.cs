@@ -18,12 +18,12 @@ internal static class EtcdAdvice
             );
         }
 
-        if (EtcdRoom.VolumeOf(read) is { } volume && volume < EtcdRoom.QuotaOf(read) + EtcdRoom.Log)
+        if (EtcdVolumeSizing.VolumeOf(read) is { } volume && volume < EtcdVolumeSizing.QuotaOf(read) + EtcdVolumeSizing.Log)
         {
             Below(spec, "storage")
                 .Warn(
                     "size",
-                    $"{Size(volume)} has no room for data up to the quota of {Size(EtcdRoom.QuotaOf(read))} beside {Size(EtcdRoom.Log)} of "
+                    $"{Size(volume)} has no room for data up to the quota of {Size(EtcdVolumeSizing.QuotaOf(read))} beside {Size(EtcdVolumeSizing.Log)} of "
                         + "log, and a member whose volume is full stops; give more, or a lower options.quotaBackendBytes",
                     EtcdRules.StorageSize
                 );

@@ -30,8 +30,8 @@ public sealed class EtcdClusterKind : DocumentKind
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
-        var reader = EtcdFields.CreateReader(spec.Findings);
-        return Read(metadata, reader, reader.Open(spec, EtcdFields.Spec));
+        var reader = EtcdFieldTable.CreateReader(spec.Findings);
+        return Read(metadata, reader, reader.Open(spec, EtcdFieldTable.Spec));
     }
 
     /// <summary>Makes the record of what the table has checked, and applies the rules about several fields.</summary>

@@ -137,7 +137,7 @@ internal static partial class EtcdOptionsReader
     {
         if (FlagOf(field) is var flag && (!FlagName().IsMatch(flag) || !flag.Contains('-', StringComparison.Ordinal)))
         {
-            return EtcdWordsOfOthers.Here(field);
+            return EtcdForeignFieldNames.FindFieldHint(field);
         }
 
         return EtcdOwnedFlags.Instead(flag) is { } instead ? instead : $"a flag of etcd is extraFlags: {{{flag}: …}}";

@@ -44,8 +44,8 @@ internal static class EtcdPodSettingsReader
     /// <summary>Returns as a JSON object the fields of <c>spec</c> that become those of the same names in each member's pod.</summary>
     private static string ReadPodFields(SpecSection spec)
     {
-        var fields = EtcdFields
-            .Table.GetFields(EtcdFields.Spec)
+        var fields = EtcdFieldTable
+            .Table.GetFields(EtcdFieldTable.Spec)
             .Where(field => field is { Details.IsKubernetes: true, Name: not (Labels or Annotations) } && spec[field.Name].Exists)
             .Select(field => $"\"{field.Name}\":{spec[field.Name]}");
         return $"{{{string.Join(',', fields)}}}";

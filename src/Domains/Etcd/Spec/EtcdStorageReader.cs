@@ -35,11 +35,11 @@ internal static class EtcdStorageReader
         }
 
         var size = storage.GetQuantity("size");
-        if (size is { } volume && volume.Units < EtcdRoom.Least)
+        if (size is { } volume && volume.Units < EtcdVolumeSizing.Least)
         {
             storage.Error(
                 "size",
-                $"{volume} is too little for a member, whose log alone takes {EtcdRoom.Least >> 20}Mi; {advice}",
+                $"{volume} is too little for a member, whose log alone takes {EtcdVolumeSizing.Least >> 20}Mi; {advice}",
                 EtcdRules.StorageSize
             );
         }

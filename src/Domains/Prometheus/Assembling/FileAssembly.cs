@@ -59,7 +59,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             Kept = unread.Monitors,
             OwnValues = former?.Values,
         };
-        var sound = await SoundRules.SelectAsync(input, selected, unread.Rules, live, promtool, cancellationToken);
+        var sound = await ValidatedRuleFiles.SelectAsync(input, selected, unread.Rules, live, promtool, cancellationToken);
         var selection = new SelectionVerdicts(document, candidates, live?.Confirmed);
         foreach (var (item, verdict) in judged)
         {

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 /// <summary>Finds the monitors whose certificates do not fit into the Secret of a configuration.</summary>
 internal static class LargeMonitors
 {
-    /// <summary>Returns the monitors that give way to save so many bytes (<see cref="SharedRoom"/>).</summary>
+    /// <summary>Returns the monitors that give way to save so many bytes (<see cref="SecretSpaceAllocation"/>).</summary>
     /// <param name="files">Certificates and keys by name.</param>
     /// <returns>
     /// What is instead of each, by <c>Kind namespace/name</c>: how it was last at work, or null. Empty where something else is too large.
@@ -31,7 +31,7 @@ internal static class LargeMonitors
                 BytesAtWork(shares.Key, shares.Where(share => known.Contains(share.Content)))
             ))
             .ToList();
-        return SharedRoom
+        return SecretSpaceAllocation
             .ChooseToGiveWay(contributions, excess)
             .ToImmutableDictionary(chosen => chosen.Name, chosen => chosen.HasGrown ? before.GetValueOrDefault(chosen.Name) : null);
 

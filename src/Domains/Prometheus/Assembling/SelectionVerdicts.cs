@@ -39,9 +39,10 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
     }
 
     /// <param name="rules">What is wrong with rules.</param>
-    public void Judge(MonitoringDocument item, SelectionResult verdict, SoundRules rules) => _objects.Add(Evaluate(item, verdict, rules));
+    public void Judge(MonitoringDocument item, SelectionResult verdict, ValidatedRuleFiles rules) =>
+        _objects.Add(Evaluate(item, verdict, rules));
 
-    private SelectedObject Evaluate(MonitoringDocument item, SelectionResult verdict, SoundRules rules)
+    private SelectedObject Evaluate(MonitoringDocument item, SelectionResult verdict, ValidatedRuleFiles rules)
     {
         var name = $"{item.Kind} {item.Key.Namespace}/{item.Key.Name}";
         var place = candidates.PlaceOf(item);

@@ -15,7 +15,7 @@ internal static class ConfigAdditions
 
     public static void CopyNonEmpty(this ConfigMapping target, RenderingContext context, VersionGate gate, SpecNode value)
     {
-        if (CopiedFields.SaysSomething(value))
+        if (CopiedFields.HasNonEmptyValue(value))
         {
             target.Copy(context, gate, value);
         }

@@ -22,7 +22,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
 {
     private const string RecreatedByController = "the controller of its set recreates it";
 
-    public ImmutableArray<DriftFact> Look(PrometheusDesired desired, PrometheusLive live)
+    public ImmutableArray<DriftFact> DetectDrift(PrometheusDesired desired, PrometheusLive live)
     {
         var situation = new PrometheusComparison(desired, live, PrometheusHashes.Rendered);
         if (!ServerDrift.IsPossible(situation))
@@ -35,7 +35,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
             .. ServerDrift.FindDesiredChange(situation, desired.Kind),
             .. live.ServiceIsOthers
                 ? []
-                : ObjectDrift.Look(
+                : ObjectDrift.DetectDrift(
                     PrometheusRendering.GoverningService(desired, live.ServiceHash),
                     view.Services,
                     "applied again",
@@ -64,8 +64,8 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
 
             var facts =
                 s.Desired.OnEachNode && view.DaemonSets is { } daemonSets
-                    ? ObjectDrift.Look(NodeSet.ToDaemonSet(set), daemonSets, "recreated", _ => s.IsReached)
-                    : ObjectDrift.Look(set, view.StatefulSets, "recreated; its volumes are kept", _ => s.IsReached);
+                    ? ObjectDrift.DetectDrift(NodeSet.ToDaemonSet(set), daemonSets, "recreated", _ => s.IsReached)
+                    : ObjectDrift.DetectDrift(set, view.StatefulSets, "recreated; its volumes are kept", _ => s.IsReached);
             foreach (var fact in facts)
             {
                 yield return fact;
@@ -103,7 +103,11 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
         s
             .Active.Where(shard => s.WantsDisruptionBudget(shard) && shard.DisruptionBudgetHash is not null)
             .SelectMany(shard =>
-                ObjectDrift.Look(PrometheusRendering.DisruptionBudget(s.Desired, shard.Index), view.DisruptionBudgets, "applied again")
+                ObjectDrift.DetectDrift(
+                    PrometheusRendering.DisruptionBudget(s.Desired, shard.Index),
+                    view.DisruptionBudgets,
+                    "applied again"
+                )
             );
 
     /// <summary>Configuration and rules as they lie in Kubernetes, against what they were written with.</summary>

@@ -90,7 +90,7 @@ public sealed class PrometheusObserver(
                     ? new[] { $"Service/{service.Metadata.Name}" }
                     : [],
             ],
-            OtherOperator = operated.Values.Concat(operatedOthers.Values).Select(set => (OperatorHold?)set.Hold).Max(),
+            OtherOperator = operated.Values.Concat(operatedOthers.Values).Select(set => (OtherOperatorState?)set.Hold).Max(),
             FilesApart = names.FilesApart,
             ServiceIsOthers = serviceIsOthers,
             OtherMode =

@@ -53,7 +53,7 @@ public static class PrometheusForecast
                 .. release is null ? [] : new[] { $"nothing is begun yet: {release.Reason}. {release.Remediation}" },
                 .. UpgradeAdvice.List(desired, start),
                 .. ThanosAdvice.List(desired, start),
-                .. ShardingAdvice.Of(desired, start),
+                .. ShardingAdvice.ListZoneChangeWarnings(desired, start),
                 .. WebAdvice.List(desired, start),
                 .. others > 0 ? new[] { $"{others} more agents are restarted in the same way, one after the other" } : [],
                 .. start.Rendered.Notes,
@@ -75,7 +75,7 @@ public static class PrometheusForecast
     )
     {
         // What comes once prometheus-operator has released it is what people want to know before they have it do so.
-        start = Release(start) is null ? start : start with { OtherOperator = OperatorHold.Released };
+        start = Release(start) is null ? start : start with { OtherOperator = OtherOperatorState.Released };
         var model = new PrometheusModel(desired, hashes);
         return Forecast.Unfold<PrometheusLive, ServerStep>(
             start.Cluster,

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 /// <summary>The warning for changed zones: each shard gives targets to the others, so no order of reloads avoids a gap.</summary>
 internal static class ShardingAdvice
 {
-    public static IEnumerable<string> Of(PrometheusDesired desired, PrometheusLive live)
+    public static IEnumerable<string> ListZoneChangeWarnings(PrometheusDesired desired, PrometheusLive live)
     {
         // A single shard keeps all targets until the others have found theirs, and takes all of them before the others let go.
         if (

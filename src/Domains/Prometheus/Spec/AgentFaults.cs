@@ -26,7 +26,7 @@ internal static class AgentFaults
 
     /// <summary>Returns the message for a field that only servers have. Null for any other field.</summary>
     public static string? WordsOfServers(string path) =>
-        MonitoringFields.Table.GetFields("PrometheusSpec").Any(field => path == $"spec.{field.Name}")
+        MonitoringFieldTable.Table.GetFields("PrometheusSpec").Any(field => path == $"spec.{field.Name}")
             ? "only kind Prometheus has it: an agent keeps no history, evaluates no rules and answers no queries; remove it"
             : null;
 

@@ -139,7 +139,7 @@ public sealed class MonitoringKind : DocumentKind
     {
         var read = new SpecReader(
             spec.Findings,
-            MonitoringFields.Table,
+            MonitoringFieldTable.Table,
             _unsupported.Advise,
             DefinesCluster ? FindingSeverity.Warning : UnknownFields
         )

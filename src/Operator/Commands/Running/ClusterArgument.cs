@@ -63,7 +63,7 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
 
     /// <summary>What the operator says of them.</summary>
     /// <exception cref="CommandException">It does not know the one that is named.</exception>
-    public IEnumerable<WrittenReport> Select(WrittenStatus status)
+    public IEnumerable<ClusterReportDto> Select(OperatorStatusDto status)
     {
         var known = status.Clusters ?? [];
         if (Cluster is not { } one)
@@ -88,7 +88,7 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
         );
         throw new CommandException($"The operator knows no {one}{others}{MarkdownText.Printable(unread)}");
 
-        static string Unread(WrittenRepository repository) =>
+        static string Unread(RepositoryStatusDto repository) =>
             repository.Error is { } error ? $"cannot be followed now: {error}" : "was not read yet";
     }
 }

@@ -68,11 +68,11 @@ internal static class EventsCommand
         return command;
     }
 
-    private static string Json(List<(string Cluster, WrittenEntry Entry)> events) =>
+    private static string Json(List<(string Cluster, HistoryEntryDto Entry)> events) =>
         JsonSerializer.Serialize(
             new
             {
-                Version = WrittenStatus.CurrentVersion,
+                Version = OperatorStatusDto.CurrentVersion,
                 Events = events.Select(one => new
                 {
                     one.Cluster,
@@ -85,7 +85,7 @@ internal static class EventsCommand
             StatusCommand.Indented
         );
 
-    private static string Text(List<(string Cluster, WrittenEntry Entry)> events, DateTimeOffset now, TerminalColors colors) =>
+    private static string Text(List<(string Cluster, HistoryEntryDto Entry)> events, DateTimeOffset now, TerminalColors colors) =>
         TextTable.Format(
             [
                 ["LAST SEEN", "TYPE", "REASON", "CLUSTER", "MESSAGE"],

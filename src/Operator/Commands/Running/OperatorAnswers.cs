@@ -106,7 +106,7 @@ internal static partial class OperatorAnswers
     }
 
     /// <summary>Reads the status once every cluster was looked at since git has changed, or that takes too long.</summary>
-    private static async Task<WrittenStatus> ReadAsync(RunningOperator one, CancellationToken cancellationToken)
+    private static async Task<OperatorStatusDto> ReadAsync(RunningOperator one, CancellationToken cancellationToken)
     {
         var status = await one.ReadAsync(cancellationToken);
         if (HasLooked(status))
@@ -117,7 +117,7 @@ internal static partial class OperatorAnswers
         await one.WaitAsync(now => HasLooked(status = now), TimeToLook, cancellationToken);
         return status;
 
-        static bool HasLooked(WrittenStatus status) => (status.Clusters ?? []).TrueForAll(cluster => cluster.Pending != true);
+        static bool HasLooked(OperatorStatusDto status) => (status.Clusters ?? []).TrueForAll(cluster => cluster.Pending != true);
     }
 
     private static void Add(List<string> lines, string subject, string? reason)
@@ -129,7 +129,7 @@ internal static partial class OperatorAnswers
     }
 
     /// <summary>Returns the commit that the operator has read, and whether a newer one may have been pushed.</summary>
-    private static string? CommitOf(WrittenRepository repository, DateTimeOffset now, bool isFresh)
+    private static string? CommitOf(RepositoryStatusDto repository, DateTimeOffset now, bool isFresh)
     {
         if (repository.Revision is not { } revision)
         {
@@ -143,11 +143,11 @@ internal static partial class OperatorAnswers
     }
 
     /// <summary>Returns why the repository's newest commit is not known. Null if it is.</summary>
-    private static string? WhyUnknown(WrittenRepository repository) =>
+    private static string? WhyUnknown(RepositoryStatusDto repository) =>
         repository.Error ?? (repository.Polled is null ? "the operator has not read it yet" : null);
 
     /// <summary>Returns how far a commit is that some clusters do not follow yet. Null if all follow the newest one.</summary>
-    private static string? WhyWaiting(WrittenRollout? rollout)
+    private static string? WhyWaiting(RolloutReportDto? rollout)
     {
         var left = (rollout?.Waves ?? []).Sum(wave => wave.Clusters - wave.Begun);
         if (left <= 0)

@@ -80,7 +80,7 @@ internal sealed class OperatorConnection(
 
     private async Task<Uri> FindAsync(CancellationToken cancellationToken)
     {
-        var (held, holder) = await lease().ReadHeldAsync(cancellationToken);
+        var (held, holder) = await lease().ReadLeaseAndHolderAsync(cancellationToken);
         if (held.GetAnnotation(LeaseCalls.PageAnnotation) is not { } page)
         {
             throw new CommandException(

@@ -59,7 +59,7 @@ internal sealed class OperatorLease(
     /// <summary>Reads the Lease and who holds it.</summary>
     /// <exception cref="UnansweredException">Nobody does.</exception>
     /// <exception cref="CommandException">There is none, or it may not be read.</exception>
-    public async Task<(V1Lease Lease, string Holder)> ReadHeldAsync(CancellationToken cancellationToken)
+    public async Task<(V1Lease Lease, string Holder)> ReadLeaseAndHolderAsync(CancellationToken cancellationToken)
     {
         var lease = await ReadAsync(cancellationToken);
         return lease.Spec?.HolderIdentity is { Length: > 0 } holder

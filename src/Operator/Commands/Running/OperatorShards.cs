@@ -24,9 +24,9 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
 
     /// <summary>What each shard knows.</summary>
     /// <exception cref="CommandException">One does not answer; the message says what is known of it.</exception>
-    public async Task<IReadOnlyList<(RunningOperator Operator, WrittenStatus Status)>> ReadAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<(RunningOperator Operator, OperatorStatusDto Status)>> ReadAsync(CancellationToken cancellationToken)
     {
-        var known = new List<(RunningOperator, WrittenStatus)>();
+        var known = new List<(RunningOperator, OperatorStatusDto)>();
         foreach (var one in await FindAllAsync(cancellationToken))
         {
             known.Add((one, await one.ReadAsync(cancellationToken)));
@@ -36,7 +36,7 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
     }
 
     /// <summary>Returns the clusters that are known, for a command that can do without. None where one does not answer.</summary>
-    public async Task<IReadOnlyCollection<WrittenReport>> ReadClustersAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyCollection<ClusterReportDto>> ReadClustersAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -51,7 +51,7 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
 
     /// <summary>What all shards know together.</summary>
     /// <exception cref="CommandException">One does not answer; the message says what is known of it.</exception>
-    public async Task<WrittenStatus> ReadTogetherAsync(CancellationToken cancellationToken)
+    public async Task<OperatorStatusDto> ReadTogetherAsync(CancellationToken cancellationToken)
     {
         var all = (await ReadAsync(cancellationToken)).Select(one => one.Status).ToList();
         var together = all[0];

@@ -73,7 +73,7 @@ internal static class ReconcileCommand
     {
         var status = await running.ReadAsync(cancellationToken);
         var map = running.ConfigMapOf(status);
-        await ApiServerProbe.SayAsync(running.Client);
+        await ApiServerProbe.PrintApiAddressAsync(running.Client);
         var request = ReconcileRequest.At(TimeProvider.System.GetUtcNow(), target);
         await map.AnnotateAsync(ReconcileRequest.Annotation, request.Value, cancellationToken);
         if (!await running.WaitAsync(now => (status = now).Operator?.Request?.Value == request.Value, Patience, cancellationToken))
@@ -97,7 +97,12 @@ internal static class ReconcileCommand
     }
 
     /// <summary>Prints what came of the request: what was read, and what of it no cluster can follow.</summary>
-    private static async Task<ExitCode> PrintAsync(WrittenStatus status, List<string> names, string? target, WrittenRequest outcome)
+    private static async Task<ExitCode> PrintAsync(
+        OperatorStatusDto status,
+        List<string> names,
+        string? target,
+        ReconcileRequestDto outcome
+    )
     {
         var asked = (status.Repositories ?? []).FindAll(one => names.Contains(one.Name!));
         var clusters = ClustersOf(status, names).FindAll(one => !ClusterKey.TryParse(target, out var key) || one.Cluster == $"{key}");
@@ -138,10 +143,10 @@ internal static class ReconcileCommand
         ]);
     }
 
-    private static List<WrittenReport> ClustersOf(WrittenStatus status, List<string> repositories) =>
+    private static List<ClusterReportDto> ClustersOf(OperatorStatusDto status, List<string> repositories) =>
         (status.Clusters ?? []).FindAll(cluster => cluster.Repository is not { } name || repositories.Contains(name));
 
-    private static string Line(WrittenRepository repository, int leftOut)
+    private static string Line(RepositoryStatusDto repository, int leftOut)
     {
         var findings = ReviewMessages.Count((repository.Findings ?? []).Count, "finding");
         var parts = leftOut == 0 ? "" : $", {ClusterReport.DescribeLeftOut(leftOut)}";

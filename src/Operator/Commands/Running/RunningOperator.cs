@@ -95,7 +95,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         );
 
     /// <summary>Returns the ConfigMap through which the operator takes requests. An operator that answers names it itself.</summary>
-    public OperatorConfigMap ConfigMapOf(WrittenStatus? status) =>
+    public OperatorConfigMap ConfigMapOf(OperatorStatusDto? status) =>
         status?.Operator?.ConfigMap?.Split('/') is [var @namespace, var name]
             ? new(Client, @namespace, name)
             : new(Client, Lease.Namespace, Lease.Name);
@@ -106,7 +106,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     /// <returns>False where it has not said so in time.</returns>
     /// <exception cref="CommandException">When the time was over it did not answer.</exception>
     public Task<bool> WaitAsync(
-        Func<WrittenStatus, bool> condition,
+        Func<OperatorStatusDto, bool> condition,
         TimeSpan timeout,
         CancellationToken cancellationToken,
         string? revision = null,
@@ -153,20 +153,20 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
 
     /// <param name="revision">A commit, of which each repository says whether it is followed; null for none.</param>
     /// <exception cref="CommandException">It does not answer; the message says what is known of it.</exception>
-    public async Task<WrittenStatus> ReadAsync(CancellationToken cancellationToken, string? revision = null)
+    public async Task<OperatorStatusDto> ReadAsync(CancellationToken cancellationToken, string? revision = null)
     {
         var path = revision is null
             ? ReportRoutes.Status
             : $"{ReportRoutes.Status}?{ReportRoutes.Revision}={Uri.EscapeDataString(revision)}";
         try
         {
-            return JsonSerializer.Deserialize<WrittenStatus>(
+            return JsonSerializer.Deserialize<OperatorStatusDto>(
                     await AskAsync(path, cancellationToken)
                         ?? throw new CommandException(
                             $"The operator at {Connection.Address} serves no status: it is older than this program, or http.page is "
                                 + "false in its configuration"
                         ),
-                    WrittenStatus.Json
+                    OperatorStatusDto.Json
                 ) ?? throw new JsonException("it says nothing");
         }
         catch (JsonException e)
@@ -189,7 +189,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     /// <exception cref="CommandException">It does not answer; the message says what is known of it.</exception>
     public async Task<CommandAnswer?> AskAsync(ClusterKey cluster, string question, CancellationToken cancellationToken) =>
         await AskAsync(AnswerRoutes.PathOf(cluster, question), cancellationToken) is { } answer
-            ? JsonSerializer.Deserialize<CommandAnswer>(answer, WrittenStatus.Json)
+            ? JsonSerializer.Deserialize<CommandAnswer>(answer, OperatorStatusDto.Json)
             : null;
 
     /// <summary>The operators that share the work under this name: the shards, where there are some, else this one.</summary>
@@ -272,7 +272,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
     /// <exception cref="CommandException">It runs in none, or they may not be seen.</exception>
     public async Task<IReadOnlyList<V1Pod>> PodsAsync(CancellationToken cancellationToken)
     {
-        var (lease, holder) = await Lease.ReadHeldAsync(cancellationToken);
+        var (lease, holder) = await Lease.ReadLeaseAndHolderAsync(cancellationToken);
         var @namespace = LeaseCalls.GetPodNamespace(lease);
         var pods = await KubernetesQuestion.AskAsync(
             $"list pods of {named}",

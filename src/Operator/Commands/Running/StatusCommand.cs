@@ -14,7 +14,7 @@ internal static class StatusCommand
 {
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
 
-    internal static readonly JsonSerializerOptions Indented = new(WrittenStatus.Json) { WriteIndented = true };
+    internal static readonly JsonSerializerOptions Indented = new(OperatorStatusDto.Json) { WriteIndented = true };
 
     public static Command Create()
     {
@@ -50,7 +50,7 @@ internal static class StatusCommand
                 using var running = new OperatorShards(found);
                 var named = cluster.Read(parsed);
                 var colors = color.Read(parsed);
-                WrittenStatus status;
+                OperatorStatusDto status;
                 try
                 {
                     status = await running.ReadTogetherAsync(cancellationToken);
@@ -75,7 +75,7 @@ internal static class StatusCommand
         return command;
     }
 
-    private static string Written(WrittenStatus status, ClusterSelection named, string output, TerminalColors colors)
+    private static string Written(OperatorStatusDto status, ClusterSelection named, string output, TerminalColors colors)
     {
         if (named.Cluster is null)
         {
@@ -98,7 +98,7 @@ internal static class StatusCommand
     }
 
     /// <summary>Names the repositories whose clusters may be missing: the operator has not read them since it was started.</summary>
-    internal static async Task<ExitCode> CheckReadAsync(WrittenStatus status)
+    internal static async Task<ExitCode> CheckReadAsync(OperatorStatusDto status)
     {
         var unread = (status.Repositories ?? []).FindAll(repository => repository.Polled is null);
         foreach (var repository in unread)
@@ -122,7 +122,7 @@ internal static class StatusCommand
         using var timer = new PeriodicTimer(WatchInterval);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
-            WrittenStatus status;
+            OperatorStatusDto status;
             try
             {
                 status = await running.ReadTogetherAsync(cancellationToken);

@@ -23,7 +23,7 @@ internal static class StatusText
     };
 
     /// <summary>A line a cluster, those first that somebody should look at; and what is wrong with repositories and the operator.</summary>
-    public static string Format(WrittenStatus status, TerminalColors colors)
+    public static string Format(OperatorStatusDto status, TerminalColors colors)
     {
         var text = new StringBuilder();
         if (status.Operator?.Stopped is { } stopped)
@@ -56,7 +56,7 @@ internal static class StatusText
     }
 
     /// <summary>All of one cluster on a page.</summary>
-    public static string Format(WrittenStatus status, WrittenReport cluster, TerminalColors colors)
+    public static string Format(OperatorStatusDto status, ClusterReportDto cluster, TerminalColors colors)
     {
         var report = cluster.Read()!;
         var now = status.At;
@@ -159,7 +159,7 @@ internal static class StatusText
         }
     }
 
-    private static string FormatTable(WrittenStatus status, TerminalColors colors)
+    private static string FormatTable(OperatorStatusDto status, TerminalColors colors)
     {
         var hasSeveral = StatusFindings.HasSeveralRepositories(status);
         var rows = status
@@ -197,7 +197,7 @@ internal static class StatusText
             : report.DoingInTable;
 
     /// <summary>Names the commit that is followed, which may be newer than the last one that changed the cluster's own document.</summary>
-    private static string? DescribeRepository(WrittenRepository? repository)
+    private static string? DescribeRepository(RepositoryStatusDto? repository)
     {
         if (repository is null)
         {

@@ -66,7 +66,7 @@ internal static class SuspendCommands
     private static async Task<ExitCode> SetAsync(OperatorShards running, string? reason, CancellationToken cancellationToken)
     {
         var all = await running.FindAllAsync(cancellationToken);
-        await ApiServerProbe.SayAsync(all[0].Client);
+        await ApiServerProbe.PrintApiAddressAsync(all[0].Client);
         var asking = all.Select(one => AskAsync(one, cancellationToken)).ToList();
 
         // Only resume reports the state from before. A stop must not wait for a shard that is silent.
@@ -113,7 +113,7 @@ internal static class SuspendCommands
 
     private static async Task<(ExitCode Code, string Text)> SetAsync(
         RunningOperator running,
-        Task<(WrittenStatus? Status, string? Unanswered)> asking,
+        Task<(OperatorStatusDto? Status, string? Unanswered)> asking,
         string? reason,
         CancellationToken cancellationToken
     )
@@ -160,7 +160,7 @@ internal static class SuspendCommands
     }
 
     /// <summary>An operator that does not answer can be stopped, too.</summary>
-    private static async Task<(WrittenStatus? Status, string? Unanswered)> AskAsync(
+    private static async Task<(OperatorStatusDto? Status, string? Unanswered)> AskAsync(
         RunningOperator running,
         CancellationToken cancellationToken
     )

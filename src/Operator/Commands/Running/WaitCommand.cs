@@ -142,14 +142,14 @@ internal static class WaitCommand
             return true;
         }
 
-        WaitProgress Note(WrittenStatus status)
+        WaitProgress Note(OperatorStatusDto status)
         {
             var answer = WaitProgress.FromStatus(status, cluster.Cluster!.Value, revision);
             lastAnswer = (answer.Text, TimeProvider.System.GetTimestamp());
             return answer;
         }
 
-        bool Judge(WrittenStatus status)
+        bool Judge(OperatorStatusDto status)
         {
             progress = Note(status);
             if (!progress.IsFinal)
@@ -160,9 +160,9 @@ internal static class WaitCommand
             return progress.IsFinal;
         }
 
-        async Task<WrittenStatus> ReadCertainAsync()
+        async Task<OperatorStatusDto> ReadCertainAsync()
         {
-            WrittenStatus? read = null;
+            OperatorStatusDto? read = null;
             await running.WaitAsync(
                 status =>
                 {

@@ -29,22 +29,22 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         new(false, ExitCode.Progressing, $"{cluster}: the operator is still polling its repositories");
 
     /// <summary>Whether it is known if there is such a cluster: it is there, or every repository was read.</summary>
-    public static bool IsCertain(WrittenStatus status, ClusterKey cluster) =>
+    public static bool IsCertain(OperatorStatusDto status, ClusterKey cluster) =>
         IsKnown(status, cluster)
         || (status.Repositories ?? []) is { Count: > 0 } repositories
             && repositories.TrueForAll(repository => repository is { Polled: not null, Error: null });
 
-    public static bool IsKnown(WrittenStatus status, ClusterKey cluster) =>
+    public static bool IsKnown(OperatorStatusDto status, ClusterKey cluster) =>
         (status.Clusters ?? []).Exists(one => one.Cluster == cluster.ToString());
 
     /// <summary>Returns whether a later commit is followed. The branch may have been reset to this one since the last poll.</summary>
-    public static bool IsPast(WrittenStatus status, string revision) =>
+    public static bool IsPast(OperatorStatusDto status, string revision) =>
         (status.Repositories ?? []).Exists(repository =>
             repository.HasRevision == true && repository.Revision?.StartsWith(revision, StringComparison.OrdinalIgnoreCase) == false
         );
 
     /// <param name="revision">The commit; null for whatever is followed.</param>
-    public static WaitProgress FromStatus(WrittenStatus status, ClusterKey cluster, string? revision)
+    public static WaitProgress FromStatus(OperatorStatusDto status, ClusterKey cluster, string? revision)
     {
         var written = (status.Clusters ?? []).FirstOrDefault(one => one.Cluster == cluster.ToString());
         if (revision is not null && FindBehind(status.Repositories ?? [], written) is { Count: > 0 } behind)
@@ -76,7 +76,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     /// Returns the repositories that have to follow the commit, and do not. That is the one that defines the cluster. Before one is known
     /// to, it may be any entry of the configuration for the repository that has the commit.
     /// </summary>
-    private static List<WrittenRepository> FindBehind(List<WrittenRepository> repositories, WrittenReport? cluster)
+    private static List<RepositoryStatusDto> FindBehind(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster)
     {
         if (cluster?.Repository is { } own)
         {
@@ -90,13 +90,13 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     }
 
     /// <summary>Returns the cluster's repository if the operator does not know its newest commit. Null if it does.</summary>
-    private static WrittenRepository? FindUnread(List<WrittenRepository> repositories, WrittenReport? cluster) =>
+    private static RepositoryStatusDto? FindUnread(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster) =>
         repositories.Find(repository => repository.Name == cluster?.Repository && repository.Error is not null);
 
-    private static bool IsRewritten(WrittenRepository repository) =>
+    private static bool IsRewritten(RepositoryStatusDto repository) =>
         repository.Error?.StartsWith($"{SyncErrorKind.Rewritten}:", StringComparison.Ordinal) == true;
 
-    private static string IdentityOf(WrittenRepository repository) => RepositoryUrl.IdentityOf(repository.Url ?? "");
+    private static string IdentityOf(RepositoryStatusDto repository) => RepositoryUrl.IdentityOf(repository.Url ?? "");
 
     private static WaitProgress FromReport(ClusterReport report)
     {

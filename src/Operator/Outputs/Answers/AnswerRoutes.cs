@@ -77,7 +77,7 @@ internal sealed class AnswerRoutes(
 
     private static IResult NotFound => Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound);
 
-    private static IResult Json(CommandAnswer answer) => Results.Json(answer, WrittenStatus.Json);
+    private static IResult Json(CommandAnswer answer) => Results.Json(answer, OperatorStatusDto.Json);
 
     private string SettingsFor(Viewer viewer) => settings(viewer.Sees, viewer.Repositories is { } seen ? NamespacesOf(seen) : null);
 

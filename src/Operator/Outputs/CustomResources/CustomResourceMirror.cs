@@ -86,7 +86,7 @@ internal sealed partial class CustomResourceMirror
     }
 
     /// <summary>Raised when what somebody has changed by hand of a cluster's object is another than before.</summary>
-    public event Action<ClusterNews>? HandEditsChanged;
+    public event Action<ClusterChangeNotice>? HandEditsChanged;
 
     /// <summary>What somebody has changed of the cluster's object by hand.</summary>
     public ImmutableArray<DriftEntry> DriftsOf(ClusterKey cluster) => _shown.TryGetValue(cluster, out var shown) ? shown.HandEdits : [];
@@ -240,7 +240,7 @@ internal sealed partial class CustomResourceMirror
     }
 
     /// <summary>Each of them has said which clusters it defines.</summary>
-    private bool AreCertain(IReadOnlyCollection<KnownRepository> repositories) =>
+    private bool AreCertain(IReadOnlyCollection<RepositorySnapshot> repositories) =>
         repositories.Count > 0 && repositories.All(repository => _state.Clusters.IsCertain(repository.Name));
 
     private ClusterKey ClusterOf(CustomObject item) => new(_kind.Domain, item.Metadata.NamespaceProperty, item.Metadata.Name);

@@ -35,7 +35,7 @@ internal sealed class MirroredObject(
     /// <param name="live">As the watch has it; null where it does not exist.</param>
     public async Task ShowAsync(ClusterReport report, string repository, CustomObject? live, CancellationToken cancellationToken)
     {
-        if (_shown is var (shown, before) && ReferenceEquals(live, before) && report.SaysTheSameAs(shown) && HandEdits.IsEmpty)
+        if (_shown is var (shown, before) && ReferenceEquals(live, before) && report.EqualsIgnoringFigures(shown) && HandEdits.IsEmpty)
         {
             // One cluster's news is no reason to compare a thousand others.
             return;

@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Operator.Outputs.Metrics;
 using GitOpsOperator.Operator.Outputs.Page;
 using GitOpsOperator.Operator.Outputs.Viewers;
 using GitOpsOperator.Operator.State;

@@ -21,11 +21,12 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
     {
         routes.MapGet(
             Status,
-            (HttpContext context, string? revision) => Results.Json(Written(ViewerFilter.GetViewer(context), revision), WrittenStatus.Json)
+            (HttpContext context, string? revision) =>
+                Results.Json(Written(ViewerFilter.GetViewer(context), revision), OperatorStatusDto.Json)
         );
     }
 
-    private WrittenStatus Written(Viewer viewer, string? revision)
+    private OperatorStatusDto Written(Viewer viewer, string? revision)
     {
         var now = time.GetUtcNow();
         return new()
@@ -55,7 +56,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
             [
                 .. state
                     .Repositories.All.Where(repository => viewer.Sees(repository.Name))
-                    .Select(repository => new WrittenRepository
+                    .Select(repository => new RepositoryStatusDto
                     {
                         Name = repository.Name,
                         Url = repository.Url,
@@ -66,7 +67,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                         Polled = repository.LastPolled is { } polled ? DriftTime.Shown(now - time.GetElapsedTime(polled)) : null,
                         Error = repository.Report.Error,
                         StatusError = state.NotWritten.GetValueOrDefault(repository.Name),
-                        Rollout = WrittenRollout.FromReport(repository.Report.Rollout),
+                        Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),
                         Findings = [.. repository.Report.Findings.Select(finding => finding.ToString())],
                     }),
             ],
@@ -74,9 +75,9 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
         };
     }
 
-    private WrittenReport Written(ReportedCluster cluster)
+    private ClusterReportDto Written(ReportedCluster cluster)
     {
-        var written = WrittenReport.Complete(cluster.Report);
+        var written = ClusterReportDto.Complete(cluster.Report);
         written.Repository = cluster.Repository;
         written.Pending = state.Clusters.IsPending(cluster.Report.Cluster) ? true : null;
         return written;

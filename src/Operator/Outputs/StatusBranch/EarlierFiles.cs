@@ -53,7 +53,7 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
             if (
                 path.StartsWith("status/", StringComparison.Ordinal)
                 && path.EndsWith(".yaml", StringComparison.Ordinal)
-                && ClusterKey.TryParse(WrittenStatuses.ClusterOf(content), out var cluster)
+                && ClusterKey.TryParse(RecordedStatusReader.ClusterOf(content), out var cluster)
             )
             {
                 places[cluster] = path["status/".Length..^".yaml".Length];

@@ -74,7 +74,7 @@ internal sealed class FirstSeen
     {
         try
         {
-            if (Yaml.Deserialize<Written?>(content) is { Cluster: { } cluster, Drifts: { } drifts })
+            if (Yaml.Deserialize<DriftFileDto?>(content) is { Cluster: { } cluster, Drifts: { } drifts })
             {
                 foreach (var drift in drifts.Where(drift => drift is { CuredAt: null, Object: not null, Path: not null }))
                 {
@@ -97,14 +97,14 @@ internal sealed class FirstSeen
             new(report.Cluster.ToString(), entry.Fact.Target, entry.Fact.Path, entry.Fact.Live);
     }
 
-    private sealed class Written
+    private sealed class DriftFileDto
     {
         public string? Cluster { get; set; }
 
-        public List<WrittenDrift>? Drifts { get; set; }
+        public List<DriftFirstSeenDto>? Drifts { get; set; }
     }
 
-    private sealed class WrittenDrift
+    private sealed class DriftFirstSeenDto
     {
         public string? Object { get; set; }
 

@@ -68,7 +68,7 @@ internal sealed partial class StatusBranchWriter
     public Func<Func<Action<long>, Task>, Task> WithinBudget { get; init; } = read => read(_ => { });
 
     /// <summary>What is said of a cluster may have changed.</summary>
-    public void Notify(ClusterNews news)
+    public void Notify(ClusterChangeNotice news)
     {
         if (news.Repository == _repository)
         {

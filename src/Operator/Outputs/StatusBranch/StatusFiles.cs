@@ -41,14 +41,14 @@ public static class StatusFiles
     public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string file) =>
         ImmutableSortedDictionary<string, string>
             .Empty.WithComparers(StringComparer.Ordinal)
-            .Add($"status/{file}.yaml", Yaml.Serialize(WrittenReport.FromReport(report)));
+            .Add($"status/{file}.yaml", Yaml.Serialize(ClusterReportDto.FromReport(report)));
 
     /// <summary>What <see cref="Render"/> wrote; null where somebody or another release has made something else of it.</summary>
     public static ClusterReport? Read(string content)
     {
         try
         {
-            return Reader.Deserialize<WrittenReport?>(content)?.Read();
+            return Reader.Deserialize<ClusterReportDto?>(content)?.Read();
         }
         catch (YamlException)
         {

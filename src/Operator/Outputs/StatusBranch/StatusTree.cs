@@ -11,7 +11,7 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 /// </summary>
 /// <param name="repository">Its name in the configuration.</param>
 /// <param name="furtherDrifts">What differs from git of a cluster beyond what its domain looks at.</param>
-internal sealed class StatusTree(string repository, KnownClusters known, Func<ClusterKey, ImmutableArray<DriftEntry>> furtherDrifts)
+internal sealed class StatusTree(string repository, ClusterReportStore known, Func<ClusterKey, ImmutableArray<DriftEntry>> furtherDrifts)
 {
     private readonly SortedDictionary<ClusterKey, RenderedCluster> _rendered = [];
     private (RepositoryReport Report, ImmutableArray<ClusterKey> Unseen, ImmutableSortedDictionary<string, string> Files)? _files;

@@ -9,7 +9,7 @@ internal sealed class GitLabForge : IForge
     /// <summary>Pages of notes that are read: one from the start, and the rest from the end, where a recreated one stands.</summary>
     private const int MaxNotePages = 20;
 
-    private static readonly ForgeManners Manners = new(
+    private static readonly ForgeApiConventions Manners = new(
         "GitLab",
         "PRIVATE-TOKEN",
         "",

@@ -8,7 +8,7 @@ internal sealed class GiteaForge : IForge
 
     private const int RecentlyClosed = 30;
 
-    private static readonly ForgeManners Manners = new(
+    private static readonly ForgeApiConventions Manners = new(
         "Gitea",
         "Authorization",
         "token ",

@@ -40,11 +40,13 @@ public sealed partial class GitMirror
         }
 
         var keys = new TrustedKeys(Options.KeysFile, Options.OpenPgpKeysFile, _repository.Time);
-        var reason = await keys.WhyNotAsync(ofCommit, cancellationToken);
+        var reason = await keys.FindSignatureFaultAsync(ofCommit, cancellationToken);
         if (reason is not null && ofTag is not null)
         {
             // Whoever signs a tag vouches for the commit that it names.
-            reason = await keys.WhyNotAsync(ofTag, cancellationToken) is { } reasonOfTag ? $"{reason}; of its tag: {reasonOfTag}" : null;
+            reason = await keys.FindSignatureFaultAsync(ofTag, cancellationToken) is { } reasonOfTag
+                ? $"{reason}; of its tag: {reasonOfTag}"
+                : null;
         }
 
         if (reason is not null)

@@ -16,11 +16,11 @@ internal sealed class LastChanges(int maxCommits)
     private readonly Lock _lock = new();
 
     /// <summary>The results by path: a revision already walked from, the content there, and what was found.</summary>
-    private ImmutableDictionary<string, Known> _known = ImmutableDictionary<string, Known>.Empty;
+    private ImmutableDictionary<string, CachedLastChange> _known = ImmutableDictionary<string, CachedLastChange>.Empty;
 
     public ImmutableDictionary<string, string> Find(Repository repository, Commit start, IEnumerable<string> paths)
     {
-        ImmutableDictionary<string, Known> known;
+        ImmutableDictionary<string, CachedLastChange> known;
         lock (_lock)
         {
             known = _known;
@@ -35,7 +35,10 @@ internal sealed class LastChanges(int maxCommits)
         lock (_lock)
         {
             // Only what is asked for now is kept: paths that are gone do not pile up.
-            _known = found.ToImmutableDictionary(entry => entry.Key, entry => new Known(start.Sha, content[entry.Key].Sha, entry.Value));
+            _known = found.ToImmutableDictionary(
+                entry => entry.Key,
+                entry => new CachedLastChange(start.Sha, content[entry.Key].Sha, entry.Value)
+            );
         }
 
         return found.ToImmutableDictionary();
@@ -45,7 +48,7 @@ internal sealed class LastChanges(int maxCommits)
         Repository repository,
         Commit start,
         Dictionary<string, ObjectId> content,
-        ImmutableDictionary<string, Known> known
+        ImmutableDictionary<string, CachedLastChange> known
     )
     {
         var found = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -131,5 +134,5 @@ internal sealed class LastChanges(int maxCommits)
         return [.. paths.Where(path => !changed.Contains(path))];
     }
 
-    private sealed record Known(string WalkedFrom, string BlobId, string ChangedBy);
+    private sealed record CachedLastChange(string WalkedFrom, string BlobId, string ChangedBy);
 }

@@ -17,7 +17,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
     private readonly GitProgram _program = new(git);
     private readonly HttpListing _listing = new();
     private readonly ServerPauses _pauses = new(time);
-    private readonly ServerTurns _turns = new();
+    private readonly GitServerCallLimiter _turns = new();
 
     internal TimeProvider Time => time;
 

@@ -44,14 +44,14 @@ internal sealed class OpenPgpKeys
     }
 
     /// <returns>Why the signature does not count; null where it does.</returns>
-    public string? WhyNot(GitSignature signature)
+    public string? FindSignatureFault(GitSignature signature)
     {
         try
         {
             using var armor = new ArmoredInputStream(AsStream(signature.Text));
             var packets = new PgpObjectFactory(armor);
             return packets.NextPgpObject() is PgpSignatureList { Count: 1 } made && packets.NextPgpObject() is null
-                ? WhyNot(made[0], signature.Signed)
+                ? FindSignatureFault(made[0], signature.Signed)
                 : TrustedKeys.Bad;
         }
 #pragma warning disable CA1031 // Whoever pushes writes these bytes. Whatever they do to the parser, they are no good signature.
@@ -62,7 +62,7 @@ internal sealed class OpenPgpKeys
         }
     }
 
-    private string? WhyNot(PgpSignature signature, string signed)
+    private string? FindSignatureFault(PgpSignature signature, string signed)
     {
         var ring = _keys.FirstOrDefault(ring => ring.GetPublicKey(signature.KeyId) is not null);
         if (ring is null)
@@ -72,7 +72,7 @@ internal sealed class OpenPgpKeys
 
         var key = ring.GetPublicKey(signature.KeyId);
         var primary = ring.GetPublicKey();
-        if ((WhyNot(primary, null) ?? (key.IsMasterKey ? null : WhyNot(key, primary))) is { } reason)
+        if ((FindSignatureFault(primary, null) ?? (key.IsMasterKey ? null : FindSignatureFault(key, primary))) is { } reason)
         {
             return $"it is signed by the OpenPGP key {signature.KeyId:X16}, {reason}";
         }
@@ -98,7 +98,7 @@ internal sealed class OpenPgpKeys
 
     /// <param name="primary">Of a subkey; null for a primary key.</param>
     /// <returns>Why the key does not count, as the rest of a sentence; null where it does.</returns>
-    private string? WhyNot(PgpPublicKey key, PgpPublicKey? primary)
+    private string? FindSignatureFault(PgpPublicKey key, PgpPublicKey? primary)
     {
         if (key.HasRevocation())
         {

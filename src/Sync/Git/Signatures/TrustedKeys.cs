@@ -12,7 +12,7 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
 
     /// <returns>Why a commit or tag with this signature is not to be followed; null where it is.</returns>
     /// <exception cref="IOException">It cannot be told; the message says why.</exception>
-    public async Task<string?> WhyNotAsync(GitSignature? signature, CancellationToken cancellationToken) =>
+    public async Task<string?> FindSignatureFaultAsync(GitSignature? signature, CancellationToken cancellationToken) =>
         signature switch
         {
             null => "it is not signed",
@@ -22,7 +22,7 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
                 : await WhyNotOfSshAsync(sshFile, signature, cancellationToken),
             { IsOfOpenPgp: true } => openPgpFile is null
                 ? "it is signed by an OpenPGP key, and verify.openPgpKeys names none"
-                : (await OpenPgpKeys.ReadAsync(openPgpFile, time.GetUtcNow(), cancellationToken)).WhyNot(signature),
+                : (await OpenPgpKeys.ReadAsync(openPgpFile, time.GetUtcNow(), cancellationToken)).FindSignatureFault(signature),
             _ => "its signature is neither SSH's nor OpenPGP's",
         };
 

@@ -15,11 +15,11 @@ public sealed class TakeoverTests
     public async Task Its_pods_are_taken_once_it_is_released_and_the_plan_says_so_before()
     {
         var desired = Desired("replicas: 3").For(new() { Cluster = Desired("").Cluster, FilesApart = true });
-        var held = await MadeByOtherAsync(desired, OperatorHold.Managed);
+        var held = await MadeByOtherAsync(desired, OtherOperatorState.Managed);
         var steps = new List<ServerStep>();
 
         var plan = AlertmanagerForecast.Unfold(desired, held);
-        Follow(desired, held with { OtherOperator = OperatorHold.Released }, steps);
+        Follow(desired, held with { OtherOperator = OtherOperatorState.Released }, steps);
 
         Assert.Equal("other-operator-active", AlertmanagerPlanner.Decide(desired, held).Decision.Blocker?.Rule);
         Assert.Equal((PlanVerdict.Changes, 3), (plan.Verdict, plan.Summary.Restart));
@@ -44,7 +44,7 @@ public sealed class TakeoverTests
     public async Task Silences_that_nobody_else_can_learn_are_not_lost_with_their_pod()
     {
         var desired = Desired("replicas: 1");
-        var live = await MadeByOtherAsync(desired, OperatorHold.Released);
+        var live = await MadeByOtherAsync(desired, OtherOperatorState.Released);
         live = live.WithAll(member =>
             member with
             {
@@ -74,7 +74,7 @@ public sealed class TakeoverTests
         Assert.False(end.Approval.InForce);
     }
 
-    private static async Task<AlertmanagerLive> MadeByOtherAsync(AlertmanagerDesired desired, OperatorHold hold)
+    private static async Task<AlertmanagerLive> MadeByOtherAsync(AlertmanagerDesired desired, OtherOperatorState hold)
     {
         var running = await ReachedAsync(desired);
         var others = running with

@@ -51,7 +51,7 @@ public sealed class FieldsInEffectTests
         var count = 0;
         foreach (
             var path in FieldPath
-                .Of(AlertmanagerFields.Table, type)
+                .Of(AlertmanagerFieldTable.Table, type)
                 .Where(path => !Elsewhere.ContainsKey(path.ToString()) && !path.ToString().EndsWith(".optional", StringComparison.Ordinal))
         )
         {

@@ -19,7 +19,7 @@ public sealed class GeneratedDocumentTests
 
     private readonly DocumentGenerator _generator = new(
         [AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All],
-        DocumentFields.FromTable(AlertmanagerFields.Table, "AlertmanagerSpec"),
+        DocumentFields.FromTable(AlertmanagerFieldTable.Table, "AlertmanagerSpec"),
         """
         apiVersion: monitoring.coreos.com/v1
         kind: Alertmanager

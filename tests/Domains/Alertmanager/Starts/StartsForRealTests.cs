@@ -60,7 +60,7 @@ public sealed class StartsForRealTests
             """;
         var generator = new DocumentGenerator(
             [AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All],
-            DocumentFields.FromTable(AlertmanagerFields.Table, "AlertmanagerSpec"),
+            DocumentFields.FromTable(AlertmanagerFieldTable.Table, "AlertmanagerSpec"),
             usual
         )
         {

@@ -65,7 +65,7 @@ public sealed class RecordWritersTests
         Written("us");
 
         Assert.Equal("them", Written("them", contender: "us"));
-        Assert.Null(new RecordWriters("who has just started").Look("them", "us", "1", _time));
+        Assert.Null(new RecordWriters("who has just started").DetectRivalOperator("them", "us", "1", _time));
     }
 
     /// <summary>Else each would take the other to have stopped, and both would begin again.</summary>
@@ -111,10 +111,11 @@ public sealed class RecordWritersTests
         _time.Advance(RecordWriters.Quiet);
         Assert.Null(Look(0));
 
-        OtherOperator? Look(int who) => both[who].Look(record.Writer, record.Contender, $"{writes}", _time);
+        OtherOperator? Look(int who) => both[who].DetectRivalOperator(record.Writer, record.Contender, $"{writes}", _time);
     }
 
-    private string? Written(string? by, string? contender = null) => _writers.Look(by, contender, $"{++_version}", _time)?.Name;
+    private string? Written(string? by, string? contender = null) =>
+        _writers.DetectRivalOperator(by, contender, $"{++_version}", _time)?.Name;
 
-    private string? Seen(string by) => _writers.Look(by, null, $"{_version}", _time)?.Name;
+    private string? Seen(string by) => _writers.DetectRivalOperator(by, null, $"{_version}", _time)?.Name;
 }

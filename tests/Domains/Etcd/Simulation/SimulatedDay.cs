@@ -33,7 +33,7 @@ internal sealed class SimulatedDay : SimulatedWorld
     private string _text = "";
     private string _commit = "";
     private DesiredState _read = new([], []);
-    private KnownStatus? _known;
+    private RecordedClusterStatus? _known;
     private int _count;
     private int _changes;
     private long _lastChange;

@@ -82,7 +82,7 @@ internal sealed class SimulatedOperator : IDisposable
             var live = _flaw.See(HistoryChoice.Apply(desired, seen));
             if (++_looks % LooksPerComparison == 0)
             {
-                live = live with { Drifts = _detection.Look(desired, live) };
+                live = live with { Drifts = _detection.DetectDrift(desired, live) };
             }
 
             var decision = _flaw.Decide(live, EtcdPlanner.Decide(desired, live, EtcdHashes.Rendered, _flaw.Gate).Decision);

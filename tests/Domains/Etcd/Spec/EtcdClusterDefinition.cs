@@ -17,13 +17,13 @@ internal static class EtcdClusterDefinition
     {
         var file = File.ReadAllText(Checkout.File("deploy", "definitions.yaml"));
         var text = new StringBuilder(file[..(file.IndexOf(Begin, StringComparison.Ordinal) + Begin.Length)]);
-        WriteStructure(text, EtcdFields.Spec, Indent);
+        WriteStructure(text, EtcdFieldTable.Spec, Indent);
         return text.Append(file.AsSpan(file.IndexOf($"\n{End}", StringComparison.Ordinal) + 1)).ToString();
     }
 
     private static void WriteStructure(StringBuilder text, string type, string indent)
     {
-        var fields = EtcdFields.Table.GetFields(type);
+        var fields = EtcdFieldTable.Table.GetFields(type);
         var required = fields.Where(field => field.IsRequired && !field.Details.IsOptionalInSchema).Select(field => field.Name).ToList();
         if (required.Count > 0)
         {
@@ -65,7 +65,7 @@ internal static class EtcdClusterDefinition
         type switch
         {
             // Kubernetes describes its own types; only one that is a mere name is spelt out.
-            FieldType.Structure { Name: var name } when EtcdFields.Table.GetFields(name) is [{ Name: "name" }] =>
+            FieldType.Structure { Name: var name } when EtcdFieldTable.Table.GetFields(name) is [{ Name: "name" }] =>
                 "type: object, properties: {name: {type: string}}",
             FieldType.Structure => "type: object, x-kubernetes-preserve-unknown-fields: true",
             FieldType.MapOf map => $"type: object, additionalProperties: {{{Describe(map.Value)}}}",

@@ -19,7 +19,7 @@ public sealed class EtcdClusterReferenceTests
     public void Numbers_are_bounded_as_documents_are()
     {
         var options = EtcdClusterReference.Definition["options"]!["properties"]!;
-        var fields = EtcdFields.Table.GetFields("EtcdOptions");
+        var fields = EtcdFieldTable.Table.GetFields("EtcdOptions");
         Assert.All(
             EtcdOptions.Numbers,
             option =>
@@ -34,9 +34,9 @@ public sealed class EtcdClusterReferenceTests
     [Fact]
     public void Each_own_field_has_what_its_findings_need()
     {
-        var types = EtcdFields.Table.Names.Where(name => !FieldTable.Kubernetes.Has(name));
+        var types = EtcdFieldTable.Table.Names.Where(name => !FieldTable.Kubernetes.Has(name));
         Assert.All(
-            types.SelectMany(type => EtcdFields.Table.GetFields(type)).Where(field => !field.Details.IsKubernetes),
+            types.SelectMany(type => EtcdFieldTable.Table.GetFields(type)).Where(field => !field.Details.IsKubernetes),
             field =>
             {
                 var details = field.Details;

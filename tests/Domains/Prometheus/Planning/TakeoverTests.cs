@@ -13,9 +13,9 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Planning;
 public sealed class TakeoverTests
 {
     [Theory]
-    [InlineData(OperatorHold.Managed, "patch prometheus main")]
-    [InlineData(OperatorHold.Unknown, "the right to get prometheuses")]
-    public async Task Nothing_is_done_while_the_other_operator_may_act(OperatorHold hold, string remediation)
+    [InlineData(OtherOperatorState.Managed, "patch prometheus main")]
+    [InlineData(OtherOperatorState.Unknown, "the right to get prometheuses")]
+    public async Task Nothing_is_done_while_the_other_operator_may_act(OtherOperatorState hold, string remediation)
     {
         var live = await MadeByOtherAsync(Desired(), hold);
 
@@ -28,7 +28,7 @@ public sealed class TakeoverTests
     [Fact]
     public async Task Its_pods_are_taken_as_they_run_and_restarted_one_by_one()
     {
-        var (end, steps) = Walk(Desired(), await MadeByOtherAsync(Desired(), OperatorHold.Released));
+        var (end, steps) = Walk(Desired(), await MadeByOtherAsync(Desired(), OtherOperatorState.Released));
 
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(Desired(), end));
         Assert.Equal(
@@ -54,13 +54,13 @@ public sealed class TakeoverTests
     public async Task Agents_go_over_in_the_same_way(string spec, string taken)
     {
         var agents = Agents(spec);
-        var live = await MadeByOtherAsync(agents, OperatorHold.Managed);
+        var live = await MadeByOtherAsync(agents, OtherOperatorState.Managed);
         var blocker = PrometheusPlanner.Next(agents, live).Blocker;
         Assert.Equal("other-operator-active", blocker?.Rule);
         Assert.Contains("prom-agent-edge: its object PrometheusAgent monitoring/edge", blocker!.Reason, StringComparison.Ordinal);
         Assert.Contains("patch prometheusagent edge", blocker.Remediation, StringComparison.Ordinal);
 
-        var (end, steps) = Walk(agents, live with { OtherOperator = OperatorHold.Released });
+        var (end, steps) = Walk(agents, live with { OtherOperator = OtherOperatorState.Released });
 
         Assert.IsType<Decision<ServerStep>.Converged>(PrometheusPlanner.Next(agents, end));
         var take = Assert.Single(steps.OfType<ServerStep.TakeOver>());
@@ -71,9 +71,9 @@ public sealed class TakeoverTests
 
     /// <summary>Beside them, others would send everything twice for ever.</summary>
     [Theory]
-    [InlineData(OperatorHold.Managed, "other-operator-active")]
-    [InlineData(OperatorHold.Released, "other-mode")]
-    public async Task Agents_that_run_in_another_mode_get_none_beside_them(OperatorHold hold, string rule)
+    [InlineData(OtherOperatorState.Managed, "other-operator-active")]
+    [InlineData(OtherOperatorState.Released, "other-mode")]
+    public async Task Agents_that_run_in_another_mode_get_none_beside_them(OtherOperatorState hold, string rule)
     {
         var agents = Agents("mode: DaemonSet");
         var live = await Nothing(agents).SeenByAsync(agents) with
@@ -94,7 +94,7 @@ public sealed class TakeoverTests
     public async Task It_goes_on_wherever_it_was_interrupted()
     {
         var model = new PrometheusModel(Desired(), Hashes);
-        var live = await MadeByOtherAsync(Desired(), OperatorHold.Released);
+        var live = await MadeByOtherAsync(Desired(), OtherOperatorState.Released);
         var taken = 0;
         while (PrometheusPlanner.Next(Desired(), live) is Decision<ServerStep>.Act act)
         {
@@ -110,7 +110,7 @@ public sealed class TakeoverTests
     [Fact]
     public async Task The_plan_tells_what_comes_once_it_is_released()
     {
-        var plan = PrometheusForecast.Unfold(Desired(), await MadeByOtherAsync(Desired(), OperatorHold.Managed));
+        var plan = PrometheusForecast.Unfold(Desired(), await MadeByOtherAsync(Desired(), OtherOperatorState.Managed));
 
         Assert.Equal((PlanVerdict.Changes, 2), (plan.Verdict, plan.Summary.Restart));
         Assert.Contains(
@@ -126,7 +126,7 @@ public sealed class TakeoverTests
     {
         var shorter = Desired("retention: 1d");
 
-        var (end, steps) = Walk(shorter, await (await MadeByOtherAsync(Desired(), OperatorHold.Released)).SeenByAsync(shorter));
+        var (end, steps) = Walk(shorter, await (await MadeByOtherAsync(Desired(), OtherOperatorState.Released)).SeenByAsync(shorter));
 
         Assert.Equal("needs-approval", PrometheusPlanner.Next(shorter, end).Blocker?.Rule);
         Assert.DoesNotContain(steps, step => step is ServerStep.TakeOver);
@@ -136,7 +136,7 @@ public sealed class TakeoverTests
     [Fact]
     public async Task Pods_that_serve_and_cannot_be_asked_are_not_taken()
     {
-        var live = await MadeByOtherAsync(Desired(), OperatorHold.Released);
+        var live = await MadeByOtherAsync(Desired(), OtherOperatorState.Released);
 
         var (end, steps) = Walk(Desired(), live.With(0, 1, replica => replica with { Server = null }));
 
@@ -149,7 +149,7 @@ public sealed class TakeoverTests
     {
         var other = Desired("storage: {volumeClaimTemplate: {metadata: {name: data}, spec: {resources: {requests: {storage: 1Gi}}}}}");
 
-        var (end, steps) = Walk(other, await (await MadeByOtherAsync(Desired(), OperatorHold.Released)).SeenByAsync(other));
+        var (end, steps) = Walk(other, await (await MadeByOtherAsync(Desired(), OtherOperatorState.Released)).SeenByAsync(other));
 
         Assert.Equal("storage-change", PrometheusPlanner.Next(other, end).Blocker?.Rule);
         Assert.All(steps, step => Assert.IsType<ServerStep.Publish>(step));
@@ -223,7 +223,7 @@ public sealed class TakeoverTests
     }
 
     /// <summary>The same Prometheus as it would be had the other operator made it.</summary>
-    private static async Task<PrometheusLive> MadeByOtherAsync(PrometheusDesired desired, OperatorHold hold)
+    private static async Task<PrometheusLive> MadeByOtherAsync(PrometheusDesired desired, OtherOperatorState hold)
     {
         var running = await RunningAsync(desired);
         return running with

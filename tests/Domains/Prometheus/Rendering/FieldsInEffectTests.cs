@@ -58,7 +58,7 @@ public sealed class FieldsInEffectTests
         var count = 0;
         foreach (
             var path in FieldPath
-                .Of(MonitoringFields.Table, $"{kind}Spec")
+                .Of(MonitoringFieldTable.Table, $"{kind}Spec")
                 .Where(path => kind is not ("Prometheus" or "PrometheusAgent") || !Elsewhere.ContainsKey(path.ToString()))
         )
         {
@@ -172,7 +172,7 @@ public sealed class FieldsInEffectTests
     /// <summary>The same without what only a server has.</summary>
     private static JsonObject AsAgents(JsonObject server)
     {
-        var fields = MonitoringFields.Table.GetFields("PrometheusAgentSpec").Select(field => field.Name).ToHashSet();
+        var fields = MonitoringFieldTable.Table.GetFields("PrometheusAgentSpec").Select(field => field.Name).ToHashSet();
         var spec = ((JsonObject)server["spec"]!).Where(field => fields.Contains(field.Key));
         return Document("v1alpha1", "PrometheusAgent", new JsonObject(spec.Select(One)).ToJsonString());
 

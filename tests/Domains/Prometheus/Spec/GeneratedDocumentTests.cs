@@ -89,7 +89,7 @@ public sealed class GeneratedDocumentTests
     private static DocumentGenerator Generator(string kind) =>
         new(
             MonitoringKind.All,
-            DocumentFields.FromTable(MonitoringFields.Table, $"{kind}Spec"),
+            DocumentFields.FromTable(MonitoringFieldTable.Table, $"{kind}Spec"),
             kind == MonitoringKind.Prometheus.Name ? Server : Agent
         );
 

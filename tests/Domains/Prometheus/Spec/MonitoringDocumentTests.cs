@@ -373,12 +373,12 @@ public sealed class MonitoringDocumentTests
     [Fact]
     public void Every_type_of_a_field_stands_in_the_table()
     {
-        Assert.All(MonitoringKind.All, kind => Assert.True(MonitoringFields.Table.Has($"{kind.Name}Spec")));
-        var named = MonitoringFields
-            .Table.Names.SelectMany(name => MonitoringFields.Table.GetFields(name))
+        Assert.All(MonitoringKind.All, kind => Assert.True(MonitoringFieldTable.Table.Has($"{kind.Name}Spec")));
+        var named = MonitoringFieldTable
+            .Table.Names.SelectMany(name => MonitoringFieldTable.Table.GetFields(name))
             .Select(field => Innermost(field.Type))
             .OfType<FieldType.Structure>();
-        Assert.All(named, type => Assert.True(MonitoringFields.Table.Has(type.Name), type.Name));
+        Assert.All(named, type => Assert.True(MonitoringFieldTable.Table.Has(type.Name), type.Name));
 
         static FieldType Innermost(FieldType type) =>
             type switch
@@ -403,7 +403,7 @@ public sealed class MonitoringDocumentTests
                     foreach (var step in path.Split('.')[1..])
                     {
                         var field = Assert.Single(
-                            MonitoringFields.Table.GetFields(Assert.IsType<FieldType.Structure>(type).Name),
+                            MonitoringFieldTable.Table.GetFields(Assert.IsType<FieldType.Structure>(type).Name),
                             field => field.Name == step.Replace("[]", "", StringComparison.Ordinal)
                         );
                         type = step.EndsWith("[]", StringComparison.Ordinal)

@@ -109,7 +109,7 @@ public sealed class StartsForRealTests
             """;
         var generator = new DocumentGenerator(
             MonitoringKind.All,
-            DocumentFields.FromTable(MonitoringFields.Table, "PrometheusSpec"),
+            DocumentFields.FromTable(MonitoringFieldTable.Table, "PrometheusSpec"),
             usual
         );
         using var promtool = new PromtoolCheck(Path.Combine(Binaries.Folder, "prometheus"));

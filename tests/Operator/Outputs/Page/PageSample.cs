@@ -220,5 +220,5 @@ internal sealed class PageSample
             Findings = findings,
         };
 
-    private static KnownRepository Repository(string name, string url) => new(name, url) { Links = ForgeLinks.FromUrl(url, null) };
+    private static RepositorySnapshot Repository(string name, string url) => new(name, url) { Links = ForgeLinks.FromUrl(url, null) };
 }

@@ -166,7 +166,7 @@ public sealed class StatusBranchWriterTests : IDisposable
     [Fact]
     public async Task Nothing_is_written_before_the_clusters_know_what_the_branch_says_of_them()
     {
-        var clusters = new KnownClusters();
+        var clusters = new ClusterReportStore();
         await using var supervisor = new ClusterSupervisor(
             [],
             new(new RepositoryScope(Repository, _git.FileUrl, "", [])),
@@ -180,7 +180,7 @@ public sealed class StatusBranchWriterTests : IDisposable
             mirror,
             supervisor,
             _state.Repositories,
-            readStatuses: () => isReachable ? KnownStatuses.None : throw new IOException("502")
+            readStatuses: () => isReachable ? RecordedClusterStatuses.None : throw new IOException("502")
         );
         _git.Commit("Another revision", ("clusters.yaml", "a: 2\n"));
 

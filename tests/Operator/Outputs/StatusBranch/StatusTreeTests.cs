@@ -44,7 +44,7 @@ public sealed class StatusTreeTests
     public void What_was_written_under_another_name_is_read_back()
     {
         Written(Etcd);
-        var known = WrittenStatuses.In(Written(Prometheus));
+        var known = RecordedStatusReader.ReadStatuses(Written(Prometheus));
 
         Assert.Equal(["etcd", "prometheus"], new[] { Etcd, Prometheus }.Select(cluster => known.Find(cluster)?.Uid));
         Assert.Equal([Etcd, Prometheus], new[] { Etcd, Prometheus }.Select(cluster => known.ReportOf(cluster)?.Cluster));
@@ -58,7 +58,7 @@ public sealed class StatusTreeTests
         Written(Etcd);
         var earlier = _tree.Files(new(Repository, null, null, []));
 
-        var known = new KnownClusters();
+        var known = new ClusterReportStore();
         var tree = new StatusTree(Repository, known, _ => []);
         tree.Continue(new(earlier));
         known.Manage(Repository, Etcd);

@@ -1,0 +1,62 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Specs.Configuration;
+
+namespace GitOpsOperator.Domains.Alertmanager.Configuration;
+
+/// <summary>
+/// What in a configuration nobody but Alertmanager is to read: what it hides itself when it shows its configuration (its types Secret and
+/// SecretURL), user names, and every URL, since many services take whoever knows theirs.
+/// </summary>
+internal static partial class SensitiveConfigValues
+{
+    /// <summary>Somebody's words about a configuration, without the secrets that are in it.</summary>
+    /// <param name="configuration">As it was written.</param>
+    public static string MaskIn(string words, string configuration)
+    {
+        var secrets = new HashSet<string>(StringComparer.Ordinal);
+        try
+        {
+            if (ConfigParser.Parse(configuration) is { } node)
+            {
+                Collect(node, within: false, secrets);
+            }
+        }
+        catch (InvalidDataException unreadable)
+        {
+            return $"it {unreadable.Message}";
+        }
+
+        return SecretMask.Hide(words, secrets);
+    }
+
+    private static void Collect(ConfigNode node, bool within, HashSet<string> secrets)
+    {
+        switch (node)
+        {
+            case ConfigMapping mapping:
+                foreach (var (key, value) in mapping)
+                {
+                    Collect(value, within || Field().IsMatch(key), secrets);
+                }
+
+                break;
+            case ConfigSequence sequence:
+                foreach (var item in sequence)
+                {
+                    Collect(item, within, secrets);
+                }
+
+                break;
+            case ConfigScalar scalar when within:
+                secrets.Add(scalar.Text);
+                break;
+        }
+    }
+
+    [GeneratedRegex(
+        @"(?:\A|_)(?:url|key|token|token_id|secret|password|username|credentials|client_id|proxy_connect_header|http_headers)\z",
+        RegexOptions.CultureInvariant
+    )]
+    private static partial Regex Field();
+}

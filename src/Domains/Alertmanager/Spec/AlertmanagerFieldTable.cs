@@ -1,0 +1,33 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Kubernetes;
+
+namespace GitOpsOperator.Domains.Alertmanager.Spec;
+
+/// <summary>Every field of the documents, from <c>fields.txt</c>, over Kubernetes' own types.</summary>
+internal static partial class AlertmanagerFieldTable
+{
+    private static readonly Lazy<FieldTable> Lazily = new(() =>
+        FieldTable.Embedded(
+            typeof(AlertmanagerFieldTable),
+            "alertmanager-fields.txt",
+            FieldTable.Kubernetes,
+            new TextFormat("duration", Duration().IsMatch, "give a duration such as 30s or 1h30m"),
+            new TextFormat("span", Span().IsMatch, "give a duration such as 30s or 120h; its largest unit is h"),
+            new TextFormat("size", ByteSize().IsMatch, "give a size such as 10MB or 1.5GiB")
+        )
+    );
+
+    public static FieldTable Table => Lazily.Value;
+
+    [GeneratedRegex(
+        @"\A(?:0|(?:[0-9]{1,9}y)?(?:[0-9]{1,9}w)?(?:[0-9]{1,9}d)?(?:[0-9]{1,9}h)?(?:[0-9]{1,9}m)?(?:[0-9]{1,9}s)?(?:[0-9]{1,9}ms)?)\z",
+        RegexOptions.CultureInvariant
+    )]
+    private static partial Regex Duration();
+
+    [GeneratedRegex(@"\A(?:0|(?:[0-9]{1,9}h)?(?:[0-9]{1,9}m)?(?:[0-9]{1,9}s)?(?:[0-9]{1,9}ms)?)\z", RegexOptions.CultureInvariant)]
+    private static partial Regex Span();
+
+    [GeneratedRegex(@"\A(?:0|[0-9]*\.?[0-9]+(?:[KMGTPE]i?)?B)\z", RegexOptions.CultureInvariant)]
+    private static partial Regex ByteSize();
+}

@@ -1,0 +1,229 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Domains.Etcd.Certificates;
+using GitOpsOperator.Domains.Etcd.Live.Access;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.References;
+
+namespace GitOpsOperator.Domains.Etcd.Live;
+
+/// <summary>
+/// Asks the members of a cluster that is taken over, each at the address for clients that etcd lists for it. Git says which cluster that
+/// is. The record beside the cluster only remembers it, since whoever may edit ConfigMaps could name somebody else's there.
+/// </summary>
+/// <param name="addresses">
+/// The members' addresses by id, as listed by the server that git names or by this cluster's own members. It is kept between observations.
+/// </param>
+internal sealed class ForeignMemberQueries(
+    EtcdEndpoints endpoints,
+    MemberQueries questions,
+    SecretReader secrets,
+    Dictionary<ulong, string> addresses,
+    string @namespace
+)
+{
+    /// <param name="asked">What git asks for. Null if it asks for nothing.</param>
+    /// <param name="isNew">Whether no object of the cluster exists yet.</param>
+    /// <param name="own">What this cluster's own members list. Null if none of them has a quorum.</param>
+    /// <returns>How the members are, and what each that has a quorum lists; null if no cluster is taken over.</returns>
+    public async Task<(ImportLive? Import, ImmutableArray<MembershipLive?> Lists)> AskAsync(
+        EtcdRecord? record,
+        AskedImport? asked,
+        bool isNew,
+        MembershipLive? own,
+        CancellationToken cancellationToken
+    )
+    {
+        if (record?.Import is { } import)
+        {
+            return asked?.From.Endpoint == import.From.Endpoint
+                ? await ContinueAsync(asked, import.Members, own, cancellationToken)
+                : Unasked(import.Members, $"the document in git does not ask for {import.From.Endpoint}");
+        }
+
+        addresses.Clear();
+        var begins = record is null ? isNew : record.Deleted is not null;
+        return asked is not null && begins ? await BeginAsync(asked, cancellationToken) : (null, []);
+    }
+
+    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> BeginAsync(
+        AskedImport asked,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!asked.MayCall(asked.From.Endpoint))
+        {
+            return (new([]) { IsAskedAfterMerge = true }, []);
+        }
+
+        var (identity, fault) = await IdentifyAsync(asked.From, cancellationToken);
+        var list = fault is null ? await ListAsync(asked.From.Endpoint, identity, cancellationToken) : (null, fault);
+        if (list.Membership is not { } membership)
+        {
+            return Unasked([], list.Fault);
+        }
+
+        Learn(membership);
+        return await AskMembersAsync(asked, [.. membership.Entries.Select(Member)], identity, cancellationToken);
+    }
+
+    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> ContinueAsync(
+        AskedImport asked,
+        IReadOnlyList<ForeignMember> members,
+        MembershipLive? own,
+        CancellationToken cancellationToken
+    )
+    {
+        var (identity, fault) = await IdentifyAsync(asked.From, cancellationToken);
+        if (fault is not null)
+        {
+            return Unasked(members, fault);
+        }
+
+        Learn(own);
+        if (members.All(member => addresses.ContainsKey(member.Id)))
+        {
+            return await AskMembersAsync(asked, members, identity, cancellationToken);
+        }
+
+        var list = asked.MayCall(asked.From.Endpoint)
+            ? await ListAsync(asked.From.Endpoint, identity, cancellationToken)
+            : (null, NotAllowed(asked.From.Endpoint));
+        Learn(list.Membership);
+        var (import, lists) = await AskMembersAsync(asked, members, identity, cancellationToken);
+        return (import with { Fault = import.Fault ?? list.Fault }, lists);
+    }
+
+    private void Learn(MembershipLive? list)
+    {
+        foreach (var entry in list?.Entries ?? [])
+        {
+            addresses[entry.Id] = entry.ClientUrls;
+        }
+    }
+
+    private async Task<(MembershipLive? Membership, string? Fault)> ListAsync(
+        string url,
+        EtcdIdentity? identity,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            endpoints.Identify(url, identity);
+            return (await endpoints.At(url).MembershipAsync(cancellationToken), null);
+        }
+        catch (EtcdCallException e)
+        {
+            return (null, e.Message);
+        }
+        finally
+        {
+            // From now on each member is asked by itself.
+            endpoints.Close(url);
+        }
+    }
+
+    private async Task<(ImportLive Import, ImmutableArray<MembershipLive?> Lists)> AskMembersAsync(
+        AskedImport asked,
+        IReadOnlyList<ForeignMember> members,
+        EtcdIdentity? identity,
+        CancellationToken cancellationToken
+    )
+    {
+        var all = await GetEndpointsAsync(asked, members, identity, cancellationToken);
+        var lists = all.Where(member => member.IsHealthy)
+            .OrderByDescending(member => member.Status!.LeaderId == member.Id)
+            .Select(member => questions.GetMembershipAtAsync(member.Url, cancellationToken));
+        // Members may list addresses that only some networks reach. One that may be called is enough.
+        var refused = members.Where(member => !Urls(member).Any(url => asked.MayCall(url))).SelectMany(Urls).FirstOrDefault();
+        return (new(all) { Fault = refused is null ? null : NotAllowed(refused) }, [.. await Task.WhenAll(lists)]);
+    }
+
+    /// <summary>
+    /// Members may list the address of a Service beside their own, where any of them may answer: whoever it is says so. Each address is
+    /// asked once, and all at the same time, since those that are silent take theirs.
+    /// </summary>
+    private async Task<ImmutableArray<ForeignMemberLive>> GetEndpointsAsync(
+        AskedImport asked,
+        IReadOnlyList<ForeignMember> members,
+        EtcdIdentity? identity,
+        CancellationToken cancellationToken
+    )
+    {
+        var urls = members
+            .SelectMany(Urls)
+            .Where(url => asked.MayCall(url))
+            .CountBy(url => url)
+            .OrderBy(url => url.Value)
+            .Select(url => url.Key)
+            .ToArray();
+        var answers = await Task.WhenAll(
+            urls.Select(async url =>
+            {
+                endpoints.Identify(url, identity);
+                return (Url: url, Endpoint: await questions.AskAsync(url, cancellationToken));
+            })
+        );
+        return
+        [
+            .. members.Select(member =>
+                answers
+                    .Where(answer => answer.Endpoint is not null && Urls(member).Contains(answer.Url))
+                    .Select(answer => new ForeignMemberLive(member, answer.Url, answer.Endpoint!))
+                    .FirstOrDefault(answer => answer.Endpoint is EndpointLive.Closed || answer.Status?.MemberId == member.Id)
+                ?? Unasked(member)
+            ),
+        ];
+    }
+
+    private static string NotAllowed(string url) =>
+        $"this repository may not have {url} called; the operator's configuration can allow it (repositories.allow.importFrom)";
+
+    private (ImportLive Import, ImmutableArray<MembershipLive?> Lists) Unasked(IEnumerable<ForeignMember> members, string? fault) =>
+        (new([.. members.Select(Unasked)]) { Fault = fault }, []);
+
+    private ForeignMemberLive Unasked(ForeignMember member) =>
+        new(member, Urls(member).FirstOrDefault() ?? "", new EndpointLive.Unreachable(false));
+
+    /// <summary>Addresses at which a member is asked. Others are left out, since a member may list anything.</summary>
+    private IEnumerable<string> Urls(ForeignMember member) =>
+        (addresses.GetValueOrDefault(member.Id) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Where(EtcdFormats.IsServer);
+
+    private static ForeignMember Member(MemberEntry entry) => new(entry.Id, entry.Name, entry.PeerUrl, entry.ClientUrls);
+
+    private async Task<(EtcdIdentity? Identity, string? Fault)> IdentifyAsync(OtherEtcd from, CancellationToken cancellationToken)
+    {
+        if (from.Secret is not { } name)
+        {
+            return (null, null);
+        }
+
+        var read = await secrets.ReadAsync(@namespace, name, cancellationToken);
+        if (read.Secret is not { } secret)
+        {
+            return (null, read.Fault);
+        }
+
+        var (certificate, fault) = CertificateSecret.Open(secret);
+        certificate?.Dispose();
+        if (fault is not null)
+        {
+            return (null, fault);
+        }
+
+        return CertificateSecret.TextOf(secret, CertificateSecret.TrustKey) is { } trust
+            ? (new(CertificateSecret.PairIn(secret)!, trust), null)
+            : (null, $"Secret {secret.Metadata.Name} has no {CertificateSecret.TrustKey}");
+    }
+
+    /// <summary>
+    /// The list that all who have a quorum give; null where they contradict each other, be it since one has been forced to be alone, or
+    /// for a moment while it changes.
+    /// </summary>
+    /// <param name="own">As this cluster's own members have it; null where none has a quorum.</param>
+    public static MembershipLive? Agreed(MembershipLive? own, ImmutableArray<MembershipLive?> foreign)
+    {
+        MembershipLive[] all = [.. foreign.Prepend(own).OfType<MembershipLive>()];
+        return all.DistinctBy(EtcdLists.Key).Skip(1).Any() ? null : all.FirstOrDefault();
+    }
+}

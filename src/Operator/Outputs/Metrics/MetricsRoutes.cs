@@ -1,0 +1,120 @@
+using System.Diagnostics.Metrics;
+using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Sync;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using OpenTelemetry;
+using OpenTelemetry.Metrics;
+
+namespace GitOpsOperator.Operator.Outputs.Metrics;
+
+/// <summary>
+/// <c>/metrics</c>, for Prometheus. The exporter keeps room for every series that it allows, whether it comes or not, and leaves out what
+/// is beyond them. So another one takes its place once there are more clusters than it has room for; counters begin at 0 then, as they
+/// do after a restart.
+/// </summary>
+/// <param name="furtherMeters">What is counted besides: by the domains, and by whoever calls Kubernetes.</param>
+/// <param name="clusters">How many there are now.</param>
+internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int> clusters) : IDisposable
+{
+    /// <summary>Clusters that there is room for at the start: some 4 MB.</summary>
+    private const int AtFirst = 1_000;
+
+    private static readonly double[] Seconds = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
+
+    private readonly string[] _meters = [OperatorMetrics.MeterName, ReconcileMetrics.MeterName, SyncMetrics.MeterName, .. furtherMeters];
+    private readonly Lock _gate = new();
+    private Exporter? _current;
+
+    public void Map(WebApplication web)
+    {
+        _current = Create(web, AtFirst);
+        web.MapGet("/metrics", context => AnswerAsync(web, context));
+    }
+
+    public void Dispose() => _current?.Provider.Dispose();
+
+    private async Task AnswerAsync(IApplicationBuilder web, HttpContext context)
+    {
+        var exporter = Enter(web);
+        try
+        {
+            await exporter.Answer(context);
+        }
+        finally
+        {
+            Leave(exporter);
+        }
+    }
+
+    private Exporter Enter(IApplicationBuilder web)
+    {
+        lock (_gate)
+        {
+            var known = clusters();
+            if (known > _current!.Clusters)
+            {
+                var before = _current;
+                _current = Create(web, 2 * known);
+                DisposeUnused(before);
+            }
+
+            _current.Scrapes++;
+            return _current;
+        }
+    }
+
+    private void Leave(Exporter exporter)
+    {
+        lock (_gate)
+        {
+            exporter.Scrapes--;
+            DisposeUnused(exporter);
+        }
+    }
+
+    /// <summary>One that was replaced may still be answering.</summary>
+    private void DisposeUnused(Exporter exporter)
+    {
+        if (exporter != _current && exporter.Scrapes == 0)
+        {
+            exporter.Provider.Dispose();
+        }
+    }
+
+    private Exporter Create(IApplicationBuilder web, int room)
+    {
+        var provider = Sdk.CreateMeterProviderBuilder()
+            .AddMeter(_meters)
+            .AddView(instrument => ConfigureStream(instrument, room))
+            .AddPrometheusExporter(exporter => (exporter.ScopeInfoEnabled, exporter.TargetInfoEnabled) = (false, false))
+            .Build();
+        var answer = web.New().UseOpenTelemetryPrometheusScrapingEndpoint(provider, _ => true, null, null, null).Build();
+        return new(room, provider, answer);
+    }
+
+    private static MetricStreamConfiguration? ConfigureStream(Instrument instrument, int clusters)
+    {
+        // A cluster has one series for each phase, and at most two or three of each other metric.
+        if (instrument.Name == OperatorMetrics.PhaseName)
+        {
+            return new() { CardinalityLimit = clusters * Enum.GetValues<ClusterPhase>().Length };
+        }
+
+        if (instrument.Name.StartsWith(OperatorMetrics.ClusterPrefix, StringComparison.Ordinal))
+        {
+            return new() { CardinalityLimit = clusters * 2 };
+        }
+
+        var isDuration = instrument.Unit == "s" && instrument.Name.EndsWith(".duration", StringComparison.Ordinal);
+        return isDuration ? new ExplicitBucketHistogramConfiguration { Boundaries = Seconds } : null;
+    }
+
+    /// <param name="Clusters">That there is room for.</param>
+    private sealed record Exporter(int Clusters, MeterProvider Provider, RequestDelegate Answer)
+    {
+        /// <summary>Under way.</summary>
+        public int Scrapes { get; set; }
+    }
+}

@@ -1,0 +1,260 @@
+using System.Diagnostics.Metrics;
+using System.Globalization;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Operator.Outputs.Metrics;
+
+/// <summary>
+/// What is true of repositories and clusters when somebody asks. Names and tags are part of what the operator promises; see
+/// docs/metrics.md. A standby has no repositories in step and no clusters, and says so by <c>leader</c> 0.
+/// </summary>
+internal sealed class OperatorMetrics : IDisposable
+{
+    public const string MeterName = "GitOpsOperator.Operator";
+
+    /// <summary>How metrics begin that each cluster has.</summary>
+    public const string ClusterPrefix = "gitops_operator.cluster.";
+
+    public const string PhaseName = ClusterPrefix + "phase";
+
+    /// <summary>So long, whoever scrapes now and then sees it, and clusters at rest have none.</summary>
+    private static readonly TimeSpan EventShown = TimeSpan.FromMinutes(15);
+
+    private readonly Meter _meter = new(MeterName);
+    private readonly OperatorState _state;
+    private readonly TimeProvider _time;
+
+    public OperatorMetrics(
+        OperatorState state,
+        string operatorId,
+        (int Index, int Count) shard,
+        IReadOnlyCollection<IClusterDomain> domains,
+        KubernetesCache cache,
+        TimeProvider time
+    )
+    {
+        _state = state;
+        _time = time;
+        (string, string)[] id = operatorId == "default" ? [] : [("operator_id", operatorId)];
+        (string, string)[] part = shard.Count == 1 ? id : [.. id, ("shard", shard.Index.ToString(CultureInfo.InvariantCulture))];
+        _meter.CreateObservableGauge("gitops_operator.shards", () => Measure(shard.Count, id), null, "Operators that share the clusters");
+        _meter.CreateObservableGauge(
+            "gitops_operator.leader",
+            () => Measure(state.Leadership.IsLeader ? 1 : 0, part),
+            null,
+            "1 on the active replica"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.watch.staleness",
+            () => domains.Select(domain => Measure(StalenessOf(domain), ("domain", domain.Domain))),
+            "s",
+            "For how long live state has been too old to be decided on; 0 while it is fresh enough"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.cache.age",
+            () => cache.Kinds.Where(kind => kind.Age is not null).Select(kind => Measure(kind.Age!.Age.TotalSeconds, ("kind", kind.Kind))),
+            "s",
+            "How old what is known of the kind may be"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.sync.age",
+            SyncAges,
+            "s",
+            "Time since the repository was last polled without an error"
+        );
+        _meter.CreateObservableGauge("gitops_operator.repository.error", Errors, null, "1 while the repository cannot be followed");
+        _meter.CreateObservableGauge(
+            "gitops_operator.repository.fault",
+            Errors,
+            null,
+            "The name until 0.1 of gitops_operator_repository_error"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.repository.status.error",
+            () =>
+                Repositories.Select(repository =>
+                    Measure(state.NotWritten.ContainsKey(repository.Name) ? 1 : 0, ("repository", repository.Name))
+                ),
+            null,
+            "1 while the status of the repository's clusters is not written back"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.repository.revision.info",
+            Revisions,
+            null,
+            "Always 1; the revision whose documents are followed"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.repository.findings",
+            Findings,
+            null,
+            "What was found wrong in the repository's documents"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.rollout.clusters",
+            Waves,
+            null,
+            "Clusters that a commit changes in waves, by how far they are; none while no rollout is under way"
+        );
+        _meter.CreateObservableGauge(PhaseName, Phases, null, "1 for the phase that the cluster is in, 0 for the others");
+        _meter.CreateObservableGauge(
+            "gitops_operator.cluster.phase.timestamp",
+            () =>
+                from cluster in Clusters
+                where cluster.Since is not null
+                select Measure(cluster.Since!.Value.ToUnixTimeSeconds(), cluster),
+            "s",
+            "Since when the cluster is in its phase, in seconds since 1970"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.cluster.event.timestamp",
+            Events,
+            "s",
+            "When the cluster last had an event with that reason, in seconds since 1970; there for 15 minutes after it"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.repository.mirror.size",
+            MirrorSizes,
+            "By",
+            "What the repository's mirror takes on disk"
+        );
+        _meter.CreateObservableGauge("gitops_operator.cluster.members", Members, null, "Members of the cluster, by health");
+        _meter.CreateObservableGauge("gitops_operator.cluster.drifts", Drifts, null, "Differences from git that live state has now");
+        _meter.CreateObservableGauge(
+            "gitops_operator.cluster.certificate.expiry.timestamp",
+            () => Certificates(certificate => certificate.Expires),
+            "s",
+            "When the certificate ends, in seconds since 1970"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.cluster.certificate.renewal.timestamp",
+            () => Certificates(certificate => certificate.Renews),
+            "s",
+            "When the certificate is to be replaced, in seconds since 1970"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.cluster.backup.timestamp",
+            () => Backups(backup => backup.Kept),
+            "s",
+            "When the newest backup was begun, in seconds since 1970"
+        );
+        _meter.CreateObservableGauge(
+            "gitops_operator.cluster.backup.due.timestamp",
+            () => Backups(backup => backup.Due),
+            "s",
+            "When the next backup is to be begun, in seconds since 1970"
+        );
+        _meter.CreateObservableGauge("gitops_operator.cluster.blocked.info", Blockers, null, "Always 1; the rule that blocks the cluster");
+        _meter.CreateObservableGauge(
+            "gitops_operator.cluster.refusal.info",
+            Blockers,
+            null,
+            "The name until 0.1 of gitops_operator_cluster_blocked_info"
+        );
+    }
+
+    private IEnumerable<RepositorySnapshot> Repositories => _state.Repositories.All;
+
+    private IEnumerable<ClusterReport> Clusters => _state.Clusters.All;
+
+    public void Dispose() => _meter.Dispose();
+
+    private static double StalenessOf(IClusterDomain domain) => domain.Stale is { } stale ? stale.Age.TotalSeconds : 0;
+
+    private IEnumerable<Measurement<double>> SyncAges() =>
+        from repository in Repositories
+        where repository.LastPolled is not null
+        select Measure(_time.GetElapsedTime(repository.LastPolled!.Value).TotalSeconds, ("repository", repository.Name));
+
+    private IEnumerable<Measurement<int>> Errors() =>
+        Repositories.Select(repository => Measure(repository.Report.Error is null ? 0 : 1, ("repository", repository.Name)));
+
+    private IEnumerable<Measurement<long>> MirrorSizes() =>
+        Repositories.Select(repository => Measure(repository.MirrorBytes, ("repository", repository.Name)));
+
+    private IEnumerable<Measurement<int>> Revisions() =>
+        from repository in Repositories
+        where repository.Applied is not null
+        select Measure(1, ("repository", repository.Name), ("revision", repository.Applied!.Revision));
+
+    private IEnumerable<Measurement<int>> Waves() =>
+        from repository in Repositories
+        where repository.Report.Rollout is not null
+        from wave in repository.Report.Rollout!.Waves
+        from part in (IEnumerable<(string State, int Clusters)>)
+            [
+                ("waiting", wave.Clusters - wave.Begun),
+                ("changing", wave.Begun - wave.Done - wave.Failed),
+                ("done", wave.Done),
+                ("failed", wave.Failed),
+            ]
+        select Measure(part.Clusters, ("repository", repository.Name), ("wave", wave.Name), ("state", part.State));
+
+    private IEnumerable<Measurement<int>> Findings() =>
+        from repository in Repositories
+        from severity in Enum.GetValues<Specs.FindingSeverity>()
+        select Measure(
+            repository.Report.Findings.Count(finding => finding.Severity == severity),
+            ("repository", repository.Name),
+            ("severity", Word(severity))
+        );
+
+    private IEnumerable<Measurement<int>> Phases() =>
+        from cluster in Clusters
+        from phase in Enum.GetValues<ClusterPhase>()
+        select Measure(cluster.Phase == phase ? 1 : 0, cluster, ("phase", Word(phase)));
+
+    private IEnumerable<Measurement<double>> Events()
+    {
+        var since = _time.GetUtcNow() - EventShown;
+        return from cluster in Clusters
+            from entry in cluster.History.Where(entry => entry.Time > since).GroupBy(entry => entry.Reason)
+            select Measure(entry.Max(one => one.Time).ToUnixTimeMilliseconds() / 1000.0, cluster, ("reason", entry.Key));
+    }
+
+    private IEnumerable<Measurement<int>> Members() =>
+        from cluster in Clusters
+        from healthy in (bool[])[true, false]
+        select Measure(cluster.Members.Count(member => member.Healthy == healthy), cluster, ("healthy", healthy ? "true" : "false"));
+
+    private IEnumerable<Measurement<int>> Drifts() =>
+        Clusters.Select(cluster => Measure(cluster.Drifts.Count(drift => drift.IsOpen), cluster));
+
+    private IEnumerable<Measurement<long>> Certificates(Func<CertificateReport, DateTimeOffset> time) =>
+        from cluster in Clusters
+        from certificate in cluster.Certificates
+        select Measure(time(certificate).ToUnixTimeSeconds(), cluster, ("certificate", certificate.Name));
+
+    private IEnumerable<Measurement<long>> Backups(Func<BackupReport, DateTimeOffset?> time) =>
+        from cluster in Clusters
+        where cluster.Backup is not null && time(cluster.Backup) is not null
+        select Measure(time(cluster.Backup!)!.Value.ToUnixTimeSeconds(), cluster);
+
+    private IEnumerable<Measurement<int>> Blockers() =>
+        from cluster in Clusters
+        where cluster.Blocker is not null
+        select Measure(1, cluster, ("rule", cluster.Blocker!.Rule));
+
+    private static Measurement<T> Measure<T>(T value, ClusterReport cluster, params (string Name, string Value)[] tags)
+        where T : struct =>
+        Measure(
+            value,
+            [
+                ("domain", cluster.Cluster.Domain),
+                ("cluster_namespace", cluster.Cluster.Namespace),
+                ("cluster", cluster.Cluster.Name),
+                .. tags,
+            ]
+        );
+
+    private static Measurement<T> Measure<T>(T value, params (string Name, string Value)[] tags)
+        where T : struct => new(value, tags.Select(tag => new KeyValuePair<string, object?>(tag.Name, tag.Value)));
+
+#pragma warning disable CA1308 // Label values are lower-case words.
+    private static string Word<T>(T value)
+        where T : struct, Enum => value.ToString().ToLowerInvariant();
+#pragma warning restore CA1308
+}

@@ -1,0 +1,287 @@
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Outputs.Reports;
+
+/// <summary>
+/// A report in the words in which it is written: to the status branch as YAML, and to whoever asks the operator as JSON. What is written is
+/// read again by the next life of the operator and by commands.
+/// </summary>
+/// <remarks>
+/// <c>headline</c> and <c>refusal</c> with <c>wayOut</c> are the names until 0.1 of <c>summary</c> and <c>blocked</c>; both are written for
+/// one minor version.
+/// </remarks>
+internal sealed class ClusterReportDto
+{
+    public string? Cluster { get; set; }
+
+    public string? Uid { get; set; }
+
+    public string? NextMember { get; set; }
+
+    public string? Phase { get; set; }
+
+    public string? Since { get; set; }
+
+    public string? Summary { get; set; }
+
+    public string? Headline { get; set; }
+
+    public string? Revision { get; set; }
+
+    public string? Path { get; set; }
+
+    public string? Desired { get; set; }
+
+    public List<ConditionDto>? Conditions { get; set; }
+
+    public List<MemberReportDto>? Members { get; set; }
+
+    public List<CertificateReportDto>? Certificates { get; set; }
+
+    public string? CurrentStep { get; set; }
+
+    public string? CurrentStepSince { get; set; }
+
+    public List<string>? Remaining { get; set; }
+
+    public StepProgressDto? Progress { get; set; }
+
+    public BlockerDto? Blocked { get; set; }
+
+    public BlockerDto? Refusal { get; set; }
+
+    public List<string>? Findings { get; set; }
+
+    public IncidentDto? LastIncident { get; set; }
+
+    public List<HistoryEntryDto>? History { get; set; }
+
+    /// <summary>
+    /// The name of the repository that defines the cluster. This and what follows is told to whoever asks, and left out of git.
+    /// </summary>
+    public string? Repository { get; set; }
+
+    public List<string>? LeftOut { get; set; }
+
+    public BackupReportDto? Backup { get; set; }
+
+    public List<DriftEntryDto>? Drifts { get; set; }
+
+    /// <summary>A newer commit was read, and the cluster was not looked at since: what is said here is of the one before.</summary>
+    public bool? Pending { get; set; }
+
+    public static ClusterReportDto FromReport(ClusterReport report) =>
+        new()
+        {
+            Cluster = report.Cluster.ToString(),
+            Uid = report.Uid,
+            NextMember = report.NextMember,
+            Phase = report.Phase.ToString(),
+            Since = DriftTime.Shown(report.Since),
+            Summary = report.Summary,
+            Headline = report.Summary,
+            Revision = report.Revision,
+            Path = report.Path,
+            Desired = report.Desired,
+            Conditions =
+            [
+                .. report.Conditions.Select(condition => new ConditionDto
+                {
+                    Type = condition.Type,
+                    Status = condition.StatusText,
+                    Reason = condition.Reason,
+                    Message = condition.Message,
+                    Since = DriftTime.Shown(condition.Since),
+                }),
+            ],
+            Members =
+            [
+                .. report.Members.Select(member => new MemberReportDto
+                {
+                    Name = member.Name,
+                    Role = member.Role,
+                    Version = member.Version,
+                    Healthy = member.Healthy,
+                    Detail = member.Detail,
+                    Since = DriftTime.Shown(member.Since),
+                    FirstSeen = DriftTime.Shown(member.FirstSeen),
+                }),
+            ],
+            Certificates =
+            [
+                .. report.Certificates.Select(certificate => new CertificateReportDto
+                {
+                    Name = certificate.Name,
+                    Expires = DriftTime.Shown(certificate.Expires),
+                }),
+            ],
+            CurrentStep = report.CurrentStep,
+            CurrentStepSince = DriftTime.Shown(report.StepSince),
+            Remaining = [.. report.Remaining],
+            Progress = report.Progress is { } progress ? new() { Done = progress.Done, Total = progress.Total } : null,
+            Blocked = report.Blocker is { } blocker
+                ? new()
+                {
+                    Rule = blocker.Rule,
+                    Reason = blocker.Reason,
+                    Remediation = blocker.Remediation,
+                    Approval = blocker.Approval,
+                    Since = DriftTime.Shown(report.BlockedSince),
+                }
+                : null,
+            Refusal = report.Blocker is { } refusal
+                ? new()
+                {
+                    Rule = refusal.Rule,
+                    Reason = refusal.Reason,
+                    WayOut = refusal.Remediation,
+                }
+                : null,
+            Findings = [.. report.Findings],
+            LastIncident = report.LastIncident is { } incident
+                ? new()
+                {
+                    Member = incident.Member,
+                    Lost = DriftTime.Shown(incident.Lost),
+                    Because = incident.Because,
+                    Ended = DriftTime.Shown(incident.Ended),
+                    Outcome = incident.Outcome,
+                }
+                : null,
+            History =
+            [
+                .. report.History.Select(entry => new HistoryEntryDto
+                {
+                    Time = DriftTime.Shown(entry.Time),
+                    Type = entry.IsWarning ? "Warning" : "Normal",
+                    Reason = entry.Reason,
+                    Message = entry.Text,
+                }),
+            ],
+        };
+
+    /// <summary>
+    /// Returns the report including values that change by themselves and those that the branch keeps in files of their own.
+    /// </summary>
+    public static ClusterReportDto Complete(ClusterReport report)
+    {
+        var written = FromReport(report);
+        written.LeftOut = report.LeftOut.IsEmpty ? null : [.. report.LeftOut];
+        written.Backup = report.Backup is { } backup
+            ? new() { Kept = DriftTime.Shown(backup.Kept), Due = DriftTime.Shown(backup.Due) }
+            : null;
+        written.Drifts =
+        [
+            .. report.Drifts.Select(drift => new DriftEntryDto
+            {
+                Object = drift.Fact.Target,
+                Path = drift.Fact.Path,
+                Git = drift.Fact.Git,
+                Live = drift.Fact.Live,
+                ChangedBy = drift.ChangedBy,
+                FirstSeen = DriftTime.Shown(drift.FirstSeen),
+                IsOpen = drift.IsOpen,
+                Action = drift.Action,
+            }),
+        ];
+        foreach (var (member, known) in written.Members!.Zip(report.Members))
+        {
+            member.Figures =
+            [
+                .. known.Figures.Select(figure => new FigureDto
+                {
+                    Name = figure.Name,
+                    Value = figure.Value,
+                    Limit = figure.Limit,
+                    Text = figure.Text,
+                }),
+            ];
+        }
+
+        return written;
+    }
+
+    /// <summary>The report as far as it was written; null where it names no cluster.</summary>
+    public ClusterReport? Read() =>
+        ClusterKey.TryParse(Cluster, out var cluster) && Enum.TryParse<ClusterPhase>(Phase, out var phase)
+            ? new()
+            {
+                Cluster = cluster,
+                Uid = Uid,
+                NextMember = NextMember,
+                Phase = phase,
+                Since = DriftTime.Read(Since),
+                Summary = Summary ?? "",
+                Revision = Revision,
+                Path = Path,
+                Desired = Desired ?? "",
+                Conditions =
+                [
+                    .. (Conditions ?? []).Select(condition => new Condition(
+                        condition.Type ?? "",
+                        bool.TryParse(condition.Status, out var status) ? status : null,
+                        condition.Reason ?? "",
+                        condition.Message ?? ""
+                    )
+                    {
+                        Since = DriftTime.Read(condition.Since),
+                    }),
+                ],
+                Members =
+                [
+                    .. (Members ?? []).Select(member => new MemberReport(
+                        member.Name ?? "",
+                        member.Role ?? "",
+                        member.Version ?? "",
+                        member.Healthy,
+                        member.Detail ?? ""
+                    )
+                    {
+                        Since = DriftTime.Read(member.Since),
+                        FirstSeen = DriftTime.Read(member.FirstSeen),
+                        Figures =
+                        [
+                            .. (member.Figures ?? []).Select(figure => new Figure(
+                                figure.Name ?? "",
+                                figure.Value,
+                                figure.Limit,
+                                figure.Text ?? ""
+                            )),
+                        ],
+                    }),
+                ],
+                Backup = Backup is { } backup ? new(DriftTime.Read(backup.Kept), DriftTime.Read(backup.Due)) : null,
+                CurrentStep = CurrentStep,
+                StepSince = DriftTime.Read(CurrentStepSince),
+                Remaining = [.. Remaining ?? []],
+                Progress = Progress is { } progress ? new(progress.Done, progress.Total) : null,
+                Blocker = Blocked is { } blocked
+                    ? new(new BlockerRule(blocked.Rule ?? ""), blocked.Reason ?? "", blocked.Remediation ?? "")
+                    {
+                        Approval = blocked.Approval,
+                    }
+                    : null,
+                BlockedSince = DriftTime.Read(Blocked?.Since),
+                Findings = [.. Findings ?? []],
+                LeftOut = [.. LeftOut ?? []],
+                LastIncident =
+                    LastIncident is { Member: { } member, Because: { } because } incident && DriftTime.Read(incident.Lost) is { } lost
+                        ? new(member, lost, because, DriftTime.Read(incident.Ended), incident.Outcome)
+                        : null,
+                History =
+                [
+                    .. (History ?? [])
+                        .Where(entry => DriftTime.Read(entry.Time) is not null)
+                        .Select(entry => new HistoryEntry(
+                            DriftTime.Read(entry.Time)!.Value,
+                            entry.Type == "Warning",
+                            entry.Reason ?? "",
+                            entry.Message ?? ""
+                        )),
+                ],
+            }
+            : null;
+}

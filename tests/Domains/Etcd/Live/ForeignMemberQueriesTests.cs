@@ -1,0 +1,190 @@
+using System.Reflection;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Access;
+using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Domains.Etcd.Tests.Live;
+
+/// <summary>Whom the operator calls for a cluster that takes over another one, whatever records and members say.</summary>
+public sealed class ForeignMemberQueriesTests : IDisposable
+{
+    private const string Shop = "http://shop.default.svc:2379";
+    private const string ShopMember = "http://shop-0.shop:2379";
+    private const string Victim = "http://payments-0.payments.team-b.svc:2379";
+
+    private static readonly DocumentPolicy Open = DocumentPolicy.Everything;
+
+    private readonly List<string> _called = [];
+    private readonly Dictionary<ulong, string> _addresses = [];
+    private readonly Dictionary<string, MembershipLive> _lists = new()
+    {
+        [Shop] = List((0xf0, ShopMember)),
+        [ShopMember] = List((0xf0, ShopMember)),
+        [Victim] = List((0xb0, Victim)),
+    };
+    private readonly EtcdEndpoints _endpoints;
+
+    public ForeignMemberQueriesTests() =>
+        _endpoints = new(
+            (url, _) =>
+            {
+                _called.Add(url);
+                return Member.Create(_lists[url]);
+            },
+            (_, _) => Task.FromResult<IReadOnlySet<ulong>?>(null)
+        );
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task An_import_that_only_the_record_knows_of_has_nobody_called()
+    {
+        var record = Record(Victim, (0xb0, Victim));
+
+        var other = await AskAsync(record, Asked(Shop, Open));
+        var none = await AskAsync(record, asked: null);
+
+        Assert.Empty(_called);
+        Assert.All([other, none], import => Assert.Contains("does not ask for", import!.Fault, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Members_that_the_record_adds_to_an_import_of_git_are_not_called()
+    {
+        var import = await AskAsync(Record(Shop, (0xf0, Victim), (0xb0, Victim)), Asked(Shop, Open));
+
+        Assert.Equal([Shop, ShopMember], _called);
+        Assert.Equal([true, false], import!.Members.Select(member => member.IsHealthy));
+    }
+
+    [Fact]
+    public async Task Members_are_called_where_the_cluster_itself_lists_them_once_the_server_that_git_names_is_gone()
+    {
+        _lists.Remove(Shop);
+
+        var import = await AskAsync(Record(Shop, (0xf0, ShopMember)), Asked(Shop, Open), own: _lists[ShopMember]);
+
+        Assert.True(Assert.Single(import!.Members).IsHealthy);
+        Assert.Equal([ShopMember], _called);
+    }
+
+    [Fact]
+    public async Task An_address_that_a_member_lists_is_called_only_where_the_repository_may()
+    {
+        _lists[Shop] = List((0xf0, ShopMember), (0xb0, Victim), (0xc0, "unix://nowhere"));
+
+        var import = await AskAsync(record: null, Asked(Shop, new() { ImportFrom = ["shop.default.svc", "shop-*.shop:2379"] }));
+
+        Assert.Equal([Shop, ShopMember], _called);
+        Assert.Contains(Victim, import!.Fault, StringComparison.Ordinal);
+        Assert.Contains("repositories.allow.importFrom", import.Fault, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_member_with_one_address_that_may_be_called_needs_no_other()
+    {
+        _lists[Shop] = List((0xf0, $"http://node-7:2379,{ShopMember}"));
+
+        var import = await AskAsync(record: null, Asked(Shop, new() { ImportFrom = ["shop.default.svc", "shop-*.shop"] }));
+
+        Assert.Equal([Shop, ShopMember], _called);
+        Assert.True(Assert.Single(import!.Members).IsHealthy);
+        Assert.Null(import.Fault);
+    }
+
+    [Theory]
+    [InlineData(null, true, true)]
+    [InlineData(null, false, false)]
+    [InlineData("shop*", false, true)]
+    [InlineData("shop*", true, true)]
+    public async Task A_proposal_has_only_servers_called_that_the_configuration_names(string? allowed, bool isMerged, bool isCalled)
+    {
+        var policy = new DocumentPolicy { ImportFrom = allowed is null ? null : [allowed] };
+
+        var import = await AskAsync(record: null, new(new(Shop, null), url => policy.MayCall(url, isMerged)));
+
+        Assert.Equal(isCalled, _called.Count > 0);
+        Assert.Equal(!isCalled, import!.IsAskedAfterMerge);
+    }
+
+    /// <summary>Who takes over an "etcd" of their own could have members of others asked without a certificate.</summary>
+    [Fact]
+    public void How_a_member_is_reached_is_decided_for_each_cluster_by_itself()
+    {
+        var identities = new List<EtcdIdentity?>();
+        using var endpoints = new EtcdEndpoints(
+            (url, identity) =>
+            {
+                identities.Add(identity);
+                return Member.Create(_lists[url]);
+            },
+            (_, _) => Task.FromResult<IReadOnlySet<ulong>?>(null)
+        );
+        var own = new EtcdIdentity(new("certificate", "key"), "trust");
+        var theirs = endpoints.ForCluster(new("etcd", "team-b", "payments"));
+        var others = endpoints.ForCluster(Scene.Orders);
+
+        theirs.Identify(Victim, own);
+        var connection = theirs.At(Victim);
+        others.Identify(Victim, null);
+        others.At(Victim);
+        others.Close(Victim);
+
+        Assert.Same(connection, theirs.At(Victim));
+        Assert.Equal([own, null], identities);
+    }
+
+    public void Dispose() => _endpoints.Dispose();
+
+    private static AskedImport Asked(string endpoint, DocumentPolicy policy) =>
+        new(new(endpoint, null), url => policy.MayCall(url, isMerged: true));
+
+    private async Task<ImportLive?> AskAsync(EtcdRecord? record, AskedImport? asked, MembershipLive? own = null)
+    {
+        var questions = new MemberQueries(_endpoints, new(Scene.Orders));
+        var foreign = new ForeignMemberQueries(_endpoints, questions, new SecretReader(null!), _addresses, "default");
+        return (await foreign.AskAsync(record, asked, isNew: true, own, Token)).Import;
+    }
+
+    private static EtcdRecord Record(string from, params (ulong Id, string Url)[] members) =>
+        new()
+        {
+            OwnerId = "default",
+            Incarnation = "incarnation-1",
+            NextIndex = 1,
+            Import = new(
+                new(from, null),
+                [.. members.Select(one => new ForeignMember(one.Id, $"{one.Id:x}", "http://peer:2380", one.Url))]
+            ),
+        };
+
+    private static MembershipLive List(params (ulong Id, string Url)[] members) =>
+        new(0xf, [.. members.Select(one => new MemberEntry(one.Id, $"{one.Id:x}", "http://peer:2380", false) { ClientUrls = one.Url })]);
+
+    /// <summary>A member that answers what every operator asks, as the first one of its list.</summary>
+    public class Member : DispatchProxy
+    {
+        private MembershipLive _list = null!;
+
+        internal static IEtcdEndpoint Create(MembershipLive list)
+        {
+            var member = Create<IEtcdEndpoint, Member>();
+            ((Member)(object)member)._list = list;
+            return member;
+        }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            targetMethod?.Name switch
+            {
+                nameof(IEtcdEndpoint.MembershipAsync) => Task.FromResult(_list),
+                nameof(IEtcdEndpoint.StatusAsync) => Task.FromResult(
+                    new EndpointStatus(0xf, _list.Entries[0].Id, _list.Entries[0].Id, 1, 1, 1, IsLearner: false, true, "3.5.16", 0, [])
+                ),
+                nameof(IEtcdEndpoint.ReadLinearizablyAsync) => Task.CompletedTask,
+                nameof(IDisposable.Dispose) => null,
+                _ => throw new NotSupportedException($"{targetMethod?.Name} is no question"),
+            };
+    }
+}
