@@ -148,7 +148,11 @@ public sealed class RealKubernetes : IAsyncDisposable
         await File.WriteAllTextAsync(kubeconfig, _server.KubeconfigFor(_server.Url), cancellationToken);
         var deploy = await DeployCopy.WithAsync(_folder.FullName, ["prometheus", "alertmanager", "admission"], cancellationToken);
         await Kubectl.RunAsync(cancellationToken, "--kubeconfig", kubeconfig, "apply", "--server-side", "-k", deploy);
-        var client = new Kubernetes(KubernetesClientConfiguration.BuildConfigFromConfigFile(kubeconfig));
+        var configuration = KubernetesClientConfiguration.BuildConfigFromConfigFile(kubeconfig);
+
+        // Over HTTP/2 a real server hangs up on a client whose first frame is two seconds late, as it is on a busy machine.
+        configuration.DisableHttp2 = true;
+        var client = new Kubernetes(configuration);
         _client = client;
 
         // The API server learns of new policies by watching.

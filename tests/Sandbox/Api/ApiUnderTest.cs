@@ -32,7 +32,11 @@ public abstract class ApiUnderTest : IAsyncDisposable
     public async Task<Kubernetes> ClientAsync(CancellationToken cancellationToken)
     {
         using var yaml = new MemoryStream(Encoding.UTF8.GetBytes(await KubeconfigAsync(cancellationToken)));
-        return new Kubernetes(await KubernetesClientConfiguration.BuildConfigFromConfigFileAsync(yaml));
+        var configuration = await KubernetesClientConfiguration.BuildConfigFromConfigFileAsync(yaml);
+
+        // Over HTTP/2 a real server hangs up on a client whose first frame is two seconds late, as it is on a busy machine.
+        configuration.DisableHttp2 = this is RealApi;
+        return new Kubernetes(configuration);
     }
 
     public abstract ValueTask DisposeAsync();
