@@ -28,6 +28,12 @@ public sealed class EtcdClusterReferenceTests
                     ($"{options[option.Name]!["minimum"]}", $"{options[option.Name]!["maximum"]}")
                 )
         );
+
+        // etcd does not start with an election timeout above 50 s, or one of fewer than five heartbeats.
+        (string, string)? GetRange(string name) => fields.Single(field => field.Name == name).Details.Range;
+        Assert.Equal(("1", "1000000000"), GetRange("snapshotCount"));
+        Assert.Equal(("1", "10000"), GetRange("heartbeatInterval"));
+        Assert.Equal(("5", "50000"), GetRange("electionTimeout"));
     }
 
     /// <summary>A line that lacks one of these would fail, or word half a finding, only when a document gets it wrong.</summary>
