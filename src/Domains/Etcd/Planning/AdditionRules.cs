@@ -77,6 +77,9 @@ internal static class AdditionRules
             { StatefulSet: null } or { Boot: null } when !entry.Started => new Act(
                 new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? ImmutableArray<MemberEntry>.Empty)
             ),
+            _ when IsBootUnseen(context, learner) => new Progress(
+                $"the kubelet to start {context.Name(learner.Index)}, whose boot ConfigMap is written"
+            ),
             _ when MemberHealth.Hindrance(learner) is { } reason => NewcomerCannotStart(context, learner, reason),
             _ when !MemberHealth.IsUp(learner) || !entry.Started => new Progress(
                 $"{context.Name(learner.Index)} to start as a learner{MemberCircumstances.Trouble(learner)}"
@@ -84,6 +87,11 @@ internal static class AdditionRules
             _ when HasCaughtUp(context, learner) => Gated(context, new EtcdStep.PromoteLearner(learner.Index, entry.Id)),
             _ => new Progress($"{context.Name(learner.Index)} to catch up with the leader"),
         };
+
+    /// <summary>Returns whether the kubelet still misses a boot ConfigMap that exists. It looks again within seconds.</summary>
+    private static bool IsBootUnseen(EtcdPlanningContext context, MemberLive learner) =>
+        learner is { Boot: not null, Pod: { NodeNotReadyReason: null, WaitingReason: { } waiting } }
+        && waiting.Contains($"configmap \"{context.Names.Boot(learner.Index)}\" not found", StringComparison.Ordinal);
 
     /// <summary>
     /// Another one would not be started either, so it is waited for. It makes way for what cannot wait: while it is listed no other

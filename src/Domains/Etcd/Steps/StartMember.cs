@@ -47,7 +47,7 @@ public abstract partial record EtcdStep
             }
 
             // After the grace period the planner has to report what keeps the pod from starting, which it does once the boot exists.
-            if (!MemberHealth.IsSilentForLong(member) && await WhyUnnamedAsync(member, execution, cancellationToken) is { } reason)
+            if (!MemberHealth.IsSilentForLong(member) && await FindWaitReasonAsync(member, execution, cancellationToken) is { } reason)
             {
                 return new StepOutcome.NotYet(reason);
             }
@@ -59,7 +59,7 @@ public abstract partial record EtcdStep
         }
 
         /// <summary>Returns why DNS may not have the member's pod yet. Null once it has had time to publish it.</summary>
-        private async Task<string?> WhyUnnamedAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
+        private async Task<string?> FindWaitReasonAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
         {
             const string Unnamed = "its peers accept it only once DNS has the name of its pod";
             if ((member.Pod?.NodeNotReadyReason ?? member.StatefulSet?.PodRefusal) is { } trouble)
@@ -75,6 +75,11 @@ public abstract partial record EtcdStep
             var key = execution.Key(execution.Names.Pod(Index));
             var pod = await OwnedObjects.FindAsync(execution.Objects.Kinds.Pods, key, cancellationToken);
             var hasAddress = pod is { Status.PodIP.Length: > 0, Metadata.DeletionTimestamp: null };
+            if (!hasAddress && member.Pod.WaitingReason is { } waiting)
+            {
+                return $"its pod has no address yet: {waiting}";
+            }
+
             return hasAddress && execution.NewPodNames.HasHadTime(execution.Live.Cluster, pod!.Metadata.Uid) ? null : Unnamed;
         }
 

@@ -265,6 +265,13 @@ public sealed class EtcdPlannerTests
             "addition-in-flight",
             "Blocked member-cannot-start"
         ),
+        ["a newcomer whose kubelet has not seen its boot ConfigMap yet"] = new(
+            4,
+            HeldUp(Joining(CannotStart))
+                .With(3, m => m with { Pod = m.Pod! with { WaitingReason = "configmap \"orders-3-boot\" not found" } }),
+            "addition-in-flight",
+            "Progress"
+        ),
         ["a newcomer whose image cannot be pulled, and a voter lost"] = new(
             4,
             HeldUp(Joining(CannotStart)).With(1, m => m.Silent(true)),
