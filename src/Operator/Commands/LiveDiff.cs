@@ -35,7 +35,7 @@ internal static class LiveDiff
                     continue;
                 }
 
-                if (plan.Stop is { } stop && (plan.Verdict == PlanVerdict.Refused || stop.NeedsApproval()))
+                if (plan.Stop is { } stop && (plan.Verdict == PlanVerdict.Refused || stop.OffersApproval()))
                 {
                     leftOut.Add($"{document.Key}: {DescribeRefusal(stop)}");
                     continue;

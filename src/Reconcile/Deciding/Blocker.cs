@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Deciding;
 
@@ -19,6 +20,9 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
 
     /// <summary>Returns whether only an approval or another document ends it. Reports of older operators lack the digest.</summary>
     public bool NeedsApproval() => Approval is not null || Kind == ReconcileBlockers.NeedsApproval;
+
+    /// <summary>Returns whether an approval is one of the ways out. A report that was read back has the others only as text.</summary>
+    public bool OffersApproval() => NeedsApproval() || Remediation.Contains(ClusterDocument.ApprovalAnnotation, StringComparison.Ordinal);
 
     /// <summary>Whether it is the newest document in git itself that is refused, so that only another commit helps.</summary>
     public bool RefusesDocument { get; init; }

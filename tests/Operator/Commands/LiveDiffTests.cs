@@ -1,6 +1,7 @@
 using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
@@ -28,5 +29,14 @@ public sealed class LiveDiffTests
         };
 
         Assert.Equal(isFollowed, LiveDiff.IsFollowed(plan, isSpecChanged: false, hasDrift));
+    }
+
+    [Fact]
+    public void An_approval_is_recognized_under_the_rule_of_any_domain()
+    {
+        var rule = new BlockerRule("nothing-left");
+
+        Assert.True(new Blocker(rule, "reason", $"Add {ClusterDocument.ApprovalAnnotation}: \"0123\"").OffersApproval());
+        Assert.False(new Blocker(rule, "reason", "Wait").OffersApproval());
     }
 }

@@ -165,7 +165,7 @@ internal static partial class OperatorAnswers
 
     /// <summary>Returns why a cluster will not become what git says without another commit. Null if nothing says so.</summary>
     private static string? WhyRefused(ClusterReport? report) =>
-        report is { Blocker: { } blocker } && (report.Phase == ClusterPhase.Refused || blocker.NeedsApproval())
+        report is { Blocker: { } blocker } && (report.Phase == ClusterPhase.Refused || blocker.OffersApproval())
             ? LiveDiff.DescribeRefusal(blocker)
             : null;
 
