@@ -14,8 +14,14 @@ internal sealed class AnswerMemory(TimeProvider time)
 
     public const int ShareBytes = 2 * MaxUsualBytes;
 
-    /// <summary>How long a session may keep the turn from another account. Real servers send an answer without a pause.</summary>
-    public static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(5);
+    /// <summary>The most that all accounts take of their shares together.</summary>
+    public const int AllSharesBytes = 8 * ShareBytes;
+
+    /// <summary>How long a session that reads nothing may keep the turn from another account.</summary>
+    public static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long any session may keep the turn from another account.</summary>
+    public static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
 
@@ -29,6 +35,7 @@ internal sealed class AnswerMemory(TimeProvider time)
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Claim? _inTurn;
     private long _turnBegunAt;
+    private long _lastReadAt;
     private long _turns;
 
     /// <summary>Waits until a session may keep so many bytes in all. Release the claim also if the wait is cancelled.</summary>
@@ -68,11 +75,12 @@ internal sealed class AnswerMemory(TimeProvider time)
             changed = _changed.Task;
             if (_inTurn == claim || TryTakeShare(claim, bytes) || TryTakeTurn(claim))
             {
+                _lastReadAt = _inTurn == claim ? time.GetTimestamp() : _lastReadAt;
                 StopWaiting(claim);
                 return true;
             }
 
-            if (_inTurn is { } other && other.Account != claim.Account && time.GetElapsedTime(_turnBegunAt) >= LongestTurn)
+            if (_inTurn is { } other && other.Account != claim.Account && IsTurnOver())
             {
                 // Its callbacks must not run inside the lock.
                 _ = other.Session.CancelAsync();
@@ -82,10 +90,13 @@ internal sealed class AnswerMemory(TimeProvider time)
         }
     }
 
+    private bool IsTurnOver() => time.GetElapsedTime(_lastReadAt) >= LongestPause || time.GetElapsedTime(_turnBegunAt) >= LongestTurn;
+
     private bool TryTakeShare(Claim claim, long bytes)
     {
         var ofOthers = _sharing.Where(other => other != claim && other.Account == claim.Account).Sum(other => other.Bytes);
-        if (bytes > MaxUsualBytes || ofOthers + bytes > ShareBytes)
+        var ofAll = _sharing.Where(other => other != claim).Sum(other => other.Bytes);
+        if (bytes > MaxUsualBytes || ofOthers + bytes > ShareBytes || ofAll + bytes > AllSharesBytes)
         {
             return false;
         }

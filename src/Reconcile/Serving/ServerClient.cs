@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Connecting;
@@ -23,8 +24,8 @@ public sealed class ServerClient : IDisposable
     /// <summary>Limit for a reload, which answers only when everything is applied. That waits for rules that are being evaluated.</summary>
     public static readonly TimeSpan ReloadDeadline = TimeSpan.FromMinutes(10);
 
-    /// <summary>Limit for the answer to a reload, which is one error message at most.</summary>
-    private const int MaxReloadAnswerLength = 256 << 10;
+    /// <summary>How much is read of the answer to a reload, which is one error message at most.</summary>
+    private const int MaxReloadAnswerLength = 64 << 10;
 
     private const int MaxErrorLength = 2000;
 
@@ -57,7 +58,6 @@ public sealed class ServerClient : IDisposable
         )
         {
             Timeout = Timeout.InfiniteTimeSpan,
-            MaxResponseContentBufferSize = MaxReloadAnswerLength,
         };
     }
 
@@ -82,7 +82,9 @@ public sealed class ServerClient : IDisposable
         var root = Expect(server);
         using var limit = new CancellationTokenSource(deadline, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
-        var claim = new AnswerMemory.Claim(Impersonation.Account ?? "", either);
+
+        // Without accounts of their own, teams are told apart by namespace.
+        var claim = new AnswerMemory.Claim(Impersonation.Account ?? server.Pod?.Namespace ?? "", either);
         try
         {
             return await ask(new(_http, root, _memory, claim), either.Token);
@@ -106,8 +108,9 @@ public sealed class ServerClient : IDisposable
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
         try
         {
-            using var answer = await _http.PostAsync(new Uri(root, "-/reload"), null, either.Token);
-            var said = SecretMask.Shorten((await answer.Content.ReadAsStringAsync(either.Token)).Trim(), MaxErrorLength);
+            using var request = new HttpRequestMessage(HttpMethod.Post, new Uri(root, "-/reload"));
+            using var answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, either.Token);
+            var said = SecretMask.Shorten(await ReadBeginningAsync(answer, either.Token), MaxErrorLength);
             return answer.StatusCode switch
             {
                 HttpStatusCode.OK => null,
@@ -122,6 +125,15 @@ public sealed class ServerClient : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
+
+    /// <summary>Reads no more than the beginning: a refusal is one however long it is.</summary>
+    private static async Task<string> ReadBeginningAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
+    {
+        await using var body = await answer.Content.ReadAsStreamAsync(cancellationToken);
+        var beginning = new byte[MaxReloadAnswerLength];
+        var length = await body.ReadAtLeastAsync(beginning, beginning.Length, throwOnEndOfStream: false, cancellationToken);
+        return Encoding.UTF8.GetString(beginning, 0, length).Trim();
+    }
 
     private Uri Expect(ServerAddress server)
     {

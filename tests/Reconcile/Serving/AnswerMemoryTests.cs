@@ -54,9 +54,31 @@ public sealed class AnswerMemoryTests : IDisposable
         Grow("b", Large);
         Assert.False(slow.IsCancellationRequested);
 
-        _time.Advance(AnswerMemory.LongestTurn);
+        _time.Advance(AnswerMemory.LongestPause);
 
         await Eventually.TrueAsync(() => slow.IsCancellationRequested, "the slow answer is ended", Token);
+    }
+
+    [Fact]
+    public async Task An_answer_that_keeps_coming_has_the_whole_turn_and_no_more()
+    {
+        var steady = Grow("a", Large).Claim;
+        _time.Advance(AnswerMemory.LongestTurn - TimeSpan.FromSeconds(1));
+        await _memory.GrowAsync(steady, Large + 1, Token);
+
+        Grow("b", Large);
+        Assert.False(steady.Session.IsCancellationRequested);
+
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await Eventually.TrueAsync(() => steady.Session.IsCancellationRequested, "the turn is over", Token);
+    }
+
+    [Fact]
+    public void The_shares_of_many_teams_have_a_limit_together()
+    {
+        var granted = Enumerable.Range(0, 100).Count(team => Grow($"{team}", Usual).Granted.IsCompleted);
+
+        Assert.Equal((AnswerMemory.AllSharesBytes / Usual) + 1, granted);
     }
 
     [Fact]
