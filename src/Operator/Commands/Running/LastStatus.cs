@@ -53,6 +53,7 @@ internal static class LastStatus
         {
             Console.WriteLine(
                 "The operator does not answer. This is the last status that it wrote to Kubernetes; it may be out of date.\n"
+                    + "Clusters without a custom resource are not shown.\n"
             );
             Console.WriteLine(
                 TextTable.Format(
