@@ -169,6 +169,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     [Fact]
     public async Task A_team_for_which_nothing_exists_is_set_up_by_the_commands_of_one_run()
     {
+        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", Checkout.Deploy);
         var configuration = world.Write(

@@ -1,8 +1,8 @@
-using GitOpsOperator.TestKit.Runs;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace GitOpsOperator.Operator.Tests.Commands;

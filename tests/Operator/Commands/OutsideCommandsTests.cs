@@ -1,10 +1,10 @@
-using GitOpsOperator.TestKit.Runs;
 using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Specs;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

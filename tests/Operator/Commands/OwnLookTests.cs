@@ -1,7 +1,7 @@
-using GitOpsOperator.TestKit.Runs;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,8 +1,8 @@
-using GitOpsOperator.TestKit.Runs;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 

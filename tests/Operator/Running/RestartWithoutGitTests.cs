@@ -1,4 +1,3 @@
-using GitOpsOperator.TestKit.Runs;
 using GitOpsOperator.Domains.Alertmanager;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Drift.Owners;
@@ -6,6 +5,7 @@ using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,7 +1,7 @@
-using GitOpsOperator.TestKit.Runs;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 

@@ -1,6 +1,6 @@
-using GitOpsOperator.TestKit.Runs;
 using System.Text.Json.Nodes;
 using GitOpsOperator.TestKit;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page.Browsing;
 
