@@ -35,13 +35,14 @@ internal static class LiveDiff
                     continue;
                 }
 
-                if (plan.Stop is { } stop && (plan.Verdict == PlanVerdict.Refused || stop.OffersApproval()))
+                if (plan.Stop is { } stop && (plan.Verdict == PlanVerdict.Refused || stop.NeedsApproval()))
                 {
                     leftOut.Add($"{document.Key}: {DescribeRefusal(stop)}");
                     continue;
                 }
 
-                waiting.Add($"{document.Key}: it is not as git says yet: {plan.Stop?.Reason ?? "gitops-operator plan shows the steps"}");
+                var left = DescribeWaysOut(plan.Stop) ?? plan.Stop?.Reason ?? "gitops-operator plan shows the steps";
+                waiting.Add($"{document.Key}: it is not as git says yet: {left}");
             }
             catch (SecretsDeniedException denied)
             {
@@ -77,4 +78,7 @@ internal static class LiveDiff
         // A document is accepted before its restarts, which may wait for a window or be stuck.
         return hasDrift || (plan.Summary.Restart == 0 && plan.Stop is null);
     }
+
+    /// <summary>Returns the reason with its remediation where a person may decide by an approval. Null for other blockers.</summary>
+    public static string? DescribeWaysOut(Blocker? stop) => stop?.OffersApproval() == true ? $"{stop.Reason}. {stop.Remediation}" : null;
 }

@@ -32,11 +32,13 @@ public sealed class LiveDiffTests
     }
 
     [Fact]
-    public void An_approval_is_recognized_under_the_rule_of_any_domain()
+    public void An_approval_that_is_one_way_out_is_shown_and_refuses_nothing()
     {
-        var rule = new BlockerRule("nothing-left");
+        var rule = new BlockerRule("member-without-node");
+        var offering = new Blocker(rule, "reason", $"Bring the node back, or add {ClusterDocument.ApprovalAnnotation}");
 
-        Assert.True(new Blocker(rule, "reason", $"Add {ClusterDocument.ApprovalAnnotation}: \"0123\"").OffersApproval());
-        Assert.False(new Blocker(rule, "reason", "Wait").OffersApproval());
+        Assert.False(offering.NeedsApproval());
+        Assert.Equal($"reason. {offering.Remediation}", LiveDiff.DescribeWaysOut(offering));
+        Assert.Null(LiveDiff.DescribeWaysOut(new(rule, "reason", "Wait")));
     }
 }
