@@ -77,7 +77,7 @@ internal static class AdditionRules
             { StatefulSet: null } or { Boot: null } when !entry.Started => new Act(
                 new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? ImmutableArray<MemberEntry>.Empty)
             ),
-            _ when IsBootUnseen(context, learner) => new Progress(
+            _ when IsBootUnseen(context, learner) && !MustMakeWay(context, learner) => new Progress(
                 $"the kubelet to start {context.Name(learner.Index)}, whose boot ConfigMap is written"
             ),
             _ when MemberHealth.Hindrance(learner) is { } reason => NewcomerCannotStart(context, learner, reason),
@@ -98,13 +98,7 @@ internal static class AdditionRules
     /// member is replaced. And it makes way where git has changed its mind about it.
     /// </summary>
     private static Decision<EtcdStep> NewcomerCannotStart(EtcdPlanningContext context, MemberLive learner, string reason) =>
-        context.Voters.Any(m => MemberHealth.IsWiped(m) || MemberHealth.IsSilentForLong(m))
-        || IsMadeFromFormer(context, learner)
-        || IsSurplus(context)
-        || IsNewerWaiting(context)
-        || RollingRestartRules.IsDueBeforeGrowth(context)
-        // No member is defragmented while there is a learner.
-        || MaintenanceRules.IsRoomToBeHad(context)
+        MustMakeWay(context, learner)
             ? GiveUpJoining(context, learner, RemovalReason.Lost, $"does not run ({reason}), makes way")
             : new Blocked(
                 MemberHealth.NodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
@@ -113,6 +107,15 @@ internal static class AdditionRules
                     + $"{MemberCircumstances.Evented(context, learner)}), and it resumes automatically; "
                     + "or commit what can be started: the newcomer then makes way"
             );
+
+    private static bool MustMakeWay(EtcdPlanningContext context, MemberLive learner) =>
+        context.Voters.Any(m => MemberHealth.IsWiped(m) || MemberHealth.IsSilentForLong(m))
+        || IsMadeFromFormer(context, learner)
+        || IsSurplus(context)
+        || IsNewerWaiting(context)
+        || RollingRestartRules.IsDueBeforeGrowth(context)
+        // No member is defragmented while there is a learner.
+        || MaintenanceRules.IsRoomToBeHad(context);
 
     /// <summary>
     /// Git has changed since it was made. One that runs the former release until the accepted one was tried would be made the same again.
