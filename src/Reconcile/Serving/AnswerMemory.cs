@@ -17,6 +17,9 @@ internal sealed class AnswerMemory(TimeProvider time)
     /// <summary>The most that all accounts take of their shares together.</summary>
     public const int AllSharesBytes = 8 * ShareBytes;
 
+    /// <summary>What an account has of its share although others have taken <see cref="AllSharesBytes"/>.</summary>
+    public const int GuaranteedBytes = 1 << 20;
+
     /// <summary>How long a session that reads nothing may keep the turn from another account.</summary>
     public static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
 
@@ -96,7 +99,8 @@ internal sealed class AnswerMemory(TimeProvider time)
     {
         var ofOthers = _sharing.Where(other => other != claim && other.Account == claim.Account).Sum(other => other.Bytes);
         var ofAll = _sharing.Where(other => other != claim).Sum(other => other.Bytes);
-        if (bytes > MaxUsualBytes || ofOthers + bytes > ShareBytes || ofAll + bytes > AllSharesBytes)
+        var isAllTaken = ofOthers + bytes > GuaranteedBytes && ofAll + bytes > AllSharesBytes;
+        if (bytes > MaxUsualBytes || ofOthers + bytes > ShareBytes || isAllTaken)
         {
             return false;
         }

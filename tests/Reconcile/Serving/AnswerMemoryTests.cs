@@ -79,6 +79,7 @@ public sealed class AnswerMemoryTests : IDisposable
         var granted = Enumerable.Range(0, 100).Count(team => Grow($"{team}", Usual).Granted.IsCompleted);
 
         Assert.Equal((AnswerMemory.AllSharesBytes / Usual) + 1, granted);
+        Assert.True(Grow("another", AnswerMemory.GuaranteedBytes).Granted.IsCompleted);
     }
 
     [Fact]
