@@ -24,7 +24,7 @@ internal sealed record JudgedFolder(DesiredState State, ImmutableArray<string> R
         }
 
         var fitting = read.FindBestFit(kinds, configuration);
-        var state = read.InterpretAs(kinds, configuration, fitting);
+        var state = read.InterpretAsBestFit(kinds, configuration, fitting);
         return new(state, fitting is null ? [] : [fitting.Name], IsGuessed: configuration.Repositories.Count > 1);
     }
 

@@ -51,7 +51,7 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
     {
         if (place is null)
         {
-            return InterpretAs(kinds, configuration, FindBestFit(kinds, configuration));
+            return InterpretAsBestFit(kinds, configuration, FindBestFit(kinds, configuration));
         }
 
         var states = Files
@@ -69,7 +69,7 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
 
     /// <summary>Interprets all files within the <c>allow</c> and the limits of one repository.</summary>
     /// <param name="repository">Null if none is configured.</param>
-    public DesiredState InterpretAs(
+    private DesiredState InterpretAs(
         ImmutableArray<DocumentKind> kinds,
         OperatorConfiguration configuration,
         RepositoryConfiguration? repository
@@ -84,6 +84,16 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
         var reading = new ReadingLimits { Files = limits.MaxFiles, TotalBytes = limits.MaxTotalBytes };
         return WithoutLargeFiles(limits).Interpret(new(kinds, reading, configuration.PolicyOf(repository)));
     }
+
+    /// <summary>Interprets all files as a repository that may be the wrong one. Its limits apply only if there is no other.</summary>
+    public DesiredState InterpretAsBestFit(
+        ImmutableArray<DocumentKind> kinds,
+        OperatorConfiguration configuration,
+        RepositoryConfiguration? fitting
+    ) =>
+        fitting is not null && configuration.Repositories.Count > 1
+            ? Interpret(new(kinds, policy: configuration.PolicyOf(fitting)))
+            : InterpretAs(kinds, configuration, fitting);
 
     /// <summary>Returns the repository whose <c>allow</c> refuses least of the documents. Null if none is configured.</summary>
     public RepositoryConfiguration? FindBestFit(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration)

@@ -115,6 +115,13 @@ internal static class ValidateCommand
         ]);
         var place = config is null ? null : FolderPlace.Find(path, configuration.Repositories, [], []);
         (read, var outside) = FolderDocuments.Divide(read, place, [.. kinds]);
+        if (repository is not null && read.Files.IsEmpty && !outside.IsEmpty)
+        {
+            throw new ConfigurationException([$"--repository {repository}: it reads {place!.Followed}, and {path} has no document there"]);
+        }
+
+        // Another entry of the configuration may read what the named one does not.
+        outside = repository is null ? outside : [];
         var judged = JudgedFolder.Create(read, [.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);
         var state = judged.State;
         var checks = await checkAsync(state);

@@ -1,3 +1,5 @@
+using GitOpsOperator.Specs;
+
 namespace GitOpsOperator.Sync.Git;
 
 /// <summary>What one repository may cost. Beyond a limit nothing of it changes, and the error names the limit.</summary>
@@ -41,11 +43,19 @@ public sealed record RepositoryLimits
     public int MaxReadSeconds { get; init; } = 60;
 
     /// <summary>Returns why a file of this size is not read. Null if it is read.</summary>
-    public string? ExplainTooLarge(long bytes) =>
-        bytes > MaxFileBytes
-            ? $"the file has {bytes} bytes; at most {MaxFileBytes} are read. Split it, name it in .gitopsignore, or have the operator's "
-                + "configuration allow more (repositories.limits.maxFileBytes)"
-            : null;
+    public string? ExplainTooLarge(long bytes)
+    {
+        if (bytes <= MaxFileBytes)
+        {
+            return null;
+        }
+
+        var otherWays =
+            bytes > new ReadingLimits().FileBytes
+                ? "or name it in .gitopsignore"
+                : "name it in .gitopsignore, or have the operator's configuration allow more (repositories.limits.maxFileBytes)";
+        return $"the file has {bytes} bytes; at most {MaxFileBytes} are read. Split it, {otherWays}";
+    }
 
     internal IEnumerable<string> Validate()
     {

@@ -43,16 +43,17 @@ public sealed class ValidateRepositoryTests : IDisposable
     [InlineData("maxFileBytes: 500", "big.yaml:1:1: error: the file has 1000 bytes; at most 500 are read. Split it")]
     [InlineData("maxFiles: 1", "[too-many-files]")]
     [InlineData("maxTotalBytes: 500", "[too-many-bytes]")]
-    public async Task The_limits_of_the_repository_apply(string limit, string error)
+    public async Task The_limits_of_the_repository_apply_unless_it_is_guessed(string limit, string error)
     {
         Write("clone/orders.yaml", Cluster("team-a"));
         Write("clone/big.yaml", new('#', 1000));
         var guessed = await ValidateAsync(limit);
+        var named = await ValidateAsync(limit, "--repository a");
         Write("clone/.git/config", $"[remote \"origin\"]\nurl = {UrlOfA}\n");
         var recognised = await ValidateAsync(limit);
 
-        Assert.Equal((4, 4), (guessed.Code, recognised.Code));
-        Assert.Contains(error, guessed.Output, StringComparison.Ordinal);
+        Assert.Equal((0, 4, 4), (guessed.Code, named.Code, recognised.Code));
+        Assert.Contains(error, named.Output, StringComparison.Ordinal);
         Assert.Contains(error, recognised.Output, StringComparison.Ordinal);
     }
 
