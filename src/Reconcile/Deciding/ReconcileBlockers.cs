@@ -106,12 +106,11 @@ public static class ReconcileBlockers
             return held;
         }
 
-        var effect = violations.Cluster is null ? "no lost member or StatefulSet is replaced" : "nothing is repaired";
+        var effect = violations.Cluster is null ? "no lost member or StatefulSet is replaced, and no other pod is made from it" : "nothing is repaired or made";
         return held with
         {
             Remediation =
-                $"{held.Remediation}. But allow refuses {violation.Field} of the last accepted document, so {effect}, "
-                + "and no backup is taken",
+                $"{held.Remediation}. But allow refuses {violation.Field} of the last accepted document, so {effect}",
         };
     }
 

@@ -41,7 +41,7 @@ public sealed class KeptClustersTests
         var held = Refuse(OtherImages, wasAccepted: true);
 
         Assert.Equal(held.Remediation, Advise(DocumentPolicy.Everything));
-        Assert.Matches("allow refuses spec.image.+ no lost member or StatefulSet is replaced, and no backup", Advise(OtherImages));
+        Assert.Matches("allow refuses spec.image.+ no lost member or StatefulSet is replaced, and no other pod", Advise(OtherImages));
         Assert.Matches("allow refuses metadata.namespace .+ nothing is repaired", Advise(OtherNamespaces));
 
         string Advise(DocumentPolicy policy) =>
