@@ -106,11 +106,12 @@ public static class ReconcileBlockers
             return held;
         }
 
-        var effect = violations.Cluster is null ? "no lost member or StatefulSet is replaced, and no other pod is made from it" : "nothing is repaired or made";
+        var effect = violations.Cluster is null
+            ? "no lost member or StatefulSet is replaced, and no other pod is made from it"
+            : "nothing is repaired or made";
         return held with
         {
-            Remediation =
-                $"{held.Remediation}. But allow refuses {violation.Field} of the last accepted document, so {effect}",
+            Remediation = $"{held.Remediation}. But allow refuses {violation.Field} of the last accepted document, so {effect}",
         };
     }
 

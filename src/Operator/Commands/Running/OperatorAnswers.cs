@@ -161,7 +161,9 @@ internal static partial class OperatorAnswers
 
     /// <summary>Returns what is left to be done of what git says. Null if nothing is.</summary>
     private static string? WhyWaiting(ClusterReport? report) =>
-        report is { Phase: ClusterPhase.Progressing or ClusterPhase.Blocked } ? $"it is not as git says yet: {LiveDiff.DescribeWaysOut(report.Blocker) ?? report.Doing}" : null;
+        report is { Phase: ClusterPhase.Progressing or ClusterPhase.Blocked }
+            ? $"it is not as git says yet: {LiveDiff.DescribeWaysOut(report.Blocker) ?? report.Doing}"
+            : null;
 
     /// <summary>Returns why a cluster will not become what git says without another commit. Null if nothing says so.</summary>
     private static string? WhyRefused(ClusterReport? report) =>
