@@ -23,8 +23,9 @@ internal static class EtcdAdvice
             Below(spec, "storage")
                 .Warn(
                     "size",
-                    $"{Size(volume)} has no room for data up to the quota of {Size(EtcdVolumeSizing.QuotaOf(read))} beside {Size(EtcdVolumeSizing.Log)} of "
-                        + "log, and a member whose volume is full stops; give more, or a lower options.quotaBackendBytes",
+                    $"{Size(volume)} has no room for data up to the quota of {Size(EtcdVolumeSizing.QuotaOf(read))} "
+                        + $"beside {Size(EtcdVolumeSizing.Log)} of log, and a member whose volume is full stops; "
+                        + "give more, or a lower options.quotaBackendBytes",
                     EtcdRules.StorageSize
                 );
         }
