@@ -58,6 +58,12 @@ public sealed class CertificateLifeTests
             Assert.NotEmpty(certificates);
         }
 
+        // Skipped minutes have no rounds, and a kubelet brings files up to date in one round of three.
+        for (var round = 0; round < 20; round++)
+        {
+            day.Advance();
+        }
+
         var client = day.Kubernetes.MountedBy(day.Names.ClientCertificate);
         Assert.All(day.Etcd.Running, member => Assert.True(day.Trust.TakesClient(member, client)));
         Assert.Equal(3, day.Etcd.Running.Count);
