@@ -100,16 +100,18 @@ run() {
   [ -z "$pauses" ] || { kill "$pauses"; wait "$pauses"; } 2>/dev/null
 }
 
-# The tests that start whole clusters keep two cores busy by themselves. Of the other projects two run at a time, those that compute most
-# first, and what one says is shown when it is done.
-alone=() beside=()
+# Two projects run at a time, the longest first, and what one says is shown when it is done. The long end-to-end tests keep two cores busy
+# by themselves.
+alone=() longest=() domains=() others=()
 for what in "${projects[@]}"; do
-  case $what in
-    tests/EndToEnd/*) alone+=("$what") ;;
-    tests/Domains/* | tests/Operator/*) beside=("$what" "${beside[@]}") ;;
-    *) beside+=("$what") ;;
+  case ${TEST_LONG:-}:$what in
+    1:tests/EndToEnd/*) alone+=("$what") ;;
+    *:tests/EndToEnd/* | *:tests/Operator/*) longest+=("$what") ;;
+    *:tests/Domains/*) domains=("$what" "${domains[@]}") ;;
+    *) others+=("$what") ;;
   esac
 done
+beside=("${longest[@]}" "${domains[@]}" "${others[@]}")
 ((${#beside[@]} > 1)) || { alone+=("${beside[@]}") beside=(); }
 for what in "${alone[@]}"; do run "$what"; done
 for what in "${beside[@]}"; do

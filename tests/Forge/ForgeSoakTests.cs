@@ -18,6 +18,7 @@ public sealed class ForgeSoakTests(ITestOutputHelper output)
     [GitHubFact]
     public async Task No_review_is_lost_and_no_comment_is_made_twice()
     {
+        LongTests.Only();
         var random = new Random(TestSeed.Choose());
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
         await using var repository = await ReviewedRepository.StartAsync(time);
@@ -47,7 +48,7 @@ public sealed class ForgeSoakTests(ITestOutputHelper output)
             return loses;
         };
 
-        for (var step = 0; step < (LongTests.Chosen ? 1200 : 60); step++)
+        for (var step = 0; step < 1200; step++)
         {
             TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
             failing = step / 10 % 2 == 1;

@@ -26,6 +26,7 @@ public sealed class PruningTests : IDisposable
     [Fact]
     public async Task Objects_of_closed_proposals_go_and_all_else_stays()
     {
+        LongTests.Only();
         var main = _repository.Commit("main", ("a.yaml", "1"));
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = _repository.FileUrl }, _network);
         Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token));

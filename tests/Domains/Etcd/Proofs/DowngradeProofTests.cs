@@ -16,7 +16,7 @@ public sealed class DowngradeProofTests(ITestOutputHelper output)
     [InlineData(3, false)]
     public void In_every_world_on_the_way_back_each_step_is_safe_and_each_way_ends(int largest, bool resizing)
     {
-        LongTests.OnlyUnless(largest == 2 && !resizing);
+        LongTests.Only();
         var scope = new Scope(largest, Versions: 2, resizing, First: 1);
         var explorer = Exploration.Run(Scene.Next, scope);
 

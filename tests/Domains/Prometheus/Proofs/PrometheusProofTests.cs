@@ -57,7 +57,7 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
     public async Task In_every_world_that_can_be_reached_each_step_is_safe_and_each_way_ends(string desired)
     {
         // The others are nine tenths of all worlds, and take minutes.
-        LongTests.OnlyUnless(desired is "ar" or "ace" or "ac1" or "AB");
+        LongTests.OnlyUnless(desired is "ace" or "ac1" or "AB");
         var explorer = await ExploreAsync(desired, (wish, live) => wish.Decide(live));
 
         output.WriteLine($"states explored: {explorer.States}, transitions: {explorer.Transitions} (Prometheus, wishes {desired})");
