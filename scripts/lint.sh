@@ -51,7 +51,7 @@ if [ "${SHELLCHECK:-}" != none ]; then
   fi
 fi
 
-if ! dotnet tool restore --verbosity quiet >/dev/null || ! dotnet csharpier check . >&2; then
+if ! dotnet tool restore --verbosity quiet >/dev/null || ! dotnet csharpier check --use-cache . >&2; then
   echo "lint: not formatted; make format does it" >&2
   wrong=1
 fi

@@ -6,25 +6,32 @@ set -uo pipefail
 
 stopped=()
 followers=()
+declare -A children states names
 
-# One that a test has stopped itself has to stay so.
-runs() { [[ $(cat "/proc/$1/stat" 2>/dev/null) == *') '[!TZ]* ]]; }
-
-# These stop themselves when their child stops. One that was stopped with it would do so only after the pause, and never go on.
-follows_its_child() { [[ $(cat "/proc/$1/comm" 2>/dev/null) =~ ^(nsenter|unshare)$ ]]; }
+# One look at all processes: one for each of them would take a tenth of a core.
+list_processes() {
+  local process parent state name
+  children=()
+  while read -r process parent state name; do
+    children[$parent]+=" $process"
+    states[$process]=$state
+    names[$process]=$name
+  done < <(ps -eo pid=,ppid=,state=,comm=)
+}
 
 stop() {
-  runs "$1" || return 0
-  if follows_its_child "$1"; then
-    followers+=("$1")
-  else
-    kill -STOP "$1" 2>/dev/null && stopped+=("$1")
-  fi
+  case ${states[$1]}:${names[$1]} in
+    # One that a test has stopped itself has to stay so.
+    [TZ]:*) ;;
+    # These stop themselves when their child stops. One that was stopped with it would do so only after the pause, and never go on.
+    *:nsenter | *:unshare) followers+=("$1") ;;
+    *) kill -STOP "$1" 2>/dev/null && stopped+=("$1") ;;
+  esac
 }
 
 stop_below() {
   local child
-  for child in $(pgrep -P "$1"); do
+  for child in ${children[$1]:-}; do
     [ "$child" != $$ ] || continue
     stop "$child"
     stop_below "$child"
@@ -40,6 +47,7 @@ go_on() {
 
 trap go_on EXIT
 while sleep $((8 + RANDOM % 5)) && [ -d "/proc/$1" ]; do
+  list_processes
   stop_below "$1"
   sleep 2
   go_on

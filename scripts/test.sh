@@ -100,18 +100,17 @@ run() {
   [ -z "$pauses" ] || { kill "$pauses"; wait "$pauses"; } 2>/dev/null
 }
 
-# Two projects run at a time, the longest first, and what one says is shown when it is done. The long end-to-end tests keep two cores busy
-# by themselves.
-alone=() longest=() domains=() others=()
+# The tests that start whole clusters run by themselves: their clients write for as long as they last, so beside others they cost more. Of
+# the other projects two run at a time, the longest first, and what one says is shown when it is done.
+alone=() longest=() others=()
 for what in "${projects[@]}"; do
-  case ${TEST_LONG:-}:$what in
-    1:tests/EndToEnd/*) alone+=("$what") ;;
-    *:tests/EndToEnd/* | *:tests/Operator/*) longest+=("$what") ;;
-    *:tests/Domains/*) domains=("$what" "${domains[@]}") ;;
+  case $what in
+    tests/EndToEnd/*) alone+=("$what") ;;
+    tests/Operator/* | tests/Domains/Etcd/* | tests/Domains/Prometheus/* | tests/Sync/*) longest+=("$what") ;;
     *) others+=("$what") ;;
   esac
 done
-beside=("${longest[@]}" "${domains[@]}" "${others[@]}")
+beside=("${longest[@]}" "${others[@]}")
 ((${#beside[@]} > 1)) || { alone+=("${beside[@]}") beside=(); }
 for what in "${alone[@]}"; do run "$what"; done
 for what in "${beside[@]}"; do
