@@ -25,7 +25,7 @@ public sealed class TenantPodTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    /// <summary>The first pod sends as fast as it can, and the others send much and then next to nothing.</summary>
+    /// <summary>The first pod sends 50 MiB a second, and the others send much and then next to nothing.</summary>
     [Fact]
     public async Task Pods_that_answer_without_end_are_left_and_the_other_teams_large_answer_is_read()
     {
@@ -115,22 +115,20 @@ public sealed class TenantPodTests
     private static async Task<long> SendWithoutEndAsync(HttpContext context, long fastBytes)
     {
         using var slowly = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
+        using var quickly = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         var sent = 0L;
         while (!context.RequestAborted.IsCancellationRequested)
         {
             var length = sent < fastBytes ? Spaces.Length : 1;
 
-            // Writes to a closed connection succeed at once, and the request is aborted only later.
+            // Writes to a closed connection succeed at once, and the request is aborted only later: unpaced, gigabytes would count.
             if ((await context.Response.BodyWriter.WriteAsync(Spaces.AsMemory(0, length), CancellationToken.None)).IsCompleted)
             {
                 break;
             }
 
             sent += length;
-            if (sent >= fastBytes)
-            {
-                await slowly.WaitForNextTickAsync(CancellationToken.None);
-            }
+            await (sent < fastBytes ? quickly : slowly).WaitForNextTickAsync(CancellationToken.None);
         }
 
         return sent;
