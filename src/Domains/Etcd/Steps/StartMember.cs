@@ -10,7 +10,7 @@ public abstract partial record EtcdStep
 {
     /// <summary>Boot ConfigMap with state <c>existing</c> and these members, then the StatefulSet: the first start of a learner.</summary>
     /// <remarks>
-    /// With TLS the order is reversed. Peers refuse a certificate until DNS ties it to the caller's address, and a joining etcd asks them
+    /// TLS reverses the order. Peers refuse a certificate until DNS ties it to the caller's address, and a joining etcd asks them
     /// once and exits. Without its boot ConfigMap the pod gets an address and a name, and the kubelet does not start etcd yet.
     /// </remarks>
     public sealed record StartMember(int Index, ImmutableArray<MemberEntry> InitialCluster) : EtcdStep
