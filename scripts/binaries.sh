@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Fetches the programs that the sandbox runs and unpacks them (nothing is installed) into a cache, several versions side by side:
 #   <cache>/etcd/3.5.16/{etcd,etcdctl,...}   <cache>/prometheus/2.53.3/prometheus   <cache>/alertmanager/0.33.1/{alertmanager,amtool}
-#   <cache>/tools/{kubectl,helm,helm3,bwrap,ip,...}
+#   <cache>/tools/{kubectl,kustomize,helm,helm3,bwrap,ip,...}
 #   <cache>/versions   one line "product version role" for each; role is old, patch or newest
 #
 # GITOPS_SANDBOX_BINARIES  another cache folder (default: binaries/ in the project's cache, see debian-packages.sh)
@@ -213,6 +213,7 @@ for product in "$@"; do
       ;;
     tools)
       tool kubectl trixie kubectl
+      tool kustomize trixie kustomize
       ssh_programs
       command -v bwrap >/dev/null || tool bwrap bookworm bubblewrap
       command -v strace >/dev/null || strace_program
