@@ -9,6 +9,8 @@ public abstract class DocumentKind
 {
     public const string Group = "gitops-operator.dev";
 
+    public const string ClusterNoun = "cluster";
+
     /// <summary><c>etcd</c>, as in <see cref="ClusterKey.Domain"/>.</summary>
     public abstract string Domain { get; }
 
@@ -37,6 +39,9 @@ public abstract class DocumentKind
     /// <summary>Whether a document of this kind is a cluster. If not, it is a part of clusters of other kinds and managed through
     /// them.</summary>
     public virtual bool DefinesCluster => true;
+
+    /// <summary>The singular noun under which summaries count manifests of this kind. Its plural must end in a plain "s".</summary>
+    public virtual string SummaryNoun => DefinesCluster ? ClusterNoun : "resource";
 
     /// <summary>Whether a document of this kind only asks something of the cluster of its name, which another document defines.</summary>
     public virtual bool IsRequest => false;

@@ -4,7 +4,6 @@ using GitOpsOperator.Operator.Commands.Coloring;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
@@ -26,7 +25,9 @@ internal static class ValidateCommand
         alsoRead.AcceptOnlyFromAmong([.. groups]);
         var config = new Option<string?>("--config", "-c")
         {
-            Description = "Operator configuration: documents that it forbids are errors, and those that it ignores are warnings",
+            Description =
+                "Operator configuration: manifests that it forbids are errors, and manifests that it ignores are warnings. "
+                + "Its token, key and kubeconfig files do not have to exist",
         };
         var repository = new Option<string?>("--repository")
         {
@@ -43,6 +44,11 @@ internal static class ValidateCommand
             Check documents without a cluster, for a person or a CI job.
 
             Every finding is one line, path:line:column: error|warning: field: message [rule].
+            The last line counts clusters, monitors, rules and receivers. Each manifest counts once, however many entries it contains.
+            JSON output has the same numbers in the field counts.
+
+            A file that is empty or contains only manifests of other tools is valid, so a pre-commit hook can pass any YAML file.
+            A folder without any supported manifest exits with 2, because its path is probably wrong.
             """,
             OperatorCommand.Exit(ExitCode.Success, "without errors"),
             OperatorCommand.Exit(ExitCode.Blocked, "errors in documents")
@@ -101,7 +107,7 @@ internal static class ValidateCommand
         var read = LocalDocuments.Read(path);
         var configuration = config is null
             ? new OperatorConfiguration(factory())
-            : ConfigurationReader.Read(config, Environment.GetEnvironmentVariable, _ => { }, factory);
+            : ConfigurationReader.ReadWithoutCredentials(config, Environment.GetEnvironmentVariable, factory);
         var modules = configuration.Modules;
         if (repository is not null)
         {
@@ -127,6 +133,7 @@ internal static class ValidateCommand
         var checks = await checkAsync(state);
         var findings = state.Findings.AddRange(checks.SelectMany(check => check.Findings));
         findings = config is null ? findings : [.. findings, .. outside, .. DisabledDomains.Find(read.Files, modules)];
+        var summary = new ValidationSummary(state, read.Files, findings, kinds);
         if (isJson)
         {
             var clusters = ResultJson.Texts(state.Documents.Select(document => document.Key.ToString()));
@@ -136,6 +143,7 @@ internal static class ValidateCommand
                     .Write(
                         findings,
                         ("clusters", clusters),
+                        ("counts", summary.ToJson()),
                         ("notChecked", unread),
                         ("repositories", ResultJson.Texts(judged.Repositories)),
                         ("repositoryGuessed", judged.IsGuessed)
@@ -156,12 +164,13 @@ internal static class ValidateCommand
                 await output.WriteLineAsync(note.AsMemory(), cancellationToken);
             }
 
-            await output.WriteLineAsync(Summarize(state, read.Files.Length, findings, kinds).AsMemory(), cancellationToken);
+            await output.WriteLineAsync(summary.ToText().AsMemory(), cancellationToken);
         }
 
-        if (findings.IsEmpty && state.Documents.Length + state.Parts.Length == 0)
+        // A pre-commit hook passes every changed file, but a folder without manifests is usually a wrong path.
+        if (Directory.Exists(path) && findings.IsEmpty && state.Documents.Length + state.Parts.Length == 0)
         {
-            await Console.Error.WriteLineAsync($"{path} has no document that is known here, so that nothing was checked");
+            await Console.Error.WriteLineAsync($"no supported manifests in the folder {path}, so nothing was checked. Check the path");
             return ExitCode.Error;
         }
 
@@ -172,18 +181,5 @@ internal static class ValidateCommand
         }
 
         return ExitRule.CodeFor(findings);
-    }
-
-    private static string Summarize(DesiredState state, int files, ImmutableArray<Finding> findings, ImmutableArray<DocumentKind> kinds)
-    {
-        var errors = findings.Where(finding => finding.Severity == FindingSeverity.Error).ToList();
-        var invalid = errors
-            .Select(error => error.Subject)
-            .OfType<ClusterKey>()
-            .Except(state.Documents.Select(document => document.Key))
-            .Count(key => kinds.Any(kind => kind.DefinesCluster && kind.Domain == key.Domain));
-        return $"{ReviewMessages.Count(state.Documents.Length, "cluster")} in {ReviewMessages.Count(files, "file")}: "
-            + $"{ReviewMessages.Count(errors.Count, "error")}, {ReviewMessages.Count(findings.Length - errors.Count, "warning")}"
-            + (invalid == 0 ? "" : $"; not counted: {ReviewMessages.Count(invalid, "invalid cluster")}");
     }
 }

@@ -35,7 +35,16 @@ public static class ConfigurationReader
     {
         var configuration = Parse(path, modules);
         CheckLists(configuration, path);
-        return Finish(configuration, path, environment, @override, isOutside);
+        return Finish(configuration, path, environment, @override, isIgnored: error => isOutside && MissingFile.IsOfPod(error));
+    }
+
+    /// <summary>Reads a configuration for a command that connects to nothing, so the files that it names do not have to exist.</summary>
+    /// <exception cref="ConfigurationException">The configuration has other errors.</exception>
+    internal static OperatorConfiguration ReadWithoutCredentials(string path, Func<string, string?> environment, ModuleFactory modules)
+    {
+        var configuration = Parse(path, modules);
+        CheckLists(configuration, path);
+        return Finish(configuration, path, environment, _ => { }, isIgnored: MissingFile.Matches);
     }
 
     /// <summary>
@@ -67,7 +76,7 @@ public static class ConfigurationReader
             ReaderOf(modules, isStrict: false).Deserialize<OperatorConfiguration?>(SettingsTree.Write(merged)) ?? new(modules());
         if (path is not null && isWhole)
         {
-            return Finish(configuration, path, environment, @override, isOutside: true);
+            return Finish(configuration, path, environment, @override, isIgnored: MissingFile.IsOfPod);
         }
 
         Override(configuration, environment);
@@ -95,7 +104,7 @@ public static class ConfigurationReader
         string path,
         Func<string, string?> environment,
         Action<OperatorConfiguration> @override,
-        bool isOutside
+        Func<string, bool> isIgnored
     )
     {
         configuration.File = path;
@@ -104,7 +113,7 @@ public static class ConfigurationReader
 
         var errors = ConfigurationValidation
             .Errors(configuration)
-            .Where(error => !isOutside || !MissingFile.IsOfPod(error))
+            .Where(error => !isIgnored(error))
             .Select(error => $"{path}: {error}")
             .ToList();
         return errors.Count == 0 ? configuration : throw new ConfigurationException(errors);

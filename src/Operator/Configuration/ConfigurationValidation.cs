@@ -24,7 +24,7 @@ internal static partial class ConfigurationValidation
 
         if (configuration.Kubeconfig.Length > 0 && !File.Exists(configuration.Kubeconfig))
         {
-            yield return $"kubeconfig: {configuration.Kubeconfig} does not exist";
+            yield return MissingFile.Error("kubeconfig", configuration.Kubeconfig);
         }
 
         foreach (var domain in configuration.Modules.Select(module => module.Options).OfType<DomainOptions>())

@@ -34,7 +34,7 @@ public sealed class ValidateExpressionsTests : IDisposable
             """rules\.yaml:17:27: error: spec\.groups\[0\]\.rules\[0\]: promtool refuses it: group .*"=" \[prometheus-refuses\]""",
             said
         );
-        Assert.EndsWith("0 clusters in 1 file: 1 error, 0 warnings\n", said);
+        Assert.EndsWith("0 clusters and 2 rules in 1 file: 1 error, 0 warnings\n", said);
     }
 
     [Fact]

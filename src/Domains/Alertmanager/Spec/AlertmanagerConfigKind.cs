@@ -45,6 +45,8 @@ public sealed class AlertmanagerConfigKind : DocumentKind
 
     public override bool DefinesCluster => false;
 
+    public override string SummaryNoun => "receiver";
+
     public override MetadataStyle MetadataStyle => MetadataStyle.Object;
 
     /// <summary>Declared by the kind Alertmanager, so that each stands in the documentation once.</summary>

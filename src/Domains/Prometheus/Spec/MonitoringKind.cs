@@ -123,6 +123,14 @@ public sealed class MonitoringKind : DocumentKind
     /// <summary>A Prometheus is one, and so are agents; what they select is part of them.</summary>
     public override bool DefinesCluster => this == Prometheus || this == PrometheusAgent;
 
+    public override string SummaryNoun =>
+        this switch
+        {
+            { DefinesCluster: true } => ClusterNoun,
+            { Name: nameof(PrometheusRule) } => "rule",
+            _ => "monitor",
+        };
+
     public override ClusterDocument Assemble(
         ClusterDocument document,
         IReadOnlyCollection<ClusterDocument> all,

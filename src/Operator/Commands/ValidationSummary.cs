@@ -1,0 +1,64 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Commands;
+
+/// <summary>Counts the manifests, files and findings of a <c>validate</c> run. Kinds with the same noun share a count.</summary>
+internal sealed class ValidationSummary(
+    DesiredState state,
+    IEnumerable<SourceFile> files,
+    ImmutableArray<Finding> findings,
+    ImmutableArray<DocumentKind> kinds
+)
+{
+    private readonly ImmutableArray<ClusterKey> _valid = [.. state.Documents.Concat(state.Parts).Select(document => document.Key)];
+    private readonly ImmutableArray<Finding> _errors = [.. findings.Where(finding => finding.Severity == FindingSeverity.Error)];
+    private readonly int _files = files.Select(file => file.Path).Distinct().Count();
+
+    private int Warnings => findings.Length - _errors.Length;
+
+    /// <summary>Returns a line such as <c>1 cluster and 2 rules in 3 files: 0 errors, 1 warning</c>.</summary>
+    public string ToText()
+    {
+        var valid = CountByNoun(_valid)
+            .Where(entry => entry.Count > 0 || entry.Noun == DocumentKind.ClusterNoun)
+            .Select(entry => ReviewMessages.Count(entry.Count, entry.Noun))
+            .ToArray();
+        var invalid = CountByNoun(_errors.Select(error => error.Subject).OfType<ClusterKey>().Except(_valid))
+            .Where(entry => entry.Count > 0)
+            .Select(entry => ReviewMessages.Count(entry.Count, $"invalid {entry.Noun}"))
+            .ToArray();
+        return $"{Join(valid)} in {ReviewMessages.Count(_files, "file")}: "
+            + $"{ReviewMessages.Count(_errors.Length, "error")}, {ReviewMessages.Count(Warnings, "warning")}"
+            + (invalid.Length == 0 ? "" : $"; not counted: {Join(invalid)}");
+    }
+
+    public JsonObject ToJson()
+    {
+        var counts = new JsonObject();
+        foreach (var (noun, count) in CountByNoun(_valid))
+        {
+            counts[$"{noun}s"] = count;
+        }
+
+        counts["files"] = _files;
+        counts["errors"] = _errors.Length;
+        counts["warnings"] = Warnings;
+        return counts;
+    }
+
+    /// <summary>Returns a count for every noun, including zeros. Clusters come first.</summary>
+    private IEnumerable<(string Noun, int Count)> CountByNoun(IEnumerable<ClusterKey> keys)
+    {
+        var byNoun = keys.ToLookup(key => kinds.FirstOrDefault(kind => kind.Domain == key.Domain)?.SummaryNoun);
+        return kinds
+            .Select(kind => kind.SummaryNoun)
+            .Prepend(DocumentKind.ClusterNoun)
+            .Distinct()
+            .Select(noun => (noun, byNoun[noun].Count()));
+    }
+
+    private static string Join(string[] items) => items is [var only] ? only : $"{string.Join(", ", items[..^1])} and {items[^1]}";
+}
