@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -12,6 +13,7 @@ internal static class AnswerOutput
         {
             "json" => ResultJson.Write(
                 all.Findings,
+                ("warnings", ResultJson.Texts(all.Warnings)),
                 ("clusters", new JsonArray([.. all.Answers.Select(answer => JsonNode.Parse(answer.Json))])),
                 ("commits", ResultJson.Texts(all.Commits)),
                 ("notCompared", ResultJson.Texts(all.Unknown)),
@@ -23,6 +25,22 @@ internal static class AnswerOutput
             "markdown" => WithCaveat(string.Join(separator, all.Answers.Select(answer => answer.Markdown)), all),
             _ => WithCaveat(string.Join(separator, all.Answers.Select(color)), all),
         };
+
+    /// <summary>Prints the warnings that precede all other output. JSON formats use standard error so that they stay parsable.</summary>
+    public static async Task PrintWarningsAsync(ClusterAnswers all, string output)
+    {
+        foreach (var warning in all.Warnings.Select(MarkdownText.Printable))
+        {
+            await (
+                output switch
+                {
+                    "json" or "json-list" => Console.Error.WriteAsync($"Warning: {warning}\n"),
+                    "markdown" => Console.Out.WriteAsync($"> **Warning:** {warning}\n\n"),
+                    _ => Console.Out.WriteAsync($"Warning: {warning}\n\n"),
+                }
+            );
+        }
+    }
 
     /// <summary>Standard output may be all that somebody reads, such as in a comment that a CI job posts.</summary>
     private static string WithCaveat(string text, ClusterAnswers all)

@@ -13,6 +13,9 @@ internal sealed record ClusterAnswers(IReadOnlyCollection<CommandAnswer> Answers
     /// <summary>The commits that the answers are about, a line for each repository.</summary>
     public ImmutableArray<string> Commits { get; init; } = [];
 
+    /// <summary>Reasons to distrust all answers, such as an outdated checkout. They do not change the exit code.</summary>
+    public ImmutableArray<string> Warnings { get; init; } = [];
+
     /// <summary>What was not read or compared, each with the reason.</summary>
     public ImmutableArray<string> Unknown { get; init; } = [];
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
@@ -27,14 +28,17 @@ internal static class FolderPlan
         var findings = new List<Finding>();
         var unknown = new List<string>();
         var notChecked = new List<string>();
+        var warnings = new List<string>();
         var isEmpty = true;
         var operators = await options.FindAsync(parsed, FolderDocuments.ClustersIn(read, modules), cancellationToken);
         foreach (var (running, clusters) in operators)
         {
             using var asked = running;
             var configuration = await options.ReadAsync(parsed, running, cancellationToken);
-            var known = await running.ReadClustersAsync(cancellationToken);
+            var statuses = await running.ReadIfAnsweredAsync(cancellationToken);
+            var known = OperatorShards.ListClusters(statuses);
             var folder = FolderDocuments.Interpret(read, path, configuration, known);
+            warnings.AddRange(StaleCheckout.FindWarnings(path, read.Files, folder.Place, statuses));
             answers.AddRange(folder.Gone.Select(Unmanaged));
             findings.AddRange(
                 operators.Count == 1
@@ -79,7 +83,12 @@ internal static class FolderPlan
             unknown.Add($"{path} has no document that defines a cluster, so that nothing was planned");
         }
 
-        return new(answers, [.. findings.Distinct()]) { Unknown = [.. unknown], NotChecked = [.. notChecked.Distinct()] };
+        return new(answers, [.. findings.Distinct()])
+        {
+            Unknown = [.. unknown],
+            NotChecked = [.. notChecked.Distinct()],
+            Warnings = [.. warnings.Distinct()],
+        };
     }
 
     private static CommandAnswer Unmanaged(ClusterKey cluster) =>

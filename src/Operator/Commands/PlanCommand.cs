@@ -56,6 +56,10 @@ internal static class PlanCommand
 
             Settings come from the running operator, unless a configuration overrides them. Without PATH and without a configuration,
             the operator's own plans are shown. If no operator answers, the command says what it assumes.
+
+            If PATH is in a Git checkout that lacks the commit that the operator follows, the output starts with a warning, because the
+            plan would appear to undo the missing commits. The JSON formats print the warning on standard error, and json also lists it
+            in the field warnings. The warning does not change the exit code.
             """,
             OperatorCommand.Exit(ExitCode.Success, "nothing to do"),
             OperatorCommand.Exit(ExitCode.Changes, "changes"),
@@ -112,6 +116,7 @@ internal static class PlanCommand
                 var answers = parsed.GetValue(path) is { } folder
                     ? await FolderPlan.RunAsync(options, parsed, modules(), folder, loss, cancellationToken)
                     : await PlanNewestAsync(options, parsed, loss, cancellationToken);
+                await AnswerOutput.PrintWarningsAsync(answers, format);
                 await answers.PrintAsync();
                 Write(answers, format, colors);
                 return answers.Code;

@@ -32,6 +32,9 @@ internal sealed class WorkingCopy(string root)
         return relative == "." ? "" : relative.Replace(Path.DirectorySeparatorChar, '/');
     }
 
+    /// <inheritdoc cref="CheckoutHistory.Contains"/>
+    public bool Contains(string commit) => CheckoutHistory.Contains(root, commit);
+
     private IEnumerable<string> ReadRemotes() =>
         File.Exists(Configuration)
             ? from line in File.ReadLines(Configuration)

@@ -36,11 +36,18 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
     }
 
     /// <summary>Returns the clusters that are known, for a command that can do without. None where one does not answer.</summary>
-    public async Task<IReadOnlyCollection<ClusterReportDto>> ReadClustersAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyCollection<ClusterReportDto>> ReadClustersAsync(CancellationToken cancellationToken) =>
+        ListClusters(await ReadIfAnsweredAsync(cancellationToken));
+
+    public static IReadOnlyCollection<ClusterReportDto> ListClusters(IEnumerable<OperatorStatusDto> statuses) =>
+        [.. statuses.SelectMany(status => status.Clusters ?? [])];
+
+    /// <summary>Returns the status of each shard, or an empty list if any shard does not answer.</summary>
+    public async Task<IReadOnlyCollection<OperatorStatusDto>> ReadIfAnsweredAsync(CancellationToken cancellationToken)
     {
         try
         {
-            return [.. (await ReadAsync(cancellationToken)).SelectMany(one => one.Status.Clusters ?? [])];
+            return [.. (await ReadAsync(cancellationToken)).Select(one => one.Status)];
         }
         catch (CommandException)
         {

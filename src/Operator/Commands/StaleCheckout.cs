@@ -1,0 +1,53 @@
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Commands;
+
+/// <summary>
+/// Detects a checkout that lacks the commit that the operator follows. A plan of such a folder appears to undo the missing commits,
+/// although merging the branch would keep them.
+/// </summary>
+internal static class StaleCheckout
+{
+    private const int ShortCommit = 8;
+
+    private const string Consequence =
+        "The plan may show steps that undo newer commits. Pull or rebase first, or use plan --revision to plan the merge.";
+
+    /// <param name="place">Null if the folder belongs to no configured repository.</param>
+    /// <param name="statuses">The status of each shard. Empty if the operator does not answer.</param>
+    public static IEnumerable<string> FindWarnings(
+        string path,
+        IEnumerable<SourceFile> files,
+        FolderPlace? place,
+        IEnumerable<OperatorStatusDto> statuses
+    )
+    {
+        if (place is null || WorkingCopy.Find(path) is not { } copy)
+        {
+            return [];
+        }
+
+        // Other entries for the same URL may follow other branches, which do not affect these files.
+        var names = files.Select(file => place.FindRepository(file.Path)?.Name).OfType<string>().ToHashSet();
+        return statuses
+            .SelectMany(status => status.Repositories ?? [])
+            .Where(repository => repository is { Name: { } name, Revision.Length: >= ShortCommit } && names.Contains(name))
+            .DistinctBy(repository => repository.Revision)
+            .Select(repository => Check(copy, repository.Name!, repository.Revision!))
+            .OfType<string>();
+    }
+
+    private static string? Check(WorkingCopy copy, string repository, string commit)
+    {
+        var followed = $"commit {commit[..ShortCommit]}, which the operator follows in repository {repository}";
+        try
+        {
+            return copy.Contains(commit) ? null : $"this checkout is behind {followed}. {Consequence}";
+        }
+        catch (IOException error)
+        {
+            return $"cannot check whether this checkout contains {followed}: {error.Message.TrimEnd('.')}. {Consequence}";
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using LibGit2Sharp;
+
+namespace GitOpsOperator.Sync.Git;
+
+/// <summary>Reads the history of a user's checkout without fetching or changing anything.</summary>
+public static class CheckoutHistory
+{
+    /// <summary>Returns whether HEAD is the commit or one of its descendants.</summary>
+    /// <param name="root">The folder that contains <c>.git</c>.</param>
+    /// <exception cref="IOException">The history cannot be read, or is too shallow to decide.</exception>
+    public static bool Contains(string root, string commit)
+    {
+        LibGit2.Isolate();
+        try
+        {
+            using var repository = new Repository(root);
+            var head = repository.Head.Tip;
+            var wanted = repository.Lookup<Commit>(commit);
+            if (head is not null && wanted is not null && repository.ObjectDatabase.FindMergeBase(head, wanted)?.Id == wanted.Id)
+            {
+                return true;
+            }
+
+            return repository.Info.IsShallow ? throw new IOException("the clone is shallow (run git fetch --unshallow)") : false;
+        }
+        catch (LibGit2SharpException error)
+        {
+            throw new IOException(error.Message, error);
+        }
+    }
+}
