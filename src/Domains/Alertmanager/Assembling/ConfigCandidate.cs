@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.References;
 
@@ -7,18 +8,27 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 /// <param name="Place">File and line in git, or that it is in the cluster.</param>
 internal sealed record ConfigCandidate(AlertmanagerConfigDocument Config, string Place)
 {
-    /// <summary>What git has is git's to say: one of the same name in the cluster is not looked at.</summary>
+    /// <summary>A config in Git hides its copy in the cluster, even while its manifest or file has an error.</summary>
     /// <param name="cluster">Null where only git is looked into.</param>
-    public static IReadOnlyList<ConfigCandidate> Collect(AlertmanagerDocument document, ISelectableObjects? cluster)
+    /// <param name="active">The last confirmed configuration, which records the file of each config.</param>
+    public static IReadOnlyList<ConfigCandidate> Collect(
+        AlertmanagerDocument document,
+        ISelectableObjects? cluster,
+        ConfigurationFiles? active
+    )
     {
         var inGit = document.Configs.Select(config => config.Key).Concat(document.BrokenConfigs).ToHashSet();
+        var files = (active?.Sources?.Values ?? []).Select(source => source.Path).ToHashSet();
         return
         [
             .. document.Configs.Select(config => new ConfigCandidate(config, $"{config.Location.Path}:{config.Location.Line}")),
             .. (cluster?.Now.For(document).Objects ?? [])
                 .OfType<AlertmanagerConfigDocument>()
-                .Where(config => !inGit.Contains(config.Key))
+                .Where(config => !inGit.Contains(config.Key) && !IsInUnreadFile(config))
                 .Select(config => new ConfigCandidate(config, SelectableObjects.Place)),
         ];
+
+        bool IsInUnreadFile(AlertmanagerConfigDocument config) =>
+            active?.Sources?.GetValueOrDefault(config.Name) is { } source && document.Unread.MayContain(source.Path, files);
     }
 }

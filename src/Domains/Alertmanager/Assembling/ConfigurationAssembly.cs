@@ -101,7 +101,7 @@ internal sealed class ConfigurationAssembly(
     {
         var contents = new ReferencedContents(referenced);
         var rendering = new DocumentRendering(document, version, contents);
-        var candidates = ConfigCandidate.Collect(document, cluster);
+        var candidates = ConfigCandidate.Collect(document, cluster, live?.Confirmed);
         var known = candidates.Select(candidate => candidate.Config).ToList();
         var configs = await SelectAsync(document, candidates, rendering, cancellationToken);
         var lacking = FormerConfigs.TakeLacking(document, configs, contents, _incomplete);

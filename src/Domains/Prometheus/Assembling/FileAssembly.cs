@@ -46,7 +46,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     )
     {
         var prometheus = document.Prometheus;
-        var candidates = SelectionCandidates.Collect(document, cluster);
+        var candidates = SelectionCandidates.Collect(document, cluster, UnreadObjects.FindInUnreadFiles(document, live?.Confirmed));
         var judged = candidates
             .Objects.Select(item =>
                 (Item: item, Verdict: MonitorSelection.Evaluate(prometheus, item, candidates.LabelsOf(item.Key.Namespace)))

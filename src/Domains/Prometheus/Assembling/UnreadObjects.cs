@@ -34,6 +34,18 @@ internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, Immut
             && (document.BrokenObjects.Contains(key) || document.Unread.MayContain(atWork.Sources?.GetValueOrDefault(NameOf(key)), files));
     }
 
+    /// <summary>Returns the active resources that came from a file in Git that cannot be read now.</summary>
+    public static IEnumerable<ClusterKey> FindInUnreadFiles(PrometheusDocument document, PrometheusFiles? atWork)
+    {
+        if (document.Unread.IsEmpty || atWork?.Sources is not { } sources)
+        {
+            return [];
+        }
+
+        var files = sources.Values.ToHashSet();
+        return sources.Where(source => document.Unread.MayContain(source.Value, files)).Select(source => KeyOf(source.Key));
+    }
+
     public static string NameOf(ClusterKey key) =>
         $"{MonitoringKind.All.First(kind => kind.Domain == key.Domain).Name} {key.Namespace}/{key.Name}";
 

@@ -18,16 +18,24 @@ internal sealed class SelectionCandidates
     private readonly bool _knowsNamespaces;
     private readonly ImmutableArray<string> _byNamespaceLabels;
 
-    private SelectionCandidates(PrometheusDocument document, SelectableObjects live, bool takes, bool knowsNamespaces, string? refusal)
+    private SelectionCandidates(
+        PrometheusDocument document,
+        IEnumerable<ClusterKey> unread,
+        SelectableObjects live,
+        bool takes,
+        bool knowsNamespaces,
+        string? refusal
+    )
     {
-        var inGit = document.Objects.Select(item => item.Key).Concat(document.BrokenObjects).ToHashSet();
+        var inGit = document.Objects.Select(item => item.Key).Concat(document.BrokenObjects).Concat(unread).ToHashSet();
         var added = takes
             ? live
                 .Objects.Cast<MonitoringDocument>()
                 .Where(item => !inGit.Contains(item.Key) && MonitorSelection.IsCandidate(document.Prometheus, item))
                 .ToList()
             : [];
-        (_prometheus, _live, _refusal) = (document.Prometheus, takes ? live : live with { Findings = [] }, refusal);
+        var findings = takes ? live.Findings.RemoveAll(finding => finding.Subject is { } key && inGit.Contains(key)) : [];
+        (_prometheus, _live, _refusal) = (document.Prometheus, live with { Findings = findings }, refusal);
         _knowsNamespaces = knowsNamespaces;
         _byNamespaceLabels = knowsNamespaces ? [] : [.. MonitorSelection.FieldsByNamespaceLabels(document.Prometheus)];
         _ofCluster = [.. added.Select(item => item.Key)];
@@ -36,9 +44,11 @@ internal sealed class SelectionCandidates
 
     public ImmutableArray<MonitoringDocument> Objects { get; }
 
-    public static SelectionCandidates Collect(PrometheusDocument document, ISelectableObjects? cluster) =>
+    /// <param name="unread">Active resources whose files in Git cannot be read. Their copies in the cluster must not replace them.</param>
+    public static SelectionCandidates Collect(PrometheusDocument document, ISelectableObjects? cluster, IEnumerable<ClusterKey> unread) =>
         new(
             document,
+            unread,
             cluster?.Now.For(document) ?? SelectableObjects.None,
             takes: cluster is { WatchesObjects: true } && document.TakesFromCluster != false,
             knowsNamespaces: cluster is not { KnowsNamespaces: false },
