@@ -36,6 +36,15 @@ public sealed class DocumentReader
     public bool MayDefine(ClusterKey cluster) =>
         _kinds.FirstOrDefault(kind => kind.Domain == cluster.Domain) is { } own && _policy.Allows(own.Name, cluster.Namespace);
 
+    /// <summary>Returns the clusters that one file names, including clusters whose manifests have errors.</summary>
+    public IEnumerable<ClusterKey> ListClusters(SourceFile file) =>
+        _files
+            .Read(file)
+            .Documents.Where(document => !document.IsRequest)
+            .Select(document => document.Key)
+            .OfType<ClusterKey>()
+            .Where(key => _kinds.Any(kind => kind.DefinesCluster && kind.Domain == key.Domain));
+
     public static bool IsDocumentFile(string path) =>
         path.EndsWith(".yaml", StringComparison.OrdinalIgnoreCase) || path.EndsWith(".yml", StringComparison.OrdinalIgnoreCase);
 
@@ -80,7 +89,14 @@ public sealed class DocumentReader
         var contents = yaml.Select(file => (Key: (file.Path, file.BlobId), File: file))
             .Select(file => KeyValuePair.Create(file.Key, known.GetValueOrDefault(file.Key) ?? Judge(_files.Read(file.File, spend))))
             .ToArray();
-        var state = Combine([.. contents.Select(content => content.Value)], findings => Unread(findings, refused, skipped, yaml), meter);
+
+        // A file that ends in an invalid manifest may be truncated. The resources that it contained before are kept.
+        string[] cut = [.. contents.Where(content => EndsInInvalidManifest(content.Value)).Select(content => content.Key.Path)];
+        var state = Combine(
+            [.. contents.Select(content => content.Value)],
+            findings => Unread(findings, refused, skipped, cut, yaml),
+            meter
+        );
         state = state with
         {
             Bytes = isKept
@@ -96,10 +112,13 @@ public sealed class DocumentReader
         return state;
     }
 
+    private static bool EndsInInvalidManifest(FileContent content) => content.Documents is [.., { Key: not null, Valid: null }];
+
     private static UnreadFiles Unread(
         IEnumerable<Finding> findings,
         IEnumerable<string> refused,
         IEnumerable<string> skipped,
+        string[] cut,
         IEnumerable<SourceFile> files
     )
     {
@@ -108,7 +127,9 @@ public sealed class DocumentReader
             .. findings.Where(finding => finding.IsOfUnknownDocument).Select(finding => finding.Location.Path),
             .. refused,
         ];
-        return unread.IsEmpty ? UnreadFiles.None : new(unread, [.. files.Select(file => file.Path)], [.. skipped]);
+        return unread.IsEmpty && cut.Length == 0
+            ? UnreadFiles.None
+            : new(unread.Union(cut), [.. files.Select(file => file.Path)], [.. skipped, .. cut.Except(unread)]);
     }
 
     /// <summary>Adds findings on what the repository may not decide. They are computed once for as long as the file is unchanged.</summary>

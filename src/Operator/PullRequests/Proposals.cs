@@ -78,7 +78,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         try
         {
             using var meter = memory?.BeginHead();
-            return Compare(target, head, mirror.ReadTree(tree, "the merge", meter is null ? null : meter.Spend), meter);
+            return Compare(target, head, tree, mirror.ReadTree(tree, "the merge", meter is null ? null : meter.Spend), meter);
         }
         catch (OverBudgetException e)
         {
@@ -86,7 +86,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         }
     }
 
-    private Proposal Compare(string target, string head, RevisionFiles files, IReadingMeter? meter)
+    private Proposal Compare(string target, string head, string tree, RevisionFiles files, IReadingMeter? meter)
     {
         var blocker = files switch
         {
@@ -114,7 +114,10 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         var before = Target(target);
         var after = _reader.ReadBeside(read.Files, read.Refused, read.Skipped, meter);
         var findings = read.Findings.AddRange(after.Findings);
-        findings = findings.AddRange(Lost(before, after, findings, read));
+        var places = FindPlaces(before);
+        var truncations = new ProposedTruncations(mirror, _reader, target, tree);
+        truncations.AddKeptClusters(places);
+        findings = findings.AddRange(Lost(places, after, findings, read.Files.Select(file => file.Path), truncations.AfterMerge));
         var introduced = Read(target).Existing.FindIntroduced(findings, read.Files);
 
         // An unreadable file that the target has already only postpones that a cluster is let go.
@@ -122,8 +125,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return new(
             target,
             head,
-            FindPlaces(before).Keys.Union(after.Documents.Select(document => document.Key)).Count(),
-            Changes(before, after with { Findings = deciding }),
+            places.Keys.Union(after.Documents.Select(document => document.Key)).Count(),
+            Changes(before, after with { Findings = deciding }, places),
             introduced,
             findings.Except(introduced).Count(finding => finding.Severity == FindingSeverity.Error),
             null
@@ -159,7 +162,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             ],
             Findings = target.Findings.RemoveAll(finding => finding.Subject is not { } subject || changed.Contains(subject)),
         };
-        return proposal with { Changes = Changes(before, after) };
+        return proposal with { Changes = Changes(before, after, FindPlaces(before)) };
     }
 
     /// <summary>Returns those of a merge's errors that a later revision still has, as it has them.</summary>
@@ -168,6 +171,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     {
         var now = Target(revision);
         var errors = now.Findings.Where(IsError).ToList();
+        var truncated = new TruncatedFiles(_reader, path => mirror.ReadFileVersions(revision, path));
         return
         [
             .. merged
@@ -178,9 +182,10 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         ];
 
         bool IsStillLost(Finding finding) =>
-            finding.Rule == RepositoryRules.NothingDefined.Id
-            && now.Documents.All(document => document.Key != finding.Subject)
-            && mirror.Has(revision, finding.Location.Path);
+            (finding.Rule == RepositoryRules.NothingDefined.Id || finding.Rule == RepositoryRules.FileTruncated.Id)
+            && finding is { Subject: { } cluster, Location.Path: var file }
+            && mirror.Has(revision, file)
+            && Lost(new() { [cluster] = file }, now, now.Findings, [file], truncated).Any();
     }
 
     private static bool IsOfSameDocument(Finding one, Finding other) =>
@@ -202,16 +207,23 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         };
     }
 
-    /// <summary>Clusters that would be kept after the merge, with an error, since their files are still there and define none.</summary>
-    private IEnumerable<Finding> Lost(DesiredState before, DesiredState after, ImmutableArray<Finding> findings, RevisionFiles.Read read) =>
+    /// <summary>Clusters that would be kept after the merge, with an error, because their files are empty, invalid or truncated.</summary>
+    private IEnumerable<Finding> Lost(
+        Dictionary<ClusterKey, string> places,
+        DesiredState after,
+        ImmutableArray<Finding> findings,
+        IEnumerable<string> files,
+        TruncatedFiles truncated
+    ) =>
         LostDefinitions.Find(
-            FindPlaces(before),
+            places,
             new("", mirror.Options.Url, mirror.Options.Path, []),
-            read.Files.Select(file => file.Path).ToHashSet(),
+            files.ToHashSet(),
             after.Documents,
             findings,
             exists: _ => false,
-            isLetGo: _ => false
+            isLetGo: _ => false,
+            truncated
         );
 
     /// <summary>Returns the file of each cluster that is defined, also of those whose documents have an error.</summary>
@@ -249,20 +261,20 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return _target;
     }
 
-    private ImmutableArray<ProposedChange> Changes(DesiredState before, DesiredState after)
+    private static ImmutableArray<ProposedChange> Changes(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> places)
     {
         var were = before.Documents.ToDictionary(document => document.Key);
         var remaining = after.Documents.Select(document => document.Key).ToHashSet();
-        var changed = after.Documents.Select(document => Change(were.GetValueOrDefault(document.Key), document, before));
+        var changed = after.Documents.Select(document => Change(were.GetValueOrDefault(document.Key), document, places));
 
         // A document that the merge breaks keeps its cluster as it is; its findings say so.
-        var removed = FindPlaces(before)
+        var removed = places
             .Where(place => !remaining.Contains(place.Key) && after.IsWithdrawn(place.Key))
             .Select(place => new ProposedChange(place.Key, place.Value, DocumentChange.Removed, [], null));
         return [.. changed.OfType<ProposedChange>().Concat(removed).OrderBy(change => change.Cluster)];
     }
 
-    private static ProposedChange? Change(ClusterDocument? was, ClusterDocument becomes, DesiredState before)
+    private static ProposedChange? Change(ClusterDocument? was, ClusterDocument becomes, Dictionary<ClusterKey, string> places)
     {
         var key = becomes.Key;
 
@@ -275,7 +287,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         }
 
         // A document that is mended is no new cluster.
-        var isNew = was is null && !before.Findings.Any(finding => IsError(finding) && finding.Subject == key);
+        var isNew = !places.ContainsKey(key);
 
         // A Prometheus has the fields of all its monitors, and a proposal is kept for as long as it is open.
         var document = was is null ? becomes : becomes.ShareFieldsWith(was);

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
 /// Finds clusters that nothing defines any more though the file that did is still there. A file that was replaced by a pointer or a
-/// template, or whose folder is followed no longer, is no wish to let a cluster go; one that is deleted is.
+/// template, is truncated, has an error or is outside the followed folder releases no cluster. A deleted file does.
 /// </summary>
 internal static class LostDefinitions
 {
@@ -24,7 +24,8 @@ internal static class LostDefinitions
         ImmutableArray<ClusterDocument> documents,
         ImmutableArray<Finding> findings,
         Func<string, bool> exists,
-        Func<ClusterKey, bool> isLetGo
+        Func<ClusterKey, bool> isLetGo,
+        TruncatedFiles truncated
     )
     {
         var unclear = findings
@@ -47,7 +48,14 @@ internal static class LostDefinitions
                 return NothingDefined(cluster, file);
             }
 
-            var cause = unclear.Find(finding => $"{file}/".StartsWith($"{finding.Location.Path}/", StringComparison.Ordinal));
+            if (files.Contains(file) && IsCutOff(cluster, truncated.FindLostClusters(file)))
+            {
+                return Truncated(cluster, file);
+            }
+
+            var cause =
+                unclear.Find(finding => $"{file}/".StartsWith($"{finding.Location.Path}/", StringComparison.Ordinal))
+                ?? findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error && finding.Location.Path == file);
             if (cause is not null && !isLetGo(cluster))
             {
                 return MaybeDefined(cluster, file, cause);
@@ -55,6 +63,10 @@ internal static class LostDefinitions
 
             return !scope.Contains(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
         }
+
+        // A managed cluster needs no exact match, because an overlay can change the name and namespace that its file contains.
+        bool IsCutOff(ClusterKey cluster, ImmutableHashSet<ClusterKey> lost) =>
+            lost.Contains(cluster) || (lost.Any(other => other.Domain == cluster.Domain) && !isLetGo(cluster));
     }
 
     /// <summary>Finds clusters whose documents may have moved into a file that cannot be read, such as a renamed one.</summary>
@@ -102,12 +114,23 @@ internal static class LostDefinitions
             cluster
         );
 
+    private static Finding Truncated(ClusterKey cluster, string file) =>
+        new(
+            FindingSeverity.Error,
+            new(file, 1, 1),
+            "",
+            $"the file appears to be truncated before the manifest of {cluster}, so the cluster keeps its last accepted manifest. "
+                + "Restore the file. To release the cluster instead, remove the trailing --- or add a comment as the first line",
+            RepositoryRules.FileTruncated.Id,
+            cluster
+        );
+
     private static Finding MaybeDefined(ClusterKey cluster, string file, Finding cause) =>
         new(
             FindingSeverity.Error,
             new(file, 1, 1),
             "",
-            $"the file defined {cluster}, and cannot be read as a whole now; {cluster} is kept as it was accepted. Correct "
+            $"the file defined {cluster} and now has an error, so the cluster keeps its last accepted manifest. Correct "
                 + $"{cause.Location}: {cause.Message}",
             RepositoryRules.NothingDefined.Id,
             cluster

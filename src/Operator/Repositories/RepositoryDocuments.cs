@@ -106,6 +106,8 @@ internal sealed class RepositoryDocuments(
         };
     }
 
+    public TruncatedFiles FindTruncatedFiles(string revision) => new(reader, path => mirror.ReadFileVersions(revision, path));
+
     /// <inheritdoc cref="DocumentReader.MayDefine"/>
     public bool MayDefine(ClusterKey cluster) => reader.MayDefine(cluster);
 

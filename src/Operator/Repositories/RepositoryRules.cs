@@ -13,7 +13,12 @@ internal static class RepositoryRules
 
     public static readonly Rule NothingDefined = new(
         "nothing-defined-any-more",
-        "A file that defined a cluster is still there and defines none; the cluster is kept as it was accepted."
+        "A file that defined a cluster now has an error or defines no cluster. The cluster keeps its last accepted manifest."
+    );
+
+    public static readonly Rule FileTruncated = new(
+        "file-truncated",
+        "A file was cut off before the manifest of a cluster. The cluster keeps its last accepted manifest."
     );
 
     public static readonly Rule OutsidePath = new(
@@ -31,7 +36,15 @@ internal static class RepositoryRules
         "A wave or a maintenance window of the configuration asks for clusters that the repository does not have, so it protects none."
     );
 
-    public static readonly ImmutableArray<Rule> All = [OtherRepository, NothingDefined, OutsidePath, NotRenamed, PatternUnused];
+    public static readonly ImmutableArray<Rule> All =
+    [
+        OtherRepository,
+        NothingDefined,
+        FileTruncated,
+        OutsidePath,
+        NotRenamed,
+        PatternUnused,
+    ];
 
     /// <param name="why">With what to do about it.</param>
     public static Finding OfAnother(ClusterDocument document, string why) =>

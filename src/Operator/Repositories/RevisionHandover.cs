@@ -203,7 +203,8 @@ internal sealed class RevisionHandover(
                 defined,
                 findings,
                 file => mirror.Has(revision, file),
-                IsLetGo
+                IsLetGo,
+                documents.FindTruncatedFiles(revision)
             ),
         ];
 

@@ -71,7 +71,7 @@ public static class DocumentSplitter
         }
     }
 
-    private static bool IsMarker(ReadOnlySpan<char> line, string marker) =>
+    internal static bool IsMarker(ReadOnlySpan<char> line, string marker) =>
         line.StartsWith(marker, StringComparison.Ordinal) && (line.Length == 3 || line[3] is ' ' or '\t' or '\r' or '\n');
 
     private static int EndOfLine(string file, int position)

@@ -153,6 +153,35 @@ public sealed class ProposalTests : IDisposable
         Assert.Equal(DocumentChange.Removed, Assert.Single(deleted.Changes).Change);
     }
 
+    [Theory]
+    [InlineData("---\n")]
+    [InlineData("---\napiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: b}\nspec:\n  size: 3\n")]
+    public async Task Truncating_a_file_is_an_error_and_releases_no_cluster(string tail)
+    {
+        _git.Commit("Clusters", ("fleet.yaml", $"{Etcd("a")}---\n{Etcd("b")}---\n{Etcd("c")}"));
+
+        var proposal = await CompareAsync(("fleet.yaml", Etcd("a") + tail));
+
+        Assert.Empty(proposal.Changes);
+        Assert.Contains(proposal.Findings, finding => finding is { Rule: "file-truncated", Subject.Name: "c" });
+    }
+
+    [Fact]
+    public async Task Correcting_a_truncated_file_shows_whether_its_clusters_are_released()
+    {
+        var fleet = $"{Etcd("a")}---\n{Etcd("b")}";
+        _git.Commit("Clusters", ("fleet.yaml", fleet));
+        _git.Commit("Cut", ("fleet.yaml", $"{Etcd("a")}---\n"));
+
+        var released = Assert.Single((await CompareAsync(("fleet.yaml", Etcd("a")))).Changes);
+        var restored = Assert.Single((await CompareAsync(("fleet.yaml", fleet))).Changes);
+        var unrelated = await CompareAsync(("other.yaml", Etcd("other")));
+
+        Assert.Equal(("b", DocumentChange.Removed), (released.Cluster.Name, released.Change));
+        Assert.Equal(("b", DocumentChange.Changed), (restored.Cluster.Name, restored.Change));
+        Assert.DoesNotContain(unrelated.Findings, finding => finding.Severity == FindingSeverity.Error);
+    }
+
     /// <summary>Its cluster is looked after as it was last accepted, until the merge.</summary>
     [Fact]
     public async Task Deleting_a_broken_document_lets_its_cluster_go()

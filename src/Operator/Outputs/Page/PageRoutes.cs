@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Reflection;
+using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.Outputs.Page.Charts;
 using GitOpsOperator.Operator.Outputs.Reports;
@@ -131,7 +132,7 @@ internal sealed class PageRoutes(
             repository.Report.Error,
             state.NotWritten.GetValueOrDefault(repository.Name),
             repository.LastPolled is { } at ? time.GetElapsedTime(at) : null,
-            repository.Report.Findings
+            [.. BulkChangeLimit.RemoveRepeats(repository.Report.Findings)]
         )
         {
             Rollout = repository.Report.Rollout,

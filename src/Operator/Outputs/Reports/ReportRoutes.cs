@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Outputs.Viewers;
 using GitOpsOperator.Operator.State;
 using Microsoft.AspNetCore.Builder;
@@ -68,7 +69,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                         Error = repository.Report.Error,
                         StatusError = state.NotWritten.GetValueOrDefault(repository.Name),
                         Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),
-                        Findings = [.. repository.Report.Findings.Select(finding => finding.ToString())],
+                        Findings = [.. BulkChangeLimit.RemoveRepeats(repository.Report.Findings).Select(finding => finding.ToString())],
                     }),
             ],
             Clusters = [.. ReportedCluster.All(state).Where(cluster => viewer.Sees(cluster.Repository)).Select(Written)],

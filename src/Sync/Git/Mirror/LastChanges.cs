@@ -44,6 +44,19 @@ internal sealed class LastChanges(int maxCommits)
         return found.ToImmutableDictionary();
     }
 
+    /// <summary>Looks up one path. It uses the results of <see cref="Find"/> but does not replace them.</summary>
+    /// <returns>Null if the path does not exist, or its last change is beyond the history limit.</returns>
+    public string? FindOne(Repository repository, Commit start, string path)
+    {
+        ImmutableDictionary<string, CachedLastChange> known;
+        lock (_lock)
+        {
+            known = _known;
+        }
+
+        return start.Tree[path]?.Target.Id is { } id ? Walk(repository, start, new() { [path] = id }, known).GetValueOrDefault(path) : null;
+    }
+
     private Dictionary<string, string> Walk(
         Repository repository,
         Commit start,

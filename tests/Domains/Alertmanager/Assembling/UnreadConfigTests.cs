@@ -85,6 +85,19 @@ public sealed class UnreadConfigTests
         }
     }
 
+    [Fact]
+    public async Task Configs_after_a_cut_inside_a_manifest_are_kept()
+    {
+        var text = $"{Config("team-a", "alerts", Team)}\n---\n{Config("team-b", "alerts", Team)}";
+        var before = Read(Main, new() { ["all.yaml"] = text });
+        var active = await RenderAsync(before, null);
+
+        var truncated = Read(Main, new() { ["all.yaml"] = text[..text.IndexOf("spec:", StringComparison.Ordinal)] });
+
+        Assert.Equal(active.Text, (await RenderAsync(AlertmanagerDomain.KeepingBroken(truncated, before), active)).Text);
+        Assert.Equal(active.Text, (await RenderAsync(truncated, active)).Text);
+    }
+
     /// <summary>Inhibitions of several that are kept may stand in another order, which means nothing.</summary>
     private static IEnumerable<string> Lines(ConfigurationFiles files) => files.Text.Split('\n').Order(StringComparer.Ordinal);
 

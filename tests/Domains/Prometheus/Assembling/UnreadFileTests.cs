@@ -80,6 +80,31 @@ public sealed class UnreadFileTests
         Assert.Equal(damaged.Unread.IsEmpty ? expected : atWork, await RenderAsync(damaged, atWork with { Sources = null }));
     }
 
+    [Theory]
+    [InlineData("ServiceMonitor")]
+    [InlineData("PrometheusRule")]
+    public async Task Resources_after_a_cut_inside_a_manifest_are_kept(string kind)
+    {
+        var text = $"{Part(kind, "first")}\n---\n{Part(kind, "second")}\n---\n{Part(kind, "third")}";
+        var files = new Dictionary<string, byte[]>
+        {
+            ["all.yaml"] = Encoding.UTF8.GetBytes(text),
+            ["deleted.yaml"] = Encoding.UTF8.GetBytes(Part(kind, "deleted")),
+        };
+        var before = Read(files);
+        var active = await RenderAsync(before, null);
+        files.Remove("deleted.yaml");
+        var expected = await RenderAsync(Read(files), active);
+
+        files["all.yaml"] = files["all.yaml"][
+            ..text.IndexOf("spec:", text.IndexOf("second", StringComparison.Ordinal), StringComparison.Ordinal)
+        ];
+        var truncated = Read(files);
+
+        Assert.Equal(expected, await RenderAsync(PrometheusDomain.KeepingBroken(truncated, before), active));
+        Assert.Equal(expected, await RenderAsync(truncated, active));
+    }
+
     [Fact]
     public async Task A_file_that_is_renamed_and_damaged_at_once_keeps_what_it_had()
     {

@@ -1,0 +1,31 @@
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Git.Mirror;
+
+namespace GitOpsOperator.Operator.PullRequests;
+
+/// <summary>The truncated files before and after the merge of a pull request.</summary>
+/// <param name="tree">The tree that results from the merge.</param>
+internal sealed class ProposedTruncations(GitMirror mirror, DocumentReader reader, string target, string tree)
+{
+    public TruncatedFiles AfterMerge { get; } =
+        new(reader, path => mirror.ReadFileOfTree(tree, path) is { } merged ? mirror.ReadFileVersions(target, path).Prepend(merged) : []);
+
+    /// <summary>
+    /// Adds the clusters that the operator keeps because a file of the target is truncated, if the pull request changes that file.
+    /// The target no longer defines these clusters, but the merge may release them.
+    /// </summary>
+    /// <param name="places">The file of each cluster that the target defines.</param>
+    /// <exception cref="IOException">The mirror is damaged.</exception>
+    public void AddKeptClusters(Dictionary<ClusterKey, string> places)
+    {
+        var before = new TruncatedFiles(reader, path => mirror.ReadFileVersions(target, path));
+        foreach (var path in mirror.FindChangedFiles(target, tree, places.Values.Distinct()))
+        {
+            foreach (var cluster in before.FindLostClusters(path))
+            {
+                places.TryAdd(cluster, path);
+            }
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Operator.Repositories;
+
+/// <summary>
+/// Finds the clusters that were cut off the end of a file. It uses only the file's Git history, so a restarted operator and a pull request
+/// review reach the same result. An instance covers one revision.
+/// </summary>
+/// <param name="readVersions">Returns the versions of a file, newest first.</param>
+internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumerable<SourceFile>> readVersions)
+{
+    /// <summary>Limits the search in a file that has only ever grown.</summary>
+    private const int MaxVersions = 20;
+
+    private readonly Dictionary<string, ImmutableHashSet<ClusterKey>> _lost = [];
+
+    /// <summary>Returns the clusters that the file defined after the cut. Empty if the file is not truncated.</summary>
+    /// <exception cref="IOException">The mirror is damaged.</exception>
+    public ImmutableHashSet<ClusterKey> FindLostClusters(string path)
+    {
+        if (!_lost.TryGetValue(path, out var lost))
+        {
+            _lost[path] = lost = FindCut(path) is var (current, complete)
+                ? [.. reader.ListClusters(complete).Except(reader.ListClusters(current))]
+                : [];
+        }
+
+        return lost;
+    }
+
+    /// <summary>A failing generator can cut a file at a different place in each commit, so the search spans several cuts.</summary>
+    private (SourceFile Current, SourceFile Complete)? FindCut(string path)
+    {
+        using var versions = readVersions(path).Take(MaxVersions).GetEnumerator();
+        if (!versions.MoveNext())
+        {
+            return null;
+        }
+
+        var current = versions.Current;
+        var newer = current;
+        var longest = current;
+        while (versions.MoveNext())
+        {
+            var older = versions.Current;
+            var hasGrown = newer.Content.Span.StartsWith(older.Content.Span);
+            if (!hasGrown && !Truncation.IsCutOff(newer.Content.Span, older.Content.Span))
+            {
+                break;
+            }
+
+            if (older.Content.Span.StartsWith(longest.Content.Span) && Truncation.IsCutOff(current.Content.Span, older.Content.Span))
+            {
+                longest = older;
+            }
+
+            newer = older;
+        }
+
+        return longest == current ? null : (current, longest);
+    }
+}

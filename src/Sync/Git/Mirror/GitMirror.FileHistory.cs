@@ -1,0 +1,58 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Files;
+using LibGit2Sharp;
+
+namespace GitOpsOperator.Sync.Git.Mirror;
+
+public sealed partial class GitMirror
+{
+    /// <summary>
+    /// Returns the versions of a file, starting with its version at the revision. Each older version is read only when it is enumerated.
+    /// The list ends where the file is missing or too large, or at the history limit.
+    /// </summary>
+    /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
+    public IEnumerable<SourceFile> ReadFileVersions(string revision, string path)
+    {
+        var commit = revision;
+        while (commit is not null && ReadFile(commit, path) is { } version)
+        {
+            yield return version;
+            commit = FindCommitBeforeLastChange(commit, path);
+        }
+    }
+
+    /// <summary>Reads a file from the tree of a merge. Returns null if the file is missing or too large.</summary>
+    /// <exception cref="IOException">The mirror is damaged.</exception>
+    public SourceFile? ReadFileOfTree(string tree, string path) =>
+        _repository.Read(repository => ReadEntry(repository, repository.Lookup<Tree>(tree)?[path], path));
+
+    /// <summary>Returns the paths whose content differs between a revision and the tree of a merge.</summary>
+    /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
+    public IReadOnlyList<string> FindChangedFiles(string revision, string tree, IEnumerable<string> paths) =>
+        _repository.Read(repository =>
+        {
+            var before = Find(repository, revision).Tree;
+            var after = repository.Lookup<Tree>(tree);
+            return paths.Where(path => before[path]?.Target.Id != after?[path]?.Target.Id).ToList();
+        });
+
+    private SourceFile? ReadFile(string commit, string path) =>
+        _repository.Read(repository => ReadEntry(repository, Find(repository, commit)[path], path));
+
+    private string? FindCommitBeforeLastChange(string commit, string path) =>
+        _repository.Read(repository => _lastChanges.FindOne(repository, Find(repository, commit), path)) is { } changedBy
+            ? ParentOf(changedBy)
+            : null;
+
+    private SourceFile? ReadEntry(Repository repository, TreeEntry? found, string path)
+    {
+        var entry = found is null ? null : new GitEntry(repository, found);
+        if (entry?.Size is not { } size || size > Options.Limits.MaxFileBytes)
+        {
+            return null;
+        }
+
+        var (blobId, content) = entry.Read();
+        return new(path, blobId, content);
+    }
+}
