@@ -1,0 +1,115 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace GitOpsOperator.Sync.Rendering.Flux;
+
+/// <summary>Resolves the variables in the parts of one manifest, and collects the problems.</summary>
+internal sealed partial class VariableEvaluator(string text, Func<string, string?> lookup, SubstitutionLimits limits)
+{
+    private readonly List<VariableProblem> _problems = [];
+    private HashSet<string>? _namedGroups;
+    private int _unresolvedCount;
+
+    public IEnumerable<VariableProblem> Problems => _problems.Distinct();
+
+    public string Expand(TemplatePart part)
+    {
+        switch (part)
+        {
+            case LiteralPart literal:
+                return literal.Text;
+            case InvalidPart invalid:
+                Report(invalid.Problem);
+                return invalid.Text;
+            case VariablePart variable:
+                var expanded = ExpandVariable(variable);
+                limits.Spend(expanded.Length);
+                return expanded;
+            default:
+                throw new UnreachableException();
+        }
+    }
+
+    private string ExpandVariable(VariablePart variable)
+    {
+        var isPlain = variable.Operator.Length == 0;
+        if (isPlain && variable.Name.All(char.IsAsciiDigit))
+        {
+            return text[variable.Source];
+        }
+
+        var value = lookup(variable.Name);
+        if (variable.HasDefault)
+        {
+            return ExpandWithDefault(variable, value);
+        }
+
+        if (value is not null)
+        {
+            return isPlain ? value : Transform(variable, value);
+        }
+
+        return isPlain && IsNamedGroup(variable.Name) ? text[variable.Source] : KeepUnresolved(variable, VariableProblemKind.Undefined);
+    }
+
+    private string ExpandWithDefault(VariablePart variable, string? value)
+    {
+        if (!string.IsNullOrEmpty(value))
+        {
+            return value;
+        }
+
+        if (value is null)
+        {
+            Report(new(VariableProblemKind.DefaultUsed, variable.Name, text[variable.Source]));
+        }
+
+        var fallback = new StringBuilder();
+        foreach (var argument in variable.Arguments)
+        {
+            fallback.Append(Expand(argument));
+            SubstitutionLimits.CheckSize(fallback.Length);
+        }
+
+        return fallback.ToString();
+    }
+
+    private string Transform(VariablePart variable, string value)
+    {
+        var unresolvedBefore = _unresolvedCount;
+        string[] arguments = [.. variable.Arguments.Select(Expand)];
+        if (_unresolvedCount > unresolvedBefore)
+        {
+            // Using the text "${OFFSET}" as an offset or a pattern would produce a plausible but wrong value.
+            return text[variable.Source];
+        }
+
+        return VariableOperators.Apply(variable.Operator, value, arguments, limits)
+            ?? KeepUnresolved(variable, VariableProblemKind.InvalidSyntax);
+    }
+
+    private string KeepUnresolved(VariablePart variable, VariableProblemKind kind)
+    {
+        var expression = text[variable.Source];
+        _unresolvedCount++;
+        Report(new(kind, variable.Name, expression));
+        return expression;
+    }
+
+    private void Report(VariableProblem problem)
+    {
+        // The fixed cost limits a manifest to about 30,000 problems, however short its expressions are.
+        limits.Spend(1000 + problem.Expression.Length);
+        _problems.Add(problem);
+    }
+
+    private bool IsNamedGroup(string name)
+    {
+        _namedGroups ??= [.. NamedGroup().Matches(text).Select(match => match.Groups[1].Value)];
+        return _namedGroups.Contains(name);
+    }
+
+    [GeneratedRegex(@"\(\?P?<(\w+)>")]
+    private static partial Regex NamedGroup();
+}

@@ -1,0 +1,167 @@
+using System.Collections.Immutable;
+using System.Text;
+
+namespace GitOpsOperator.Sync.Rendering.Flux;
+
+/// <summary>Splits a manifest into literal text and expressions. The parser never backtracks, so it takes linear time.</summary>
+internal sealed class VariableParser(string text)
+{
+    private const int MaxExcerptLength = 120;
+
+    // Each operator comes before the operators that are its prefixes.
+    private static readonly string[] Operators = [.. VariablePart.DefaultOperators, .. ": ## # %% % // /# /% / ^^ ,, ^, ,^ ^ ,".Split(' ')];
+
+    private static readonly string[] TextEscapes = ["$$"];
+    private static readonly string[] ReplacementEscapes = ["$$", @"\/", @"\\"];
+
+    private int _position;
+    private int _partStart;
+
+    private ReadOnlySpan<char> Remaining => text.AsSpan(_position);
+
+    /// <summary>Returns null at the end of the text. After a syntax error, parsing resumes at the position of the error.</summary>
+    public TemplatePart? ReadNext()
+    {
+        _partStart = _position;
+        if (Remaining.IsEmpty)
+        {
+            return null;
+        }
+
+        return ReadPart("", TextEscapes, depth: 0)
+            ?? new InvalidPart(text[_partStart.._position], DescribeCurrentPart(VariableProblemKind.InvalidSyntax));
+    }
+
+    /// <summary>Quotes the latest top-level expression, which may be unterminated or huge, up to the end of its line.</summary>
+    public VariableProblem DescribeCurrentPart(VariableProblemKind kind)
+    {
+        var excerpt = text.AsSpan(_partStart, Math.Min(MaxExcerptLength, text.Length - _partStart));
+        if (!excerpt.StartsWith("${"))
+        {
+            return new(kind, "", "");
+        }
+
+        var length = 2;
+        for (var open = 1; open > 0 && length < excerpt.Length && excerpt[length] is not ('\r' or '\n'); length++)
+        {
+            open += excerpt[length..].StartsWith("${") ? 1 : 0;
+            open -= excerpt[length] == '}' ? 1 : 0;
+        }
+
+        var afterBrace = excerpt[2..].TrimStart('#');
+        return new(kind, afterBrace[..MeasureName(afterBrace)].ToString(), excerpt[..length].ToString());
+    }
+
+    /// <summary>Reads either one expression or non-empty literal text. Returns null on a syntax error.</summary>
+    private TemplatePart? ReadPart(string terminators, string[] escapes, int depth)
+    {
+        if (Remaining.StartsWith("${"))
+        {
+            return ReadVariable(depth + 1);
+        }
+
+        var literal = new StringBuilder();
+        while (!Remaining.IsEmpty && !Remaining.StartsWith("${") && !terminators.Contains(text[_position]))
+        {
+            literal.Append(ReadAny(escapes) is { } escape ? escape[1] : text[_position++]);
+        }
+
+        return literal.Length == 0 ? null : new LiteralPart(literal.ToString());
+    }
+
+    private VariablePart? ReadVariable(int depth)
+    {
+        SubstitutionLimits.CheckDepth(depth);
+        var start = _position;
+        _position += "${".Length;
+        var isLength = Skip('#');
+        var name = text.Substring(_position, MeasureName(Remaining));
+        _position += name.Length;
+        if (name.Length == 0)
+        {
+            return null;
+        }
+
+        var symbol = isLength ? VariablePart.LengthOperator : ReadAny(Operators) ?? "";
+        var arguments = ImmutableArray.CreateBuilder<TemplatePart>();
+        var isValid = ReadArguments(symbol, arguments, depth) && Skip('}');
+        return isValid ? new VariablePart(name, symbol, arguments.ToImmutable(), start.._position) : null;
+    }
+
+    // In Flux, only a default can mix literal text and nested expressions, and only a replacement has escape sequences.
+    private bool ReadArguments(string symbol, ImmutableArray<TemplatePart>.Builder arguments, int depth)
+    {
+        if (VariablePart.DefaultOperators.Contains(symbol))
+        {
+            while (!Remaining.StartsWith('}'))
+            {
+                if (!ReadArgument("}", []))
+                {
+                    return false;
+                }
+            }
+
+            return true;
+        }
+
+        return symbol switch
+        {
+            ":" => ReadArgument(":}", []) && (!SkipRepeated(':') || ReadArgument("}", [])),
+            ['#' or '%', ..] => ReadArgument("}", []),
+            ['/', ..] => ReadArgument("/", ReplacementEscapes)
+                && SkipRepeated('/')
+                && (Remaining.StartsWith('}') || ReadArgument("}", ReplacementEscapes)),
+            _ => true,
+        };
+
+        bool ReadArgument(string terminators, string[] escapes)
+        {
+            if (ReadPart(terminators, escapes, depth) is not { } argument)
+            {
+                return false;
+            }
+
+            arguments.Add(argument);
+            return true;
+        }
+    }
+
+    private string? ReadAny(string[] candidates)
+    {
+        foreach (var candidate in candidates)
+        {
+            if (Remaining.StartsWith(candidate))
+            {
+                _position += candidate.Length;
+                return candidate;
+            }
+        }
+
+        return null;
+    }
+
+    private bool Skip(char expected)
+    {
+        var found = Remaining.StartsWith(expected);
+        _position += found ? 1 : 0;
+        return found;
+    }
+
+    private bool SkipRepeated(char separator)
+    {
+        var count = Remaining.Length - Remaining.TrimStart(separator).Length;
+        _position += count;
+        return count > 0;
+    }
+
+    private static int MeasureName(ReadOnlySpan<char> span)
+    {
+        var length = 0;
+        while (length < span.Length && (char.IsLetterOrDigit(span[length]) || span[length] == '_'))
+        {
+            length++;
+        }
+
+        return length;
+    }
+}

@@ -1,0 +1,101 @@
+using System.Text;
+
+namespace GitOpsOperator.Sync.Rendering.Flux;
+
+/// <summary>
+/// Removes a prefix or suffix that matches a pattern with <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[^a-z]</c> and backslash escapes.
+/// Wildcards also match slashes. As in Flux, a match is never empty, and a malformed pattern matches nothing.
+/// </summary>
+internal static class VariablePattern
+{
+    public static string RemovePrefix(string value, string pattern, bool longest) =>
+        RemoveMatch([.. value.EnumerateRunes()], [.. pattern.EnumerateRunes()], longest) is { } rest ? string.Concat(rest) : value;
+
+    /// <summary>Flux reverses the pattern, brackets included, so a class such as <c>[0-9]</c> does not match a suffix.</summary>
+    public static string RemoveSuffix(string value, string pattern, bool longest) =>
+        RemoveMatch([.. value.EnumerateRunes().Reverse()], [.. pattern.EnumerateRunes().Reverse()], longest) is { } rest
+            ? string.Concat(Enumerable.Reverse(rest))
+            : value;
+
+    private static Rune[]? RemoveMatch(Rune[] value, Rune[] pattern, bool longest)
+    {
+        // matches[n] is true if the pattern that was read so far matches exactly the first n characters.
+        var matches = new bool[value.Length + 1];
+        matches[0] = true;
+        var remaining = new Queue<Rune>(pattern);
+        while (remaining.Count > 0)
+        {
+            if (Skip(remaining, '*'))
+            {
+                matches.AsSpan(Array.IndexOf(matches, true)).Fill(true);
+                continue;
+            }
+
+            if (ReadCharacterTest(remaining) is not { } accepts)
+            {
+                return null;
+            }
+
+            for (var n = value.Length; n > 0; n--)
+            {
+                matches[n] = matches[n - 1] && accepts(value[n - 1]);
+            }
+
+            matches[0] = false;
+            if (!matches.Contains(true))
+            {
+                return null;
+            }
+        }
+
+        matches[0] = false;
+        var length = longest ? Array.LastIndexOf(matches, true) : Array.IndexOf(matches, true);
+        return length < 0 ? null : value[length..];
+    }
+
+    private static Predicate<Rune>? ReadCharacterTest(Queue<Rune> pattern)
+    {
+        if (Skip(pattern, '?'))
+        {
+            return _ => true;
+        }
+
+        if (Skip(pattern, '['))
+        {
+            return ReadClass(pattern);
+        }
+
+        return ReadCharacter(pattern) is { } expected ? rune => rune == expected : null;
+    }
+
+    private static Predicate<Rune>? ReadClass(Queue<Rune> pattern)
+    {
+        var isNegated = Skip(pattern, '^');
+        var ranges = new List<(Rune First, Rune Last)>();
+        do
+        {
+            var first = ReadClassMember(pattern);
+            var last = Skip(pattern, '-') ? ReadClassMember(pattern) : first;
+            if (first is null || last is null)
+            {
+                return null;
+            }
+
+            ranges.Add((first.Value, last.Value));
+        } while (!Skip(pattern, ']'));
+
+        return rune => ranges.Exists(range => range.First <= rune && rune <= range.Last) != isNegated;
+    }
+
+    private static Rune? ReadClassMember(Queue<Rune> pattern) =>
+        pattern.TryPeek(out var next) && next.Value is '-' or ']' ? null : ReadCharacter(pattern);
+
+    private static Rune? ReadCharacter(Queue<Rune> pattern)
+    {
+        Skip(pattern, '\\');
+        return pattern.TryDequeue(out var rune) ? rune : null;
+    }
+
+    private static bool Skip(Queue<Rune> pattern, char expected) =>
+        pattern.TryPeek(out var next) && next.Value == expected && pattern.TryDequeue(out _);
+}
