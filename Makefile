@@ -18,7 +18,7 @@ tools: ## build the sandbox and the demo to out/tools/
 	dotnet publish demo/Demo.csproj -c Release -o out/tools --nologo -v quiet
 	@echo "built: out/tools/gitops-sandbox, out/tools/gitops-demo"
 
-binaries: ## fetch etcd, Prometheus, Alertmanager, kubectl, helm and bubblewrap into .cache/ (unpacked, never installed)
+binaries: ## fetch etcd, Prometheus, Alertmanager, kubectl, kustomize, helm and bubblewrap into .cache/ (unpacked, never installed)
 	scripts/binaries.sh
 
 github-api: ## fetch GitHub's API description into .cache/, for the tests of pull requests (skipped without it)

@@ -1,4 +1,5 @@
 using GitOpsOperator.Bench;
+using GitOpsOperator.TestKit;
 
 if (args is [ApiProcess.Command, var kubeconfig, var ticks])
 {
@@ -9,6 +10,8 @@ if (args is [GitServerProcess.Command, var root])
 {
     return await GitServerProcess.RunAsync(root);
 }
+
+Binaries.AddToolsToPath();
 
 (string Name, Func<Task> RunAsync)[] all =
 [

@@ -8,7 +8,11 @@ internal sealed record ImageContent(
     IReadOnlyDictionary<string, string> Environment,
     IReadOnlyList<string> Entrypoint,
     IReadOnlyList<string> Command
-);
+)
+{
+    /// <summary>The PATH of a container whose image does not set one.</summary>
+    public const string DefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+}
 
 /// <summary>No image of that name can be had; the pod shows it as Kubernetes shows a pull that failed.</summary>
 internal sealed class UnknownImageException(string message) : Exception(message);
@@ -67,7 +71,7 @@ internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, s
         var name = repository[(repository.LastIndexOf('/') + 1)..];
         if (_programs.TryGetValue(name, out var program))
         {
-            return ProgramImage.Content(name, program);
+            return ProgramImage.Content(name, program, Path.Combine(folder, "tools", "kustomize"));
         }
 
         if (!Products.TryGetValue(name, out var product))

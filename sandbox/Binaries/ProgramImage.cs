@@ -9,8 +9,12 @@ internal static class ProgramImage
 
     private const string Folder = "/app";
 
+    /// <summary>Replaces the image's /usr/bin, because a container's /usr is the machine's own and is read-only.</summary>
+    private const string ToolsFolder = "/opt/image/bin";
+
     /// <param name="folder">Where the program lies, with all that it needs.</param>
-    public static ImageContent Content(string name, string folder)
+    /// <param name="kustomize">The fetched kustomize program. If it exists, the container finds it on the PATH.</param>
+    public static ImageContent Content(string name, string folder, string kustomize)
     {
         var files = new Dictionary<string, string> { [Folder] = folder };
         var runtime = RuntimeFolder();
@@ -19,8 +23,18 @@ internal static class ProgramImage
             files[runtime] = runtime;
         }
 
-        // Of a program that brings no runtime of its own, the one that runs this one.
-        return new(files, new Dictionary<string, string> { ["DOTNET_ROOT"] = runtime }, [$"{Folder}/{name}"], []);
+        if (File.Exists(kustomize))
+        {
+            files[$"{ToolsFolder}/kustomize"] = kustomize;
+        }
+
+        var environment = new Dictionary<string, string>
+        {
+            // A program that is not self-contained uses the sandbox's .NET runtime.
+            ["DOTNET_ROOT"] = runtime,
+            ["PATH"] = $"{ToolsFolder}:{ImageContent.DefaultPath}",
+        };
+        return new(files, environment, [$"{Folder}/{name}"], []);
     }
 
     /// <summary>The folder with <c>shared/</c> of .NET, three above the core library; of a program that is whole in itself, its own

@@ -18,4 +18,7 @@ internal static class ProgramPath
             ':',
             [.. first, Environment.GetEnvironmentVariable("PATH") ?? "/usr/bin:/bin", "/usr/sbin", "/sbin", Path.Combine(binaries, "tools")]
         );
+
+    /// <summary>Appends the cache's tools to the PATH of this process and its children.</summary>
+    public static void AddTools(string binaries) => Environment.SetEnvironmentVariable("PATH", WithTools(Path.GetFullPath(binaries)));
 }

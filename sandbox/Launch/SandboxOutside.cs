@@ -17,7 +17,7 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
     {
         var directory = Path.GetFullPath(options.Directory);
         var binaries = Path.GetFullPath(options.Binaries);
-        Environment.SetEnvironmentVariable("PATH", ProgramPath.WithTools(binaries));
+        ProgramPath.AddTools(binaries);
         if (await NamespaceSupport.ProblemAsync(cancellationToken) is { } problem)
         {
             await output.WriteLineAsync(problem);

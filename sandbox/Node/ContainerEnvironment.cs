@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using System.Text.RegularExpressions;
+using GitOpsOperator.Sandbox.Binaries;
 using GitOpsOperator.Sandbox.Watches;
 using k8s.Models;
 
@@ -20,7 +21,7 @@ internal sealed partial class ContainerEnvironment(ClusterView view)
 
     private static readonly Dictionary<string, string> Base = new(StringComparer.Ordinal)
     {
-        ["PATH"] = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+        ["PATH"] = ImageContent.DefaultPath,
         ["HOME"] = "/root",
     };
 

@@ -1,5 +1,6 @@
 using GitOpsOperator.Sandbox.Binaries;
 using GitOpsOperator.Sandbox.Cli;
+using GitOpsOperator.Sandbox.Launch;
 
 namespace GitOpsOperator.TestKit;
 
@@ -82,6 +83,9 @@ public static class Binaries
     }
 
     public static string Kubectl => Path.Combine(Folder, "tools", "kubectl");
+
+    /// <summary>Appends the fetched tools, such as kustomize, to the PATH of this process and its children.</summary>
+    public static void AddToolsToPath() => ProgramPath.AddTools(Folder);
 
     /// <summary>What reads snapshots: etcdutl, where the version has it.</summary>
     public static string SnapshotTool(string version) =>

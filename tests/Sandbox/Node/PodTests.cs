@@ -70,6 +70,21 @@ public sealed class PodTests(SandboxFixture sandbox)
         Assert.NotNull(after.Status.ContainerStatuses[0].LastState.Terminated);
     }
 
+    /// <summary>The sandbox prepares the operator's image and its own image in the same way.</summary>
+    [Fact]
+    public async Task Container_of_a_program_image_finds_kustomize_on_its_path()
+    {
+        var ns = await sandbox.NamespaceAsync("pod-kustomize", Cancelled);
+        var pod = Shell("builder", "kustomize version");
+        pod.Spec.Containers[0].Image = "gitops-sandbox";
+        pod.Spec.RestartPolicy = "Never";
+        await CreateAsync(pod, ns);
+
+        var finished = await UntilAsync(ns, "builder", p => p.Status?.ContainerStatuses?[0].State.Terminated is not null);
+
+        Assert.Equal(0, finished.Status.ContainerStatuses[0].State.Terminated.ExitCode);
+    }
+
     /// <summary>The operator's own pods have tools there.</summary>
     [Fact]
     public async Task A_volume_may_be_mounted_among_the_system_s_folders()
