@@ -123,6 +123,7 @@ spec:
         - name: state
           emptyDir:
             sizeLimit: 2Gi
+        # Each Kustomize build copies its input files here. The kubelet evicts the pod if the volume exceeds its limit.
         - name: tmp
           emptyDir:
-            sizeLimit: 256Mi
+            sizeLimit: 1Gi

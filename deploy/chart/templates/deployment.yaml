@@ -212,9 +212,10 @@ spec:
         - name: state
           emptyDir:
             sizeLimit: {{ include "gitops-operator.stateSize" $ }}
+        # Each Kustomize build copies its input files here. The kubelet evicts the pod if the volume exceeds its limit.
         - name: tmp
           emptyDir:
-            sizeLimit: 256Mi
+            sizeLimit: 1Gi
         {{- if (default dict $.Values.config.prometheus).enabled }}
         - name: promtool
           emptyDir:
