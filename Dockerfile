@@ -53,8 +53,16 @@ FROM build AS programs
 ARG UBUNTU_SNAPSHOT
 COPY scripts/image-programs.sh scripts/image-base.txt scripts/
 RUN apt-get update ${UBUNTU_SNAPSHOT:+--snapshot "$UBUNTU_SNAPSHOT"} \
- && apt-get install -y --no-install-recommends ${UBUNTU_SNAPSHOT:+--snapshot "$UBUNTU_SNAPSHOT"} git openssh-client tzdata tzdata-legacy \
+ && apt-get install -y --no-install-recommends ${UBUNTU_SNAPSHOT:+--snapshot "$UBUNTU_SNAPSHOT"} curl git openssh-client tzdata tzdata-legacy \
  && scripts/image-programs.sh /programs
+
+# Kustomize is the official release, which the script pins by version and checksum. KUSTOMIZE_URL selects a mirror or a file:// URL.
+# Set KUSTOMIZE_SHA256 as well if that URL serves a different archive.
+ARG TARGETARCH
+ARG KUSTOMIZE_URL
+ARG KUSTOMIZE_SHA256
+COPY scripts/image-kustomize.sh scripts/
+RUN scripts/image-kustomize.sh /programs "${TARGETARCH:-amd64}"
 
 FROM $BASE
 COPY --from=programs /programs/usr /usr

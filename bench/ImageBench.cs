@@ -41,6 +41,11 @@ internal static class ImageBench
     /// <param name="ofSsh">What <c>ldd</c> says of ssh and ssh-keygen.</param>
     private static string PartOf(string path, string added, string ofSsh)
     {
+        if (path == "usr/bin/kustomize")
+        {
+            return "kustomize";
+        }
+
         if (!File.Exists(Path.Combine(added, path)))
         {
             return "base";

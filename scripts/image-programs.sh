@@ -1,5 +1,5 @@
 #!/bin/sh
-# Copies what the image has besides the operator and its base: git, ssh, ssh-keygen and the time zones, with the libraries that the base lacks.
+# Copies the image's files that come from Ubuntu packages: git, ssh, ssh-keygen and the time zones, with the libraries that the base lacks.
 # The Dockerfile runs it on Ubuntu; scripts/image-root.sh runs it on the machine of a test.
 #   image-programs.sh ROOT
 #

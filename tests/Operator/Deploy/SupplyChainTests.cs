@@ -47,6 +47,20 @@ public sealed partial class SupplyChainTests
         );
     }
 
+    [Fact]
+    public void Kustomize_in_the_image_is_pinned_by_version_and_by_a_checksum_for_each_architecture()
+    {
+        var dockerfile = File.ReadAllText(Checkout.File("Dockerfile"));
+        var script = File.ReadAllText(Checkout.File("scripts", "image-kustomize.sh"));
+
+        Assert.Contains("RUN scripts/image-kustomize.sh /programs", dockerfile, StringComparison.Ordinal);
+        // A default value for these arguments would replace the script's pins.
+        Assert.Matches(@"(?m)^ARG KUSTOMIZE_URL\nARG KUSTOMIZE_SHA256$", dockerfile);
+        Assert.Matches(@"(?m)^version=\d+\.\d+\.\d+$", script);
+        Assert.Matches(@"amd64\) pinned=[0-9a-f]{64} ;;", script);
+        Assert.Matches(@"arm64\) pinned=[0-9a-f]{64} ;;", script);
+    }
+
     [Theory]
     [MemberData(nameof(Workflows))]
     public void Every_action_of_a_workflow_is_pinned_to_a_commit(string workflow)

@@ -50,6 +50,19 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
     }
 
     [Fact]
+    public async Task Kustomize_builds_an_overlay()
+    {
+        await WriteAsync("base/settings.yaml", "{apiVersion: v1, kind: ConfigMap, metadata: {name: settings}}");
+        await WriteAsync("base/kustomization.yaml", "resources: [settings.yaml]");
+        await WriteAsync("prod/kustomization.yaml", "{resources: [../base], namePrefix: prod-}");
+
+        var (code, text) = await image.RunAsync("/usr/bin/kustomize", ["build", "/test/prod"], _repository.Work, ImageRoot.User, Token);
+
+        Assert.True(code == 0, text);
+        Assert.Contains("name: prod-settings", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Repositories_are_followed_over_ssh_and_from_a_folder()
     {
         await using var server = await SshServer.StartAsync(Path.Combine(_repository.Work, "sshd"), Token);
