@@ -22,6 +22,10 @@ internal static class Modules
     public static ImmutableArray<DocumentKind> KindsOf(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds)];
 
+    /// <summary>Every kind that the modules can read, including the kinds of other operators.</summary>
+    public static ImmutableArray<DocumentKind> EveryKindOf(ImmutableArray<IDomainModule> modules) =>
+        [.. modules.SelectMany(module => module.Kinds.Concat(module.KindsOfOthers))];
+
     /// <summary>The kinds of other operators in some API groups.</summary>
     public static IEnumerable<DocumentKind> KindsOfOthers(IEnumerable<IDomainModule> modules, IEnumerable<string> groups) =>
         modules.SelectMany(module => module.KindsOfOthers).Where(kind => groups.Contains(kind.ApiGroup));

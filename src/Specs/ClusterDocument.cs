@@ -37,6 +37,17 @@ public abstract record ClusterDocument(
 
     private static readonly char[] Separators = [',', ' ', '\n', '\t'];
 
+    /// <summary>Null if the manifest was read directly from the followed folder.</summary>
+    public ManifestOrigin? Origin { get; init; }
+
+    /// <summary>
+    /// The location in the followed folder that defines or includes the manifest. It determines which repository entry owns the cluster,
+    /// because several overlays can share the base at <see cref="Location"/>.
+    /// </summary>
+    public SourceLocation Entry => Origin?.Entry ?? Location;
+
+    public ManifestFiles Files => new(Location.Path, Origin?.Inputs);
+
     /// <summary>Digests of data-affecting changes that the document approves.</summary>
     public ImmutableArray<string> Approvals =>
         Annotations.TryGetValue(ApprovalAnnotation, out var digests)

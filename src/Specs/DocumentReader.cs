@@ -48,7 +48,9 @@ public sealed class DocumentReader
     public static bool IsDocumentFile(string path) =>
         path.EndsWith(".yaml", StringComparison.OrdinalIgnoreCase) || path.EndsWith(".yml", StringComparison.OrdinalIgnoreCase);
 
-    /// <param name="files">Those that <see cref="IsDocumentFile"/> does not name are passed over, unless somebody has named them.</param>
+    public static bool IsJsonFile(string path) => path.EndsWith(".json", StringComparison.OrdinalIgnoreCase);
+
+    /// <param name="files">Files that are not YAML or JSON are skipped, unless the user or a kustomization has named them.</param>
     /// <param name="refused">Paths of files and folders that could not be read, and are not among these.</param>
     /// <param name="skipped">Those of the refused that are no error, such as a linked README.</param>
     public DesiredState Read(
@@ -76,7 +78,7 @@ public sealed class DocumentReader
     )
     {
         var yaml = files
-            .Where(file => file.IsNamed || IsDocumentFile(file.Path))
+            .Where(file => file.IsNamed || file.Rendering is not null || IsDocumentFile(file.Path) || IsJsonFile(file.Path))
             .OrderBy(file => file.Path, StringComparer.Ordinal)
             .ToArray();
         if (TooMuch(yaml) is { } refusal)
@@ -155,9 +157,10 @@ public sealed class DocumentReader
         {
             // A definition that is broken counts too: the valid one may be the one that was meant to go.
             var places = same.Select(document => document.Location).ToArray();
+            var described = same.Select(Describe).ToArray();
             for (var i = 0; places.Length > 1 && i < places.Length; i++)
             {
-                var others = string.Join(", ", places.Where((_, index) => index != i).Take(3));
+                var others = string.Join(", ", described.Where((_, index) => index != i).Take(3));
                 others += places.Length > 4 ? ", …" : "";
                 findings.Add(
                     new(
@@ -212,7 +215,7 @@ public sealed class DocumentReader
 
         ClusterDocument Assemble(ClusterDocument document)
         {
-            var whole = Kind(document).Assemble(document, valid, broken, unread) with { Policy = _policy };
+            var whole = Kind(document).Assemble(document, valid, broken, unread) with { Policy = _policy, Origin = document.Origin };
             if (meter is not null && whole.PartFiles.Count() is > 0 and var candidates)
             {
                 Spend((candidates * (long)IntPtr.Size) + MemoryEstimate.ForPaths(whole.Fields.Keys));
@@ -227,6 +230,10 @@ public sealed class DocumentReader
             bytes += more;
         }
     }
+
+    /// <summary>Two overlays can include the same base, so the location alone does not identify a duplicate.</summary>
+    private static string Describe(ReadDocument document) =>
+        document.Valid?.Origin is { } origin ? $"{document.Location} (included by {origin.Entry.Path})" : $"{document.Location}";
 
     private DocumentKind Kind(ClusterDocument document) => _kinds.First(kind => kind.Domain == document.Key.Domain);
 

@@ -22,6 +22,7 @@ public static class DocumentRules
     );
     public static readonly Rule BrokenYaml = new("broken-yaml", "A document is not well-formed YAML.");
     public static readonly Rule Template = new("template", "A document is a template that has not been rendered.");
+    public static readonly Rule UnresolvedVariable = new("unresolved-variable", "A manifest contains a Flux variable that has no value.");
     public static readonly Rule MergeConflict = new("merge-conflict", "A file contains merge conflict markers.");
     public static readonly Rule Encrypted = new("encrypted", "A file or a value is encrypted, by git-crypt or SOPS; nothing is decrypted.");
     public static readonly Rule LargeFilePointer = new("lfs-pointer", "A file is a pointer of Git LFS; what it points to is not read.");
@@ -122,6 +123,7 @@ public static class DocumentRules
         ControlCharacter,
         BrokenYaml,
         Template,
+        UnresolvedVariable,
         MergeConflict,
         Encrypted,
         LargeFilePointer,

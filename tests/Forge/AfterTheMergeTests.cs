@@ -367,7 +367,7 @@ public sealed partial class AfterTheMergeTests
     private static string Follow(ReviewedRepository repository, string revision)
     {
         repository.Clusters.Followed = revision;
-        return repository.Mirror.LastCommitsThatChanged(revision, [File])[File];
+        return repository.Mirror.LastCommitsThatChanged(revision, [new(File)])[new(File)];
     }
 
     private static void Report(

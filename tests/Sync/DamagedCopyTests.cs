@@ -76,7 +76,7 @@ public sealed class DamagedCopyTests : IDisposable
                 ["a.yaml", "b/c.yaml"],
                 Expect.Is<RevisionFiles.Read>(mirror.ReadFiles(second)).Files.Select(file => file.Path).Order(StringComparer.Ordinal)
             );
-            Assert.Equal(first, mirror.LastCommitsThatChanged(second, ["b/c.yaml"])["b/c.yaml"]);
+            Assert.Equal(first, mirror.LastCommitsThatChanged(second, [new("b/c.yaml")])[new("b/c.yaml")]);
             Assert.False(Directory.Exists(_repository.Folder("running.new")));
         }
 
@@ -198,7 +198,7 @@ public sealed class DamagedCopyTests : IDisposable
         try
         {
             mirror.ReadFiles(revision);
-            mirror.LastCommitsThatChanged(revision, ["a.yaml", "b/c.yaml"]);
+            mirror.LastCommitsThatChanged(revision, [new("a.yaml"), new("b/c.yaml")]);
         }
         catch (IOException)
         {

@@ -217,7 +217,9 @@ public sealed class ReadTests : IDisposable
             _repository.Git(_repository.Work, "push", "--quiet", "origin", "main");
 
             var revision = Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision;
-            var found = mirror.LastCommitsThatChanged(revision, [.. paths, "no/such.yaml"]);
+            var found = mirror
+                .LastCommitsThatChanged(revision, paths.Append("no/such.yaml").Select(path => new ManifestFiles(path)))
+                .ToDictionary(entry => entry.Key.Path, entry => entry.Value);
             Assert.Equal(paths.Length, found.Count);
             foreach (var path in paths)
             {
@@ -237,7 +239,7 @@ public sealed class ReadTests : IDisposable
 
         using var mirror = Open("", new() { MaxHistoryCommits = 3 });
         var revision = Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token)).Revision;
-        Assert.Equal(["b.yaml"], mirror.LastCommitsThatChanged(revision, ["a.yaml", "b.yaml"]).Keys);
+        Assert.Equal(["b.yaml"], mirror.LastCommitsThatChanged(revision, [new("a.yaml"), new("b.yaml")]).Keys.Select(files => files.Path));
     }
 
     [Fact]

@@ -2,6 +2,8 @@ using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
+using GitOpsOperator.Sync.Rendering;
+using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
@@ -21,6 +23,8 @@ public sealed class WorkingFolderTests : IDisposable
         _repository.Dispose();
     }
 
+    private readonly ManifestRenderer _renderer = new([], TimeProvider.System);
+
     [Fact]
     public async Task Both_readers_see_the_same_files_and_find_the_same_wrong()
     {
@@ -37,7 +41,7 @@ public sealed class WorkingFolderTests : IDisposable
             ("a-b/c.yaml", "a: 7\n"),
             ("a/c.yaml", "a: 8\n"),
             ("notes.txt", "no document\n"),
-            ("large.yaml", new string('#', 1024 * 1024 + 1))
+            ("large.yaml", new string('\0', 1024 * 1024 + 1))
         );
 
         var (committed, local) = await ReadBothAsync();
@@ -87,12 +91,21 @@ public sealed class WorkingFolderTests : IDisposable
     private async Task<(RevisionFiles.Read Committed, RevisionFiles.Read Local)> ReadBothAsync()
     {
         var scratch = Directory.CreateDirectory(_repository.Folder("scratch")).FullName;
-        return ((RevisionFiles.Read)await OpenAsync(""), (RevisionFiles.Read)WorkingFolder.Read(_repository.Work, scratch));
+        var folder = new WorkingFolder(_repository.Work, _repository.Work, _renderer);
+        return (
+            (RevisionFiles.Read)await OpenAsync(""),
+            (RevisionFiles.Read)folder.Read(scratch, RenderMode.Auto, RepositoryIdentity.Unknown)
+        );
     }
 
     private async Task<RevisionFiles> OpenAsync(string path)
     {
-        using var mirror = GitMirror.Open(_repository.Folder($"mirror-{path}"), new() { Url = _repository.FileUrl, Path = path }, _network);
+        using var mirror = GitMirror.Open(
+            _repository.Folder($"mirror-{path}"),
+            new() { Url = _repository.FileUrl, Path = path },
+            _network,
+            _renderer
+        );
         Assert.IsType<PollResult.Advanced>(await mirror.PollAsync(Token));
         return mirror.ReadFiles(mirror.Revision!);
     }

@@ -17,7 +17,7 @@ public sealed partial class EtcdDomain
             document.Key,
             owner,
             source.Repository,
-            new(source.Commit, document.Location.Path, document.Location.Line, document.BlobId, document.Spec),
+            new(source.Commit, document.Entry.Path, document.Entry.Line, document.BlobId, document.Spec),
             NewIncarnation()
         )
         {

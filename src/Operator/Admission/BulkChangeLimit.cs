@@ -44,7 +44,9 @@ internal sealed class BulkChangeLimit(int limit)
         );
     }
 
-    /// <summary>Each held cluster has its own finding with the same message. A repository lists only the first.</summary>
+    /// <summary>
+    /// Each held cluster has its own finding with the same message. A list for the whole repository needs only the first.
+    /// </summary>
     public static IEnumerable<Finding> RemoveRepeats(IEnumerable<Finding> findings)
     {
         var listed = new HashSet<string>();

@@ -52,10 +52,18 @@ internal sealed class ClusterOwners(
             .Where(asked => asked.WhyNot is not null)
             .ToDictionary(asked => asked.Cluster, asked => asked.WhyNot!);
 
-    /// <summary>Returns whether the cluster's objects name another URL, or a folder that another entry of the configuration has.</summary>
+    /// <summary>
+    /// Returns true if the cluster's annotations must be updated. They name another URL or another entry's folder, or they do not name the
+    /// kustomization, Flux Kustomization or Application that now includes the manifest.
+    /// </summary>
     /// <param name="repository">By its name.</param>
-    public bool IsMadeElsewhere(ClusterKey cluster, string repository, string url) =>
-        made.TryGetValue(cluster, out var origin) && (origin.Repository != url || scopes.Find(origin)?.Name != repository);
+    public bool IsMadeElsewhere(ClusterDocument document, string repository, string url) =>
+        made.TryGetValue(document.Key, out var origin)
+        && (
+            origin.Repository != url
+            || scopes.Find(origin)?.Name != repository
+            || (document.Origin is not null && origin.Path != document.Entry.Path)
+        );
 
     /// <summary>Says who owns a cluster, and how it is handed over.</summary>
     public static string BelongsTo(ClusterKey cluster, string owner) =>

@@ -88,11 +88,26 @@ internal sealed class ClusterSupervisor(
         }
     }
 
+    /// <summary>Returns the files from which Kustomize, Flux or Argo CD last included a cluster of the repository.</summary>
+    public IReadOnlySet<string> ListIncludedFiles(string repository)
+    {
+        lock (_lock)
+        {
+            return _clusters
+                .Values.Where(cluster => cluster.Repository == repository && cluster.Last?.Origin is not null)
+                .Select(cluster => cluster.Last!.Location.Path)
+                .ToHashSet();
+        }
+    }
+
     /// <summary>What runs of a repository's clusters, whether it defines them or not.</summary>
     public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> RunningFrom(string repository) =>
+        RunningInAllShardsFrom(repository).Where(running => _shard.Has(running.Key));
+
+    public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> RunningInAllShardsFrom(string repository) =>
         _domains
             .Values.SelectMany(domain => domain.ManagedClusters)
-            .Where(running => scopes.Find(running.Value, running.Key)?.Name == repository && _shard.Has(running.Key));
+            .Where(running => scopes.Find(running.Value, running.Key)?.Name == repository);
 
     /// <summary>Another operator of the same id manages it.</summary>
     public bool IsOfAnotherShard(ClusterKey cluster) => !_shard.Has(cluster);

@@ -23,6 +23,7 @@ internal static class ExplainCommand
         };
         var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
+        var render = new RenderOption();
         var color = new ColorOption();
         var explained = modules();
         var command = new OperatorCommand(
@@ -41,6 +42,7 @@ internal static class ExplainCommand
             cluster,
             path,
             output,
+            render,
             color,
         };
         options.AddTo(command);
@@ -56,7 +58,14 @@ internal static class ExplainCommand
                 var isJson = parsed.GetRequiredValue(output) == "json";
                 if (parsed.GetValue(path) is { } documents)
                 {
-                    return await ExplainDocumentsAsync(explained, named, documents, isJson, parsed, cancellationToken);
+                    return await ExplainDocumentsAsync(
+                        explained,
+                        named,
+                        new(documents, explained, render.Read(parsed)),
+                        isJson,
+                        parsed,
+                        cancellationToken
+                    );
                 }
 
                 if (ClusterSelection.Parse(named, @namespace: null).Cluster is not { } key)
@@ -96,13 +105,14 @@ internal static class ExplainCommand
     private static async Task<ExitCode> ExplainDocumentsAsync(
         ImmutableArray<IDomainModule> modules,
         string named,
-        string path,
+        LocalFolder folder,
         bool isJson,
         ParseResult parsed,
         CancellationToken cancellationToken
     )
     {
-        var state = LocalDocuments.Read(path).Interpret(new(modules.SelectMany(module => module.Kinds)));
+        var path = folder.Path;
+        var state = folder.Read().Interpret(new(modules.SelectMany(module => module.Kinds)));
         foreach (var finding in state.Findings)
         {
             await Console.Error.WriteLineAsync(finding.ToString());

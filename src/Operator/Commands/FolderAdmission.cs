@@ -63,7 +63,7 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
         cluster.Phase != nameof(ClusterPhase.Orphaned) && cluster.Blocked?.Rule != ReconcileBlockers.DocumentUnread.Id;
 
     private bool IsOwn(FolderPlace? place, SourcedDocument entry) =>
-        place is { IsGuessed: false } && place.FindRepository(entry.Document.Location.Path)?.Name == FindOwner(entry.Cluster);
+        place is { IsGuessed: false } && place.FindRepository(entry.Document.Entry.Path)?.Name == FindOwner(entry.Cluster);
 
     private string? FindOwner(ClusterKey cluster) =>
         running.TryGetValue(cluster, out var origin) ? scopes.Find(origin, cluster)?.Name : null;

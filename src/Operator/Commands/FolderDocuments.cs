@@ -24,15 +24,16 @@ internal sealed record FolderDocuments(
     /// <summary>The place of the folder in a repository. Null if that repository is not followed.</summary>
     public FolderPlace? Place { get; init; }
 
+    /// <summary>The files that the operator would read.</summary>
+    public ImmutableArray<SourceFile> Files { get; init; } = [];
+
     /// <summary>Names the clusters that the folder defines, whoever manages them.</summary>
     public static ImmutableArray<ClusterKey> ClustersIn(LocalDocuments read, ImmutableArray<IDomainModule> modules) =>
         [.. read.Interpret(new(Modules.KindsOf(modules))).Documents.Select(document => document.Key)];
 
-    /// <param name="path">Of the folder, for the plan to name.</param>
     /// <param name="known">What the running operator says of clusters. Empty if it does not answer.</param>
     public static FolderDocuments Interpret(
-        LocalDocuments read,
-        string path,
+        LocalFolder folder,
         OperatorConfiguration configuration,
         IReadOnlyCollection<ClusterReportDto> known
     )
@@ -41,10 +42,11 @@ internal sealed record FolderDocuments(
             .Repositories.SelectMany(repository => configuration.KindsOf(repository))
             .Union(configuration.Kinds)
             .ToImmutableArray();
-        var place = FolderPlace.Find(path, configuration.Repositories, read.Interpret(new(kinds)).Documents, known);
-        var (followed, outside) = Divide(read, place, kinds);
+        var defined = folder.Read(configuration, place: null).Interpret(new(kinds)).Documents;
+        var place = FolderPlace.Find(folder.Path, configuration.Repositories, defined, known);
+        var (followed, outside) = Divide(folder.Read(configuration, place), place, kinds);
         var state = followed.Interpret(kinds, configuration, place);
-        var source = new DocumentSource(path, "the working folder") { Approvals = state.Approvals, IsDraft = true };
+        var source = new DocumentSource(folder.Path, "the working folder") { Approvals = state.Approvals, IsDraft = true };
         return new(
             [.. state.Documents.Select(document => new SourcedDocument(document, source with { Mode = ModeOf(document) }))],
             [.. state.Findings, .. outside, .. DisabledDomains.Find(followed.Files, configuration.Modules)],
@@ -52,9 +54,10 @@ internal sealed record FolderDocuments(
         )
         {
             Place = place,
+            Files = followed.Files,
         };
 
-        DriftMode ModeOf(ClusterDocument document) => place?.FindRepository(document.Location.Path)?.Mode ?? source.Mode;
+        DriftMode ModeOf(ClusterDocument document) => place?.FindRepository(document.Entry.Path)?.Mode ?? source.Mode;
     }
 
     /// <summary>Leaves out what no operator would read, with a warning for each document.</summary>
@@ -65,16 +68,16 @@ internal sealed record FolderDocuments(
         ImmutableArray<DocumentKind> kinds
     )
     {
-        if (place is null || read.Files.All(file => place.IsFollowed(file.Path)))
+        if (place is null || read.Files.All(file => place.IsFollowed(file.EntryPath)))
         {
             return (read, []);
         }
 
-        var outside = new DocumentReader(kinds).Read([.. read.Files.Where(file => !place.IsFollowed(file.Path))]);
+        var outside = new DocumentReader(kinds).Read([.. read.Files.Where(file => !place.IsFollowed(file.EntryPath))]);
         return (
             read with
             {
-                Files = [.. read.Files.Where(file => place.IsFollowed(file.Path))],
+                Files = [.. read.Files.Where(file => place.IsFollowed(file.EntryPath))],
             },
             [
                 .. outside

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -42,7 +43,7 @@ internal sealed class FolderPlace
                 known,
                 document => document.Key.ToString(),
                 cluster => cluster.Cluster,
-                (document, cluster) => (document.Location.Path, cluster)
+                (document, cluster) => (document.Entry.Path, cluster)
             )
             .FirstOrDefault(pair => $"/{pair.cluster.Path}".EndsWith($"/{pair.Path}", StringComparison.Ordinal));
         var copy = WorkingCopy.Find(folder);
@@ -66,11 +67,11 @@ internal sealed class FolderPlace
     public bool IsFollowed(string file) => FindRepository(file) is not null;
 
     /// <summary>Returns the entry of the configuration that has an operator read a file of the folder. Null if none has.</summary>
-    public RepositoryConfiguration? FindRepository(string file)
-    {
-        var inRepository = _isFile ? _path : $"{_path}/{file}".TrimStart('/');
-        return _repositories.FirstOrDefault(repository => repository.Scope.Contains(inRepository));
-    }
+    public RepositoryConfiguration? FindRepository(string file) =>
+        _repositories.FirstOrDefault(repository => repository.Scope.Contains(PathInRepository(file)));
+
+    /// <summary>Converts a path that is relative to the folder into a path from the repository's root.</summary>
+    public string PathInRepository(string file) => _isFile ? _path : TreePath.Join(_path, file) ?? file;
 
     /// <summary>Returns whether the document that defines a live cluster belongs into the folder.</summary>
     public bool Has(ClusterReportDto cluster) =>

@@ -2,11 +2,14 @@ using System.Collections.Immutable;
 using System.CommandLine;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -18,27 +21,28 @@ internal static class FolderPlan
         PlanningOptions options,
         ParseResult parsed,
         ImmutableArray<IDomainModule> modules,
-        string path,
+        LocalFolder local,
         Loss? loss,
         CancellationToken cancellationToken
     )
     {
-        var read = LocalDocuments.Read(path);
+        var path = local.Path;
         var answers = new List<CommandAnswer>();
         var findings = new List<Finding>();
         var unknown = new List<string>();
         var notChecked = new List<string>();
         var warnings = new List<string>();
         var isEmpty = true;
-        var operators = await options.FindAsync(parsed, FolderDocuments.ClustersIn(read, modules), cancellationToken);
+        var operators = await options.FindAsync(parsed, FolderDocuments.ClustersIn(local.Read(), modules), cancellationToken);
         foreach (var (running, clusters) in operators)
         {
             using var asked = running;
             var configuration = await options.ReadAsync(parsed, running, cancellationToken);
             var statuses = await running.ReadIfAnsweredAsync(cancellationToken);
             var known = OperatorShards.ListClusters(statuses);
-            var folder = FolderDocuments.Interpret(read, path, configuration, known);
-            warnings.AddRange(StaleCheckout.FindWarnings(path, read.Files, folder.Place, statuses));
+            AdoptPlainReadings(configuration, statuses);
+            var folder = FolderDocuments.Interpret(local, configuration, known);
+            warnings.AddRange(StaleCheckout.FindWarnings(path, folder.Files, folder.Place, statuses));
             answers.AddRange(folder.Gone.Select(Unmanaged));
             findings.AddRange(
                 operators.Count == 1
@@ -89,6 +93,20 @@ internal static class FolderPlan
             NotChecked = [.. notChecked.Distinct()],
             Warnings = [.. warnings.Distinct()],
         };
+    }
+
+    /// <summary>With <c>render: auto</c>, only the running operator knows whether it has kept the plain reading.</summary>
+    private static void AdoptPlainReadings(OperatorConfiguration configuration, IEnumerable<OperatorStatusDto> statuses)
+    {
+        var plain = statuses
+            .SelectMany(status => status.Repositories ?? [])
+            .Where(one => one.ReadPlain == true)
+            .Select(one => one.Name)
+            .ToHashSet();
+        foreach (var repository in configuration.Repositories.Where(one => one.Render == RenderMode.Auto && plain.Contains(one.Name)))
+        {
+            repository.Render = RenderMode.Plain;
+        }
     }
 
     private static CommandAnswer Unmanaged(ClusterKey cluster) =>

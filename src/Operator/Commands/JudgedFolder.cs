@@ -19,7 +19,7 @@ internal sealed record JudgedFolder(DesiredState State, ImmutableArray<string> R
     {
         if (place is not null)
         {
-            var following = read.Files.Select(file => place.FindRepository(file.Path)?.Name).OfType<string>().Distinct();
+            var following = read.Files.Select(file => place.FindRepository(file.EntryPath)?.Name).OfType<string>().Distinct();
             return new(read.Interpret(kinds, configuration, place), [.. following], IsGuessed: false);
         }
 

@@ -90,14 +90,7 @@ internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
 
     /// <summary>Names the file that was planned, also where the same is in force from a commit.</summary>
     private static PlanView Named(PlanView view, ClusterDocument document, DocumentSource source) =>
-        PlanView.Create(
-            view.Forecast with
-            {
-                Source = $"{document.Location.Path}:{document.Location.Line}",
-                Commit = source.Commit,
-            },
-            source
-        );
+        PlanView.Create(view.Forecast with { Source = $"{document.Entry.Path}:{document.Entry.Line}", Commit = source.Commit }, source);
 
     private static PlanView Stopped(PlanView view, DocumentSource source, IReadOnlyDictionary<ClusterKey, ClusterReport> stopped) =>
         stopped.GetValueOrDefault(view.Cluster) is { Blocker: { } blocker } report && report.Revision == source.Commit

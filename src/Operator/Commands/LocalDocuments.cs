@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Specs;
-using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Commands;
@@ -13,29 +12,6 @@ namespace GitOpsOperator.Operator.Commands;
 /// <param name="Findings">What is no file of documents, such as a link.</param>
 internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings)
 {
-    /// <exception cref="IOException">The path is not there, or cannot be read.</exception>
-    public static LocalDocuments Read(string path)
-    {
-        if (File.Exists(path))
-        {
-            return new([WorkingFolder.ReadFile(path)], []);
-        }
-
-        if (!Directory.Exists(path))
-        {
-            throw new FileNotFoundException($"{path}: there is no such file or folder");
-        }
-
-        using var scratch = new ScratchFolder();
-        return WorkingFolder.Read(path, scratch.Path) switch
-        {
-            RevisionFiles.Read read => new(read.Files, read.Findings),
-            RevisionFiles.Empty empty => new([], empty.Findings),
-            RevisionFiles.TooLarge tooLarge => throw new IOException(tooLarge.Message),
-            _ => throw new InvalidOperationException("A kind of reading that is not known here"),
-        };
-    }
-
     /// <summary>Returns what the documents define, with everything that is wrong with them and with their files.</summary>
     public DesiredState Interpret(DocumentReader reader)
     {
@@ -55,7 +31,7 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
         }
 
         var states = Files
-            .GroupBy(file => place.FindRepository(file.Path))
+            .GroupBy(file => place.FindRepository(file.EntryPath))
             .Select(group => new LocalDocuments([.. group], []).InterpretAs(kinds, configuration, group.Key))
             .ToList();
         return new(

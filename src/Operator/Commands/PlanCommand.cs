@@ -47,6 +47,7 @@ internal static class PlanCommand
                 + "do not support this are left out",
         };
         whatIf.AcceptOnlyFromAmong([.. Losses.Keys]);
+        var render = new RenderOption();
         var color = new ColorOption();
         var command = new OperatorCommand(
             "plan",
@@ -74,6 +75,7 @@ internal static class PlanCommand
             repository,
             documentsOnly,
             whatIf,
+            render,
             color,
         };
         command.Validators.Add(parsed =>
@@ -89,6 +91,10 @@ internal static class PlanCommand
             else if (parsed.GetValue(revision) is not null && parsed.GetValue(whatIf) is not null)
             {
                 parsed.AddError("--what-if is about what is in force or in a folder; leave --revision out");
+            }
+            else if (parsed.GetValue(render) is not null && parsed.GetValue(path) is null)
+            {
+                parsed.AddError("--render requires a folder");
             }
         });
         options.AddTo(command);
@@ -114,7 +120,14 @@ internal static class PlanCommand
 
                 var loss = parsed.GetValue(whatIf) is { } lost ? Losses[lost] : (Loss?)null;
                 var answers = parsed.GetValue(path) is { } folder
-                    ? await FolderPlan.RunAsync(options, parsed, modules(), folder, loss, cancellationToken)
+                    ? await FolderPlan.RunAsync(
+                        options,
+                        parsed,
+                        modules(),
+                        new(folder, modules(), render.Read(parsed)),
+                        loss,
+                        cancellationToken
+                    )
                     : await PlanNewestAsync(options, parsed, loss, cancellationToken);
                 await AnswerOutput.PrintWarningsAsync(answers, format);
                 await answers.PrintAsync();

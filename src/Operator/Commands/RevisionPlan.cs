@@ -3,11 +3,12 @@ using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.Records;
+using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
@@ -30,25 +31,29 @@ internal static class RevisionPlan
         using var loggers = OperatorLogging.ForReading();
         var chosen = Choose(configuration, repository);
         using var network = new GitNetwork(TimeProvider.System);
-        using var mirror = GitMirror.Open(Path.Combine(scratch.Path, "proposal"), chosen.OpenRemote(TimeProvider.System), network);
-        var proposal = await ReadAsync(mirror, configuration.KindsOf(chosen), configuration.PolicyOf(chosen), revision, cancellationToken);
-        var ignored = FindIgnored(mirror, proposal, configuration);
+        var time = TimeProvider.System;
+        using var mirror = configuration.OpenMirror(chosen, Path.Combine(scratch.Path, "proposal"), chosen.OpenRemote(time), network, time);
+        var head = await FetchAsync(mirror, revision, cancellationToken);
         if (documentsOnly)
         {
-            return new(await ReviewAsync(new NoClusters(), "only the documents were asked for"), ignored);
+            return await ReviewAsync(new NoClusters(), "only the documents were asked for");
         }
 
         await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
-        var live = new LiveClusters(
-            look.Domains.Values,
-            look.Services.GetRequiredService<ClusterSupervisor>(),
-            look.Services.GetRequiredService<OperatorState>(),
-            chosen.Name
-        );
-        return new(await ReviewAsync(live, withoutLiveState: null), ignored);
+        var supervisor = look.Services.GetRequiredService<ClusterSupervisor>();
+        var reader = new DocumentReader(configuration.KindsOf(chosen), policy: configuration.PolicyOf(chosen));
+        var rendering = new RenderChoice(chosen.Name, mirror, reader, supervisor, look.Services.GetRequiredService<RepositoryRecords>());
+        await rendering.DecideAsync(mirror.Revision!, cancellationToken);
+        var live = new LiveClusters(look.Domains.Values, supervisor, look.Services.GetRequiredService<OperatorState>(), chosen.Name);
+        return await ReviewAsync(live, withoutLiveState: null);
 
-        Task<Review> ReviewAsync(ILiveClusters clusters, string? withoutLiveState) =>
-            new Reviewer(
+        async Task<RevisionAnswer> ReviewAsync(ILiveClusters clusters, string? withoutLiveState)
+        {
+            var proposal = new Proposals(mirror, configuration.KindsOf(chosen), configuration.PolicyOf(chosen)).Compare(
+                mirror.Revision!,
+                head
+            );
+            var reviewer = new Reviewer(
                 chosen.Url,
                 chosen.Mode,
                 new(chosen.Windows, TimeProvider.System),
@@ -56,7 +61,12 @@ internal static class RevisionPlan
                 chosen.InWaves,
                 clusters,
                 loggers.CreateLogger<Reviewer>()
-            ).ReviewAsync(proposal, withoutLiveState, cancellationToken);
+            );
+            return new(
+                await reviewer.ReviewAsync(proposal, withoutLiveState, cancellationToken),
+                FindIgnored(mirror, proposal, configuration)
+            );
+        }
     }
 
     /// <summary>Returns the repository that <c>--repository</c> names, or else the only one.</summary>
@@ -73,13 +83,8 @@ internal static class RevisionPlan
                 ]),
         };
 
-    private static async Task<Proposal> ReadAsync(
-        GitMirror mirror,
-        ImmutableArray<DocumentKind> kinds,
-        DocumentPolicy policy,
-        string revision,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Fetches the followed branch and the proposed revision, and returns the proposed commit.</summary>
+    private static async Task<string> FetchAsync(GitMirror mirror, string revision, CancellationToken cancellationToken)
     {
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failed)
         {
@@ -87,7 +92,7 @@ internal static class RevisionPlan
         }
 
         var (head, error) = await mirror.FetchProposalAsync(revision, "revision", cancellationToken);
-        return head is null ? throw new IOException(error!.Message) : new Proposals(mirror, kinds, policy).Compare(mirror.Revision!, head);
+        return head ?? throw new IOException(error!.Message);
     }
 
     /// <summary>Changed documents that the operator leaves alone, since their domain is switched off.</summary>

@@ -29,7 +29,7 @@ internal static class StaleCheckout
         }
 
         // Other entries for the same URL may follow other branches, which do not affect these files.
-        var names = files.Select(file => place.FindRepository(file.Path)?.Name).OfType<string>().ToHashSet();
+        var names = files.Select(file => place.FindRepository(file.EntryPath)?.Name).OfType<string>().ToHashSet();
         return statuses
             .SelectMany(status => status.Repositories ?? [])
             .Where(repository => repository is { Name: { } name, Revision.Length: >= ShortCommit } && names.Contains(name))

@@ -37,6 +37,7 @@ internal static class ValidateCommand
         };
         var output = new Option<string>("--output", "-o") { Description = "text or json", DefaultValueFactory = _ => "text" };
         output.AcceptOnlyFromAmong("text", "json");
+        var render = new RenderOption();
         var color = new ColorOption();
         var command = new OperatorCommand(
             "validate",
@@ -59,6 +60,7 @@ internal static class ValidateCommand
             config,
             repository,
             output,
+            render,
             color,
         };
         command.Validators.Add(parsed =>
@@ -77,7 +79,7 @@ internal static class ValidateCommand
             (parsed, cancellationToken) =>
                 RunAsync(
                     modules,
-                    parsed.GetRequiredValue(path),
+                    new(parsed.GetRequiredValue(path), known, render.Read(parsed)),
                     parsed.GetValue(alsoRead) ?? [],
                     parsed.GetValue(config),
                     parsed.GetValue(repository),
@@ -93,7 +95,7 @@ internal static class ValidateCommand
 
     private static async Task<ExitCode> RunAsync(
         ModuleFactory factory,
-        string path,
+        LocalFolder folder,
         string[] alsoRead,
         string? config,
         string? repository,
@@ -104,7 +106,7 @@ internal static class ValidateCommand
         CancellationToken cancellationToken
     )
     {
-        var read = LocalDocuments.Read(path);
+        var path = folder.Path;
         var configuration = config is null
             ? new OperatorConfiguration(factory())
             : ConfigurationReader.ReadWithoutCredentials(config, Environment.GetEnvironmentVariable, factory);
@@ -120,7 +122,7 @@ internal static class ValidateCommand
             .. modules.Where(module => module.IsEnabled || !SettingsTree.Has(written, $"{module.Options?.Section}", "enabled")),
         ]);
         var place = config is null ? null : FolderPlace.Find(path, configuration.Repositories, [], []);
-        (read, var outside) = FolderDocuments.Divide(read, place, [.. kinds]);
+        var (read, outside) = FolderDocuments.Divide(folder.Read(configuration, place), place, [.. kinds]);
         if (repository is not null && read.Files.IsEmpty && !outside.IsEmpty)
         {
             throw new ConfigurationException([$"--repository {repository}: it reads {place!.Followed}, and {path} has no document there"]);

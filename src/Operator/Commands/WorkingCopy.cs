@@ -1,4 +1,5 @@
 using GitOpsOperator.Sync.Git;
+using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -9,7 +10,7 @@ internal sealed class WorkingCopy(string root)
     /// <summary>Finds the copy that a folder or file is in. Null if it is in none.</summary>
     public static WorkingCopy? Find(string path)
     {
-        for (var folder = new DirectoryInfo(Path.GetFullPath(path)); folder is not null; folder = folder.Parent)
+        for (var folder = new DirectoryInfo(WorkingFolder.ResolveLinks(path)); folder is not null; folder = folder.Parent)
         {
             var git = Path.Combine(folder.FullName, ".git");
             if (Directory.Exists(git) || File.Exists(git))
@@ -28,14 +29,16 @@ internal sealed class WorkingCopy(string root)
     /// <summary>Returns the path of a folder or file from the root. Empty for the root itself.</summary>
     public string PathOf(string path)
     {
-        var relative = Path.GetRelativePath(root, Path.GetFullPath(path));
+        var relative = Path.GetRelativePath(root, WorkingFolder.ResolveLinks(path));
         return relative == "." ? "" : relative.Replace(Path.DirectorySeparatorChar, '/');
     }
+
+    public string Root => root;
 
     /// <inheritdoc cref="CheckoutHistory.Contains"/>
     public bool Contains(string commit) => CheckoutHistory.Contains(root, commit);
 
-    private IEnumerable<string> ReadRemotes() =>
+    public IEnumerable<string> ReadRemotes() =>
         File.Exists(Configuration)
             ? from line in File.ReadLines(Configuration)
             let parts = line.Split('=', 2, StringSplitOptions.TrimEntries)

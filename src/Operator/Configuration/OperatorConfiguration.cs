@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Git;
+using GitOpsOperator.Sync.Git.Mirror;
+using GitOpsOperator.Sync.Git.Network;
 using YamlDotNet.Serialization;
 
 namespace GitOpsOperator.Operator.Configuration;
@@ -113,6 +116,15 @@ public sealed class OperatorConfiguration
     /// <summary>The kinds of documents that are read of a repository.</summary>
     internal ImmutableArray<DocumentKind> KindsOf(RepositoryConfiguration repository) =>
         [.. Kinds, .. Operator.Modules.KindsOfOthers(Modules.Where(module => module.IsEnabled), repository.AlsoRead)];
+
+    /// <summary>Opens a mirror that renders a repository's folder as configured.</summary>
+    internal GitMirror OpenMirror(
+        RepositoryConfiguration repository,
+        string directory,
+        RepositoryOptions remote,
+        GitNetwork network,
+        TimeProvider time
+    ) => GitMirror.Open(directory, remote, network, new(Operator.Modules.EveryKindOf(Modules), time), repository.Render);
 
     /// <summary>What the documents of a repository may decide on: what it is allowed, within what the operator sees.</summary>
     internal DocumentPolicy PolicyOf(RepositoryConfiguration repository) =>

@@ -4,6 +4,7 @@ using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git;
+using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Configuration;
 
@@ -41,6 +42,12 @@ public sealed class RepositoryConfiguration
         get;
         set => field = RepositoryPath.Normalize(value);
     } = "";
+
+    /// <summary>
+    /// How the folder is read: <c>kustomize</c> builds Kustomize folders and follows Flux and Argo CD, and <c>plain</c> reads every YAML
+    /// file as it is. <c>auto</c> means <c>kustomize</c>, unless that would change clusters that already run from a plain reading.
+    /// </summary>
+    public RenderMode Render { get; set; } = RenderMode.Auto;
 
     /// <summary>
     /// API groups of other operators whose documents are read as well, such as <c>operator.etcd.io</c>, and their clusters made by this
@@ -181,6 +188,7 @@ public sealed class RepositoryConfiguration
         new()
         {
             Url = Url,
+            FormerUrls = [.. FormerUrls],
             Ref = Ref,
             Path = Path,
             Username = Username,

@@ -9,6 +9,7 @@ using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Budgets;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git;
@@ -59,10 +60,12 @@ internal static class RepositoryServices
             services.AddKeyedSingleton(
                 repository.Name,
                 (provider, _) =>
-                    GitMirror.Open(
+                    configuration.OpenMirror(
+                        repository,
                         configuration.FolderOf(repository, "mirror"),
                         RemoteOf(provider, repository),
-                        provider.GetRequiredService<GitNetwork>()
+                        provider.GetRequiredService<GitNetwork>(),
+                        provider.GetRequiredService<TimeProvider>()
                     )
             );
             services.AddKeyedSingleton<RepositoryRollout>(
@@ -112,12 +115,14 @@ internal static class RepositoryServices
         var clusters = provider.GetRequiredService<ClusterSupervisor>();
         var known = provider.GetRequiredService<RepositorySnapshots>();
         var memory = provider.GetRequiredKeyedService<RepositoryMemory>(repository.Name);
+        var reader = new DocumentReader(configuration.KindsOf(repository), policy: configuration.PolicyOf(repository));
         return new(
             repository.Name,
             mirror,
+            new(repository.Name, mirror, reader, clusters, provider.GetRequiredService<RepositoryRecords>()),
             new(
                 mirror,
-                new(configuration.KindsOf(repository), policy: configuration.PolicyOf(repository)),
+                reader,
                 repository.Mode,
                 provider.GetRequiredKeyedService<ReviewedPlans>(repository.Name),
                 provider.GetRequiredKeyedService<MaintenanceWindows>(repository.Name),

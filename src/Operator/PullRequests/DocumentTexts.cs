@@ -8,15 +8,23 @@ internal sealed class DocumentTexts(IEnumerable<SourceFile> files)
 {
     private const string Separator = "---";
 
-    private readonly Dictionary<string, SourceFile> _files = files.DistinctBy(file => file.Path).ToDictionary(file => file.Path);
+    private readonly Dictionary<string, SourceFile> _files = files
+        .Where(file => !IsBuilt(file))
+        .DistinctBy(file => file.Path)
+        .ToDictionary(file => file.Path);
+    private readonly List<SourceFile> _built = [.. files.Where(IsBuilt)];
     private readonly Dictionary<string, string[]> _lines = [];
 
-    /// <summary>Returns the text of the document that has a place. Empty if there is no such file.</summary>
-    public string At(SourceLocation place)
+    /// <summary>Returns the text of the manifest that has a finding. Empty if it is not found.</summary>
+    public string Of(Finding finding)
     {
+        var place = finding.Location;
         if (!_files.TryGetValue(place.Path, out var file))
         {
-            return "";
+            // The finding's line is in a base or a patch, so a built manifest is found by its name.
+            var name = Encoding.UTF8.GetBytes($"\n  name: {finding.Subject?.Name}\n");
+            var manifests = _built.Where(built => built.Content.Span.IndexOf(name) >= 0 && HasSource(built, place.Path));
+            return string.Concat(manifests.Select(built => Encoding.UTF8.GetString(built.Content.Span)));
         }
 
         if (!_lines.TryGetValue(place.Path, out var lines))
@@ -29,6 +37,11 @@ internal sealed class DocumentTexts(IEnumerable<SourceFile> files)
         var end = Array.FindIndex(lines, at, IsSeparator);
         return string.Join('\n', lines[start..(end < start ? lines.Length : end)]).Trim();
     }
+
+    private static bool IsBuilt(SourceFile file) => file.Rendering is { IsBuilt: true };
+
+    private static bool HasSource(SourceFile built, string path) =>
+        built.Path == path || built.Rendering!.Origin.Inputs.Paths.Contains(path);
 
     private static bool IsSeparator(string line) => line.StartsWith(Separator, StringComparison.Ordinal);
 }

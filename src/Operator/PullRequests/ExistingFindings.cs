@@ -28,7 +28,7 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
             finding.Rule,
             // Whoever edits a broken document and leaves it broken changes nothing by that, and has to know it.
             finding.Severity == FindingSeverity.Error
-                ? texts.At(finding.Location)
+                ? texts.Of(finding)
                 : ""
         ));
     }

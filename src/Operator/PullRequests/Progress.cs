@@ -22,7 +22,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         }
 
         var newest = documents.At(followed);
-        var files = merged.Changes.Select(change => newest.GetValueOrDefault(change.Cluster)?.Location.Path).OfType<string>().Distinct();
+        var files = merged.Changes.Select(change => newest.GetValueOrDefault(change.Cluster)?.Files).OfType<ManifestFiles>();
         var commits = mirror.LastCommitsThatChanged(followed, files);
         return new(
             mergeCommit,
@@ -34,12 +34,12 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
     }
 
     /// <param name="newest">The cluster's document at the revision that is followed. Null if that has none that can be used.</param>
-    /// <param name="commits">The last commit that changed each file.</param>
+    /// <param name="commits">The last commit that changed each manifest.</param>
     private ClusterProgress Evaluate(
         ProposedChange change,
         string followed,
         ClusterDocument? newest,
-        ImmutableDictionary<string, string> commits
+        ImmutableDictionary<ManifestFiles, string> commits
     )
     {
         if (change.Document is not { } document)
@@ -76,7 +76,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
             );
         }
 
-        return newest is null || report.Revision == commits.GetValueOrDefault(newest.Location.Path)
+        return newest is null || report.Revision == commits.GetValueOrDefault(newest.Files)
             ? Evaluate(change, report)
             : new(change.Cluster, ProgressStage.NotYetSeen);
     }

@@ -103,6 +103,12 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
                 []
             ),
             RevisionFiles.TooLarge tooLarge => TooLarge(tooLarge.Message),
+            RevisionFiles.BuildFailed { Error: var error } => new ReviewBlocker(
+                ProposalBlockers.BuildFailed,
+                $"{error.Location}: {error.Message.TrimEnd('.')}",
+                "Correct the error and push again. After a merge, no cluster would change until the build succeeds",
+                []
+            ),
             _ => null,
         };
         if (blocker is not null)
@@ -117,7 +123,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         var places = FindPlaces(before);
         var truncations = new ProposedTruncations(mirror, _reader, target, tree);
         truncations.AddKeptClusters(places);
-        findings = findings.AddRange(Lost(places, after, findings, read.Files.Select(file => file.Path), truncations.AfterMerge));
+        findings = findings.AddRange(Lost(places, after, findings, new(read), truncations.AfterMerge));
         var introduced = Read(target).Existing.FindIntroduced(findings, read.Files);
 
         // An unreadable file that the target has already only postpones that a cluster is let go.
@@ -185,7 +191,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             (finding.Rule == RepositoryRules.NothingDefined.Id || finding.Rule == RepositoryRules.FileTruncated.Id)
             && finding is { Subject: { } cluster, Location.Path: var file }
             && mirror.Has(revision, file)
-            && Lost(new() { [cluster] = file }, now, now.Findings, [file], truncated).Any();
+            && Lost(new() { [cluster] = file }, now, now.Findings, Read(revision).Paths, truncated).Any();
     }
 
     private static bool IsOfSameDocument(Finding one, Finding other) =>
@@ -212,13 +218,13 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         Dictionary<ClusterKey, string> places,
         DesiredState after,
         ImmutableArray<Finding> findings,
-        IEnumerable<string> files,
+        RevisionPaths files,
         TruncatedFiles truncated
     ) =>
         LostDefinitions.Find(
             places,
             new("", mirror.Options.Url, mirror.Options.Path, []),
-            files.ToHashSet(),
+            files,
             after.Documents,
             findings,
             exists: _ => false,
@@ -255,7 +261,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             var files = mirror.ReadFiles(revision, meter is null ? null : meter.Spend) as RevisionFiles.Read;
             var state = _reader.Read(files?.Files ?? [], files?.Refused, meter: meter);
             state = state with { Findings = (files?.Findings ?? []).AddRange(state.Findings) };
-            _target = new(revision, state, new(state.Findings, files?.Files ?? []));
+            _target = new(revision, state, new(state.Findings, files?.Files ?? []), new(files ?? new([], [], [])));
         }
 
         return _target;
@@ -294,5 +300,5 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return new(key, becomes.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, document) { Former = was };
     }
 
-    private sealed record TargetState(string Revision, DesiredState State, ExistingFindings Existing);
+    private sealed record TargetState(string Revision, DesiredState State, ExistingFindings Existing, RevisionPaths Paths);
 }

@@ -3,6 +3,7 @@ using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
+using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
@@ -60,6 +61,12 @@ internal sealed partial class PullRequestPass(
     {
         // After a start the revision that was accepted last is known before the copy has it.
         if (mirror.Revision is not { } target || !mirror.Has(target))
+        {
+            return;
+        }
+
+        // The repository's first pass decides whether the folder is rendered.
+        if (mirror is { Renderer: not null, Mode: RenderMode.Auto })
         {
             return;
         }

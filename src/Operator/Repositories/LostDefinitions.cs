@@ -20,7 +20,7 @@ internal static class LostDefinitions
     public static IEnumerable<Finding> Find(
         IReadOnlyDictionary<ClusterKey, string> before,
         RepositoryScope scope,
-        IReadOnlySet<string> files,
+        RevisionPaths files,
         ImmutableArray<ClusterDocument> documents,
         ImmutableArray<Finding> findings,
         Func<string, bool> exists,
@@ -43,19 +43,22 @@ internal static class LostDefinitions
 
         Finding? Judge(ClusterKey cluster, string file)
         {
-            if (files.Contains(file) && !defining.Contains(file))
+            if (files.IsReadWhole(file) && !defining.Contains(file))
             {
                 return NothingDefined(cluster, file);
             }
 
-            if (files.Contains(file) && IsCutOff(cluster, truncated.FindLostClusters(file)))
+            var sources = files.FindSources(file, searchesIncluded: !isLetGo(cluster));
+            if (sources.FirstOrDefault(source => IsCutOff(cluster, truncated.FindLostClusters(source))) is { } cut)
             {
-                return Truncated(cluster, file);
+                return Truncated(cluster, cut);
             }
 
             var cause =
                 unclear.Find(finding => $"{file}/".StartsWith($"{finding.Location.Path}/", StringComparison.Ordinal))
-                ?? findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error && finding.Location.Path == file);
+                ?? findings.FirstOrDefault(finding =>
+                    finding.Severity == FindingSeverity.Error && (finding.Location.Path == file || sources.Contains(finding.Location.Path))
+                );
             if (cause is not null && !isLetGo(cluster))
             {
                 return MaybeDefined(cluster, file, cause);

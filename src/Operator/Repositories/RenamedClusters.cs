@@ -23,7 +23,7 @@ internal static class RenamedClusters
         }
 
         var gone = made.Where(cluster => cluster.Key.Domain == document.Key.Domain && !defined.Contains(cluster.Key))
-            .Where(cluster => IsSameFile(cluster.Value.Path, document.Location.Path))
+            .Where(cluster => IsSameFile(cluster.Value.Path, document.Entry.Path))
             .Select(cluster => cluster.Key)
             .ToList();
         return gone.Count == 0 ? null : gone.Min();

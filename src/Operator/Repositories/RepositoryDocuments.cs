@@ -69,20 +69,23 @@ internal sealed class RepositoryDocuments(
     public RevisionDocuments Interpret(string revision, RevisionFiles.Read read, IReadingMeter? meter = null)
     {
         var state = reader.Read(read.Files, read.Refused, read.Skipped, meter);
-        var paths = state.Documents.Concat(state.Parts).Select(document => document.Location.Path).Distinct();
-        var commits = mirror.LastCommitsThatChanged(revision, paths);
+        var commits = mirror.LastCommitsThatChanged(revision, state.Documents.Concat(state.Parts).Select(document => document.Files));
+        var partCommits = state
+            .Parts.Where(part => commits.ContainsKey(part.Files))
+            .DistinctBy(part => part.Location.Path)
+            .ToDictionary(part => part.Location.Path, part => commits[part.Files]);
         return new(
             [
                 .. state.Documents.Select(document => new SourcedDocument(
                     document,
-                    SourceOf(document.Key, commits.GetValueOrDefault(document.Location.Path, revision), state.Approvals) with
+                    SourceOf(document.Key, commits.GetValueOrDefault(document.Files, revision), state.Approvals) with
                     {
                         Reviewed = reviewed.Find(document),
                         Note = windows.State(document.Key)?.Reason,
                         PartCommits = document
                             .PartFiles.Distinct()
-                            .Where(commits.ContainsKey)
-                            .ToImmutableDictionary(path => path, path => commits[path]),
+                            .Where(partCommits.ContainsKey)
+                            .ToImmutableDictionary(path => path, path => partCommits[path]),
                     }
                 )),
             ],

@@ -4,6 +4,7 @@ using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
+using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Repositories;
 
@@ -14,6 +15,7 @@ namespace GitOpsOperator.Operator.Repositories;
 internal sealed partial class RepositoryFollower(
     string name,
     GitMirror mirror,
+    RenderChoice rendering,
     RepositoryDocuments documents,
     RevisionHandover handover,
     ClusterSupervisor clusters,
@@ -65,6 +67,8 @@ internal sealed partial class RepositoryFollower(
             await ReadStatusesAsync(cancellationToken);
             try
             {
+                await rendering.DecideAsync(revision, cancellationToken);
+                await rendering.RememberAsync(cancellationToken);
                 (after, var unusable) = await ApplyAsync(before, revision, cancellationToken);
 
                 // A rewrite comes first: it may be the attempt to take the unusable revision back.
@@ -97,7 +101,7 @@ internal sealed partial class RepositoryFollower(
         known.Set(
             after with
             {
-                Report = after.Report with { Revision = revision, Error = error },
+                Report = after.Report with { Revision = revision, Error = error, IsReadPlain = mirror.Mode == RenderMode.Plain },
                 LastPolled = error is null ? time.GetTimestamp() : before.LastPolled,
                 IsPolled = true,
                 AwaitsStatuses = documents.AwaitsStatuses,
@@ -134,14 +138,16 @@ internal sealed partial class RepositoryFollower(
         }
 
         await ReadStatusesAsync(cancellationToken);
-        return mirror.ReadFiles(mirror.Revision!) switch
+        var revision = mirror.Revision!;
+        await rendering.DecideAsync(revision, cancellationToken);
+        var files = mirror.ReadFiles(revision);
+        if (files is not RevisionFiles.Read read)
         {
-            RevisionFiles.Read read => WithoutOthers(documents.Interpret(mirror.Revision!, read)) with { Revision = mirror.Revision },
-            RevisionFiles.PathMissing missing => throw new IOException(missing.Message),
-            RevisionFiles.Empty empty => throw new IOException(empty.Message),
-            RevisionFiles.TooLarge tooLarge => throw new IOException(tooLarge.Message),
-            _ => throw new InvalidOperationException("A kind of reading that is not known here"),
-        };
+            throw new IOException(((RevisionFiles.Unusable)files).Message);
+        }
+
+        var all = WithoutOthers(documents.Interpret(revision, read));
+        return all with { Revision = revision, Findings = all.Findings.AddRange(rendering.Report(revision, meter: null)) };
     }
 
     /// <param name="isApplied">What is found is applied, and so is what the next start compares with.</param>
@@ -210,9 +216,8 @@ internal sealed partial class RepositoryFollower(
             using var meter = memory?.BeginReading(revision);
             return mirror.ReadFiles(revision, meter is null ? null : meter.Spend) switch
             {
-                RevisionFiles.PathMissing missing => (before, missing.Message),
                 RevisionFiles.Empty empty => (before with { Report = before.Report with { Findings = empty.Findings } }, empty.Message),
-                RevisionFiles.TooLarge tooLarge => (before, tooLarge.Message),
+                RevisionFiles.Unusable unusable => (before, unusable.Message),
                 RevisionFiles.Read read => (await ApplyAsync(before, revision, read, meter, cancellationToken), null),
                 _ => throw new InvalidOperationException("A kind of reading that is not known here"),
             };
@@ -234,6 +239,7 @@ internal sealed partial class RepositoryFollower(
     {
         var said = documents.Interpret(revision, read, meter);
         var findings = await handover.ApplyAsync(revision, read, said, documents, cancellationToken);
+        findings = findings.AddRange(rendering.Report(revision, meter));
         if (revision != before.Applied?.Revision)
         {
             LogHandedOver(name, revision, said.Documents.Length, findings.Length);

@@ -36,6 +36,11 @@ internal static class RepositoryRules
         "A wave or a maintenance window of the configuration asks for clusters that the repository does not have, so it protects none."
     );
 
+    public static readonly Rule PlainReadingKept = new(
+        "plain-reading-kept",
+        "Kustomize would change clusters that run from a plain reading of the folder, so the plain reading is kept."
+    );
+
     public static readonly ImmutableArray<Rule> All =
     [
         OtherRepository,
@@ -44,6 +49,7 @@ internal static class RepositoryRules
         OutsidePath,
         NotRenamed,
         PatternUnused,
+        PlainReadingKept,
     ];
 
     /// <param name="why">With what to do about it.</param>

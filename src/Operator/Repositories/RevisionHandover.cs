@@ -193,16 +193,18 @@ internal sealed class RevisionHandover(
             places[cluster] = file ?? places.GetValueOrDefault(cluster, "");
         }
 
+        // A base stays in the repository when an overlay stops including it, and it is outside the followed folder by design.
+        var included = clusters.ListIncludedFiles(repository);
         ImmutableArray<ClusterDocument> defined = [.. said.Documents.Select(document => document.Document)];
         ImmutableArray<Finding> lost =
         [
             .. LostDefinitions.Find(
                 places,
                 _scope,
-                read.Files.Select(file => file.Path).ToHashSet(),
+                new(read),
                 defined,
                 findings,
-                file => mirror.Has(revision, file),
+                file => !included.Contains(file) && mirror.Has(revision, file),
                 IsLetGo,
                 documents.FindTruncatedFiles(revision)
             ),
@@ -299,8 +301,8 @@ internal sealed class RevisionHandover(
     private bool IsTaken(SourcedDocument followed, ClusterOwners owners)
     {
         var (document, source) = followed;
-        var origin = owners.IsMadeElsewhere(document.Key, repository, source.Repository)
-            ? new ClusterOrigin(source.Repository, document.Location.Path)
+        var origin = owners.IsMadeElsewhere(document, repository, source.Repository)
+            ? new ClusterOrigin(source.Repository, document.Entry.Path)
             : null;
         return clusters.Desire(repository, document, source, origin);
     }

@@ -30,7 +30,9 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
         return lost;
     }
 
-    /// <summary>A failing generator can cut a file at a different place in each commit, so the search spans several cuts.</summary>
+    /// <summary>
+    /// A failing generator can cut a file at a different place in each commit, so the search passes over a series of cuts.
+    /// </summary>
     private (SourceFile Current, SourceFile Complete)? FindCut(string path)
     {
         using var versions = readVersions(path).Take(MaxVersions).GetEnumerator();

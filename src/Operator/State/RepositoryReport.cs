@@ -10,4 +10,7 @@ public sealed record RepositoryReport(string Repository, string? Revision, strin
 {
     /// <summary>The rollout of <see cref="Revision"/> in waves; null where none is under way.</summary>
     public RolloutReport? Rollout { get; init; }
+
+    /// <summary>True if every YAML file is read as it is, without Kustomize.</summary>
+    public bool IsReadPlain { get; init; }
 }

@@ -29,8 +29,8 @@ public sealed record FollowedDocument(
     public static FollowedDocument Create(string kind, ClusterDocument document, SpecNode spec, string commit) =>
         new(
             kind,
-            document.Location.Path,
-            document.Location.Line,
+            document.Entry.Path,
+            document.Entry.Line,
             document.BlobId,
             new(document.Labels),
             new(document.Annotations),

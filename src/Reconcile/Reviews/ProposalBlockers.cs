@@ -21,6 +21,10 @@ public static class ProposalBlockers
     /// <remarks>Leave at least one document in it.</remarks>
     public static readonly BlockerRule NoDocuments = new("no-documents");
 
+    /// <summary>Kustomize cannot build the result of the merge.</summary>
+    /// <remarks>Correct the file that the error names, and push again.</remarks>
+    public static readonly BlockerRule BuildFailed = new("build-failed");
+
     /// <summary>The branch exceeds the limits for reading a repository.</summary>
     /// <remarks>Make it smaller.</remarks>
     public static readonly BlockerRule TooLarge = new("too-large");

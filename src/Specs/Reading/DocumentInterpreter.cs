@@ -5,7 +5,13 @@ namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>Finds the kind that a document names and has it read.</summary>
 /// <param name="documentLimit">Documents that one list may hold.</param>
-public sealed class DocumentInterpreter(ImmutableArray<DocumentKind> kinds, DocumentRecognizer recognizer, int documentLimit)
+/// <param name="rendering">Null if the file is read as it is.</param>
+public sealed class DocumentInterpreter(
+    ImmutableArray<DocumentKind> kinds,
+    DocumentRecognizer recognizer,
+    int documentLimit,
+    IManifestRendering? rendering = null
+)
 {
     /// <summary>Characters of an exception's message that a finding has.</summary>
     private const int LongestFault = 200;
@@ -78,7 +84,17 @@ public sealed class DocumentInterpreter(ImmutableArray<DocumentKind> kinds, Docu
 
         var key = MetadataReader.Subject(root, kind);
         var valid = root.IsWhole ? ReadWhole(document, kind, blobId) : null;
-        return new(key, root.Location, findings.HasErrors ? null : valid) { IsRequest = kind.IsRequest };
+        if (valid is null || findings.HasErrors)
+        {
+            return new(key, root.Location, null) { IsRequest = kind.IsRequest };
+        }
+
+        if (rendering is not { IsSubstituted: true })
+        {
+            UnresolvedVariables.Warn(root, findings);
+        }
+
+        return new(key, root.Location, valid with { Origin = rendering?.Origin }) { IsRequest = kind.IsRequest };
     }
 
     private static ClusterDocument? ReadWhole(Fields document, DocumentKind kind, string blobId)

@@ -30,6 +30,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
     private static readonly string[] Limits = [DocumentRules.TooDeep.Id, DocumentRules.TooManyNodes.Id];
 
     private readonly DocumentRecognizer _recognizer = new(kinds);
+    private readonly ManifestFilter _filter = new(kinds);
 
     /// <param name="spend">Gets the bytes that are kept of each document, and throws to end the reading.</param>
     public FileContent Read(SourceFile file, Action<long>? spend = null)
@@ -84,6 +85,11 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         }
 
         var count = DocumentSplitter.Count(text);
+        if (_filter.IsForeignHelmTemplate(file.Path, text) || (count > limits.DocumentsPerFile && !_filter.ContainsOwnManifest(text)))
+        {
+            return new([], []);
+        }
+
         if (count > limits.DocumentsPerFile)
         {
             return Refused(
@@ -95,7 +101,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
 
         var documents = ImmutableArray.CreateBuilder<ReadDocument>();
         var findings = ImmutableArray.CreateBuilder<Finding>();
-        var interpreter = new DocumentInterpreter(kinds, _recognizer, limits.DocumentsPerFile);
+        var interpreter = new DocumentInterpreter(kinds, _recognizer, limits.DocumentsPerFile, file.Rendering);
         var bytes = 0L;
         foreach (var part in DocumentSplitter.Split(text))
         {
@@ -103,6 +109,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             var firstFinding = findings.Count;
             var needsKind = _recognizer.NeedsKind(part.Text);
             var yaml = YamlDocument.Read(file.Path, part, limits, root => _recognizer.IsForeign(root, needsKind));
+            file.Rendering?.Complete(yaml);
             var size = MemoryEstimate.ForDocument(yaml.Root);
             if (yaml.IsForeign)
             {

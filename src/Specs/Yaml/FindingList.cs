@@ -28,7 +28,11 @@ public sealed class FindingList
         }
         else if (Template.Explain(text) is { } template)
         {
-            Error(location, field, template, DocumentRules.Template);
+            // An unresolved Flux variable is already reported with a more specific fix.
+            if (!_findings.Exists(finding => finding.Rule == DocumentRules.UnresolvedVariable.Id && finding.Location == value!.Location))
+            {
+                Error(location, field, template, DocumentRules.Template);
+            }
         }
         else
         {
@@ -46,6 +50,15 @@ public sealed class FindingList
     public void Add(Finding finding) => _findings.Add(finding);
 
     public void Clear() => _findings.Clear();
+
+    /// <summary>Points all findings to one location.</summary>
+    public void MoveTo(SourceLocation location)
+    {
+        for (var index = 0; index < _findings.Count; index++)
+        {
+            _findings[index] = _findings[index] with { Location = location };
+        }
+    }
 
     /// <summary>Takes out what was found from one place to before another, both of this file.</summary>
     /// <param name="end">Null: to the end.</param>

@@ -64,6 +64,9 @@ public sealed class YamlDocument
         return document;
     }
 
+    /// <summary>Replaces the tree with an edited copy.</summary>
+    public void ReplaceRoot(YamlNode root) => Root = root;
+
     /// <summary>Reports why the text is no YAML: by a cause that people recognize, else in the parser's words.</summary>
     private void ExplainBreak(YamlException broken)
     {

@@ -20,9 +20,9 @@ public sealed class ChildMemory(long bytes, long share, string option)
 
     /// <summary>Watches a process and its children until the result is disposed.</summary>
     /// <param name="end">Ends them. It is not called after the result was disposed.</param>
-    public WatchedChild Watch(string repository, int process, Action end)
+    public WatchedChild Watch(string repository, int process, Action end, string program = "git")
     {
-        var child = new WatchedChild(repository, process, end, Forget);
+        var child = new WatchedChild(repository, process, end, Forget) { Program = program };
         lock (_children)
         {
             _children.Add(child);
@@ -72,7 +72,7 @@ public sealed class ChildMemory(long bytes, long share, string option)
         var ended = largest.MaxBy(call => call.Bytes).Child;
         _children.Remove(ended);
         ended.End(
-            $"git took more memory than {option} leaves beside the operator and other repositories; this repository's share is "
+            $"{ended.Program} took more memory than {option} leaves beside the operator and other repositories; this repository's share is "
                 + ByteCount.Format(share)
         );
     }
@@ -85,6 +85,8 @@ public sealed class WatchedChild(string repository, int process, Action end, Act
 
     /// <summary>Why it was ended. Null if it was not.</summary>
     public string? Excess => _excess;
+
+    internal string Program { get; init; } = "";
 
     internal string Repository => repository;
 

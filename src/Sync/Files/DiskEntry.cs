@@ -4,7 +4,8 @@ using System.Text;
 namespace GitOpsOperator.Sync.Files;
 
 /// <summary>An entry of a working folder, as a person edits it before it is committed.</summary>
-internal sealed class DiskEntry(FileSystemInfo item) : SourceEntry
+/// <param name="isRoot">True for the top folder, whose <c>.git</c> does not make it a submodule.</param>
+internal sealed class DiskEntry(FileSystemInfo item, bool isRoot = false) : SourceEntry
 {
     private const string GitFolder = ".git";
 
@@ -14,7 +15,7 @@ internal sealed class DiskEntry(FileSystemInfo item) : SourceEntry
         item switch
         {
             { LinkTarget: not null } => SourceEntryKind.SymbolicLink,
-            DirectoryInfo folder when Path.Exists(Path.Combine(folder.FullName, GitFolder)) => SourceEntryKind.Submodule,
+            DirectoryInfo folder when !isRoot && Path.Exists(Path.Combine(folder.FullName, GitFolder)) => SourceEntryKind.Submodule,
             DirectoryInfo => SourceEntryKind.Folder,
             _ => SourceEntryKind.File,
         };
@@ -30,6 +31,20 @@ internal sealed class DiskEntry(FileSystemInfo item) : SourceEntry
             : [];
 
     public override long? Size => (item as FileInfo)?.Length;
+
+    public override SourceEntry? FindChild(string name)
+    {
+        if (item is not DirectoryInfo || name is GitFolder or "" or "." or "..")
+        {
+            return null;
+        }
+
+        var path = Path.Combine(item.FullName, name);
+        FileSystemInfo child = Directory.Exists(path) ? new DirectoryInfo(path) : new FileInfo(path);
+        return child.Exists ? new DiskEntry(child) : null;
+    }
+
+    public override string ReadLink() => item.LinkTarget ?? base.ReadLink();
 
     public override (string BlobId, byte[] Content) Read()
     {

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using System.Text;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Git;
 using LibGit2Sharp;
 
@@ -19,11 +21,23 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     private readonly IgnoreFiles _ignored = new(repository);
     private int _entries;
     private long _bytes;
+    private long _inspectedBytes;
+
+    /// <summary>
+    /// Recognizes the files of other tools. If null, every YAML file must be within the size limit, and JSON is not read.
+    /// </summary>
+    public ManifestFilter? Filter { get; init; }
+
+    /// <summary>Selects the files to read by their path. A selected JSON file is kept only if it contains one of our manifests.</summary>
+    public Func<string, bool> ReadsFile { get; init; } = DocumentReader.IsDocumentFile;
+
+    /// <summary>Selects the subfolders to read by their path.</summary>
+    public Func<string, bool> ReadsFolder { get; init; } = _ => true;
+
+    /// <summary>Selects JSON files to keep although they contain none of our manifests. It receives the file's text.</summary>
+    public Func<string, bool> KeepsJson { get; init; } = _ => false;
 
     /// <param name="name">What to call the tree in messages.</param>
-    public RevisionFiles Read(Tree root, string name, string path) => Read(new GitRoot(repository, root), name, path);
-
-    /// <inheritdoc cref="Read(Tree, string, string)"/>
     public RevisionFiles Read(SourceEntry root, string name, string path)
     {
         try
@@ -50,10 +64,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
         catch (LimitPassedException e)
         {
-            return new RevisionFiles.TooLarge(
-                $"{char.ToUpperInvariant(name[0])}{name[1..]} {e.Message}. Nothing is changed; make the repository smaller, or "
-                    + "raise the limit."
-            );
+            return RevisionFiles.TooLarge.Create(name, e.Message);
         }
 
         return _files.Count == 0 && _refused.Count == 0
@@ -72,17 +83,14 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         {
             if ((end == 0 ? root : root.Find(path[..end])) is { } folder)
             {
-                ReadIgnored(folder.Entries, path[..end]);
+                ReadIgnored(folder, path[..end]);
             }
         }
     }
 
-    private void ReadIgnored(IEnumerable<SourceEntry> entries, string folder)
+    private void ReadIgnored(SourceEntry parent, string folder)
     {
-        if (
-            entries.FirstOrDefault(entry => entry is { Name: IgnoreFiles.FileName, Kind: SourceEntryKind.File })
-            is not { Size: { } size } file
-        )
+        if (parent.FindChild(IgnoreFiles.FileName) is not { Kind: SourceEntryKind.File, Size: { } size } file)
         {
             return;
         }
@@ -108,6 +116,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             throw new LimitPassedException($"nests folders deeper than {limits.MaxTreeDepth} at '{Redaction.Printable(path)}'");
         }
 
+        spend?.Invoke(0);
         var entries = new List<SourceEntry>();
         foreach (var entry in folder.Entries)
         {
@@ -119,7 +128,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             entries.Add(entry);
         }
 
-        ReadIgnored(entries, path);
+        ReadIgnored(folder, path);
         if (_ignored.Any)
         {
             entries.RemoveAll(entry =>
@@ -160,13 +169,13 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             case SourceEntryKind.Submodule:
                 NotFollowed(path, "entry-submodule", "a submodule is not followed; put the files themselves here");
                 break;
-            case SourceEntryKind.Folder:
+            case SourceEntryKind.Folder when ReadsFolder(path):
                 ReadFolder(entry, path, depth + 1);
                 break;
-            case SourceEntryKind.File when DocumentReader.IsDocumentFile(path):
+            case SourceEntryKind.File when ReadsFile(path):
                 ReadFile(entry, path);
                 break;
-            case SourceEntryKind.File:
+            case SourceEntryKind.File or SourceEntryKind.Folder:
                 break;
             default:
                 Refuse(path, "entry-mode", "it is neither a file nor a folder; replace it");
@@ -190,7 +199,13 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             return;
         }
 
-        if (limits.ExplainTooLarge(size) is { } tooLarge)
+        var tooLarge = limits.ExplainTooLarge(size);
+        if (DocumentReader.IsJsonFile(path) && !IsWantedJson(entry, path, size))
+        {
+            return;
+        }
+
+        if (tooLarge is not null && !IsForeign(entry, size))
         {
             Refuse(path, RepositoryLimits.FileTooLargeRule, tooLarge);
             return;
@@ -199,6 +214,13 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         if (_files.Count >= limits.MaxFiles)
         {
             throw new LimitPassedException($"holds more than {limits.MaxFiles} YAML files");
+        }
+
+        if (tooLarge is not null)
+        {
+            // The file stays listed without its content, so a cluster that it used to define is kept.
+            _files.Add(new(path, BlobId: "", ReadOnlyMemory<byte>.Empty));
+            return;
         }
 
         _bytes += size;
@@ -210,6 +232,34 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         spend?.Invoke(size);
         var (blobId, content) = entry.Read();
         _files.Add(new(path, blobId, content));
+    }
+
+    private bool IsWantedJson(SourceEntry entry, string path, long size)
+    {
+        if (Inspect(entry, size) is { } text)
+        {
+            return Filter!.ContainsOwnManifest(text) || (size <= limits.MaxFileBytes && KeepsJson(text));
+        }
+
+        var message = $"skipped a JSON file of {size} bytes that is too large to check for manifests. Add it to .gitopsignore";
+        _findings.Add(new(FindingSeverity.Warning, new(Redaction.Printable(path), 1, 1), "", message, RepositoryLimits.FileTooLargeRule));
+        return false;
+    }
+
+    private bool IsForeign(SourceEntry entry, long size) =>
+        Inspect(entry, size) is { } text && !text.Contains('\0') && !Filter!.ContainsOwnManifest(text);
+
+    /// <summary>Reads a file without keeping it. Returns null if the file exceeds the limits for that.</summary>
+    private string? Inspect(SourceEntry entry, long size)
+    {
+        if (Filter is null || size > RepositoryLimits.MaxInspectedFileBytes || _inspectedBytes + size > limits.MaxInspectedBytes)
+        {
+            return null;
+        }
+
+        _inspectedBytes += size;
+        spend?.Invoke(0);
+        return Encoding.UTF8.GetString(entry.Read().Content);
     }
 
     private void NotFollowed(string path, string rule, string message)

@@ -1,3 +1,4 @@
+using System.Text;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Files;
@@ -5,6 +6,8 @@ namespace GitOpsOperator.Sync.Files;
 /// <summary>An entry of a tree in the object database. What it points to is looked at only when that is asked for.</summary>
 internal sealed class GitEntry(Repository repository, TreeEntry entry) : SourceEntry
 {
+    private const int MaxLinkBytes = 4096;
+
     public override string Name => entry.Name;
 
     public override SourceEntryKind Kind =>
@@ -26,6 +29,14 @@ internal sealed class GitEntry(Repository repository, TreeEntry entry) : SourceE
             ? metadata.Size
             : null;
 
+    public override SourceEntry? FindChild(string name) =>
+        Kind == SourceEntryKind.Folder ? FindChild(repository, (Tree)entry.Target, name) : null;
+
+    public override string ReadLink() =>
+        repository.ObjectDatabase.RetrieveObjectMetadata(entry.Target.Id) is { Size: <= MaxLinkBytes }
+            ? Encoding.UTF8.GetString(Read().Content)
+            : "";
+
     public override (string BlobId, byte[] Content) Read()
     {
         var blob = (Blob)entry.Target;
@@ -37,6 +48,9 @@ internal sealed class GitEntry(Repository repository, TreeEntry entry) : SourceE
 
     internal static IEnumerable<SourceEntry> List(Repository repository, Tree tree) =>
         tree.Select(entry => new GitEntry(repository, entry));
+
+    internal static SourceEntry? FindChild(Repository repository, Tree tree, string name) =>
+        tree[name] is { } child ? new GitEntry(repository, child) : null;
 }
 
 /// <summary>The tree of a commit, which is no entry of another one.</summary>
@@ -49,6 +63,8 @@ internal sealed class GitRoot(Repository repository, Tree tree) : SourceEntry
     public override IEnumerable<SourceEntry> Entries => GitEntry.List(repository, tree);
 
     public override long? Size => null;
+
+    public override SourceEntry? FindChild(string name) => GitEntry.FindChild(repository, tree, name);
 
     public override (string BlobId, byte[] Content) Read() => throw new InvalidOperationException("A folder has no content");
 }

@@ -17,8 +17,13 @@ internal abstract class SourceEntry
     public abstract (string BlobId, byte[] Content) Read();
 
     /// <summary>The entry at a path below this one; null where there is none.</summary>
-    public SourceEntry? Find(string path) =>
-        path.Split('/').Aggregate((SourceEntry?)this, (entry, name) => entry?.Entries.FirstOrDefault(child => child.Name == name));
+    public SourceEntry? Find(string path) => path.Split('/').Aggregate((SourceEntry?)this, (entry, name) => entry?.FindChild(name));
+
+    /// <summary>Returns an entry of this folder without listing the folder. Null if it does not exist.</summary>
+    public abstract SourceEntry? FindChild(string name);
+
+    /// <summary>Returns the target of a symbolic link.</summary>
+    public virtual string ReadLink() => throw new InvalidOperationException($"{Name} is not a symbolic link");
 }
 
 internal enum SourceEntryKind

@@ -8,6 +8,9 @@ public sealed record RepositoryLimits
     /// <summary>The rule of the finding about a file that is not read because of its size.</summary>
     public const string FileTooLargeRule = "file-too-large";
 
+    /// <summary>The largest file that is checked for manifests or passed to Kustomize.</summary>
+    internal const int MaxInspectedFileBytes = 16 * 1024 * 1024;
+
     /// <summary>The least memory with which git can work.</summary>
     private const long MinMemoryBytes = 64L * 1024 * 1024;
 
@@ -29,7 +32,7 @@ public sealed record RepositoryLimits
     /// <summary>Bytes that one fetch may transfer, the first of all of them included.</summary>
     public long MaxFetchBytes { get; init; } = 512L * 1024 * 1024;
 
-    /// <summary>Memory that each process of <c>git</c> may have which fetches or pushes. A file is unpacked as a whole.</summary>
+    /// <summary>Memory for each <c>git</c> or <c>kustomize</c> process. Git unpacks each file in memory.</summary>
     public long MaxMemoryBytes { get; init; } = 384L * 1024 * 1024;
 
     /// <summary>Up to which size of the mirror on disk pull requests are fetched into it. What is followed is fetched whatever it
@@ -39,8 +42,13 @@ public sealed record RepositoryLimits
     /// <summary>Commits read to find the one that last changed a file.</summary>
     public int MaxHistoryCommits { get; init; } = 50_000;
 
-    /// <summary>Seconds of processor time to read the documents of one revision. A pull request has a quarter of them.</summary>
+    /// <summary>
+    /// Seconds of CPU time to parse the manifests of one revision. Its Kustomize builds get the same amount. A pull request gets a quarter.
+    /// </summary>
     public int MaxReadSeconds { get; init; } = 60;
+
+    /// <summary>The total size of the files that one reading inspects without keeping them, such as the inputs of builds.</summary>
+    internal long MaxInspectedBytes => Math.Min(MaxTotalBytes, long.MaxValue / 4) * 4;
 
     /// <summary>Returns why a file of this size is not read. Null if it is read.</summary>
     public string? ExplainTooLarge(long bytes)

@@ -9,6 +9,9 @@ public sealed record RepositoryOptions
     /// <summary>An absolute path, or a URL with scheme file, http, https or ssh. Never with a password in it.</summary>
     public required string Url { get; init; }
 
+    /// <summary>Other URLs under which Flux and Argo CD sources may refer to this repository.</summary>
+    public IReadOnlyList<string> FormerUrls { get; init; } = [];
+
     /// <summary>A branch or tag by its short or full name (<c>main</c>, <c>refs/tags/v1</c>), or a commit by its 40 digits.</summary>
     public string Ref { get; init; } = "refs/heads/main";
 

@@ -75,7 +75,7 @@ public sealed class FolderAdmissionTests : IDisposable
             $"repositories:\n- {{name: a, url: {urlOfA}, path: a}}\n- {{name: b, url: {urlOfB}, path: b, writeBack: false}}\n"
         );
         var configuration = ConfigurationReader.Read(config, _ => null, _ => { });
-        var folder = FolderDocuments.Interpret(LocalDocuments.Read(Clone), Clone, configuration, known);
+        var folder = FolderDocuments.Interpret(new(Clone, configuration.Modules), configuration, known);
         var admission = new FolderAdmission(
             new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope)),
             new Dictionary<ClusterKey, ClusterOrigin> { [Assert.Single(folder.Documents).Cluster] = new(origin ?? urlOfA, "a/orders.yaml") }

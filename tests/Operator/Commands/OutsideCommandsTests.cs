@@ -212,7 +212,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
             ],
         };
 
-        var folder = FolderDocuments.Interpret(LocalDocuments.Read(world.Repository), world.Repository, configuration, []);
+        var folder = FolderDocuments.Interpret(new(world.Repository, configuration.Modules), configuration, []);
 
         Assert.Equal(DriftMode.Report, Assert.Single(folder.Documents).Source.Mode);
     }

@@ -7,6 +7,7 @@ using GitOpsOperator.Operator.State;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
+using GitOpsOperator.Sync.Rendering;
 using GitOpsOperator.TestKit.Git;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -51,14 +52,17 @@ internal sealed class FollowedRepository : IAsyncDisposable
         string? url = null,
         RecordedClusterStatuses? statuses = null,
         RepositoryRecords? records = null,
-        Waves? waves = null
+        Waves? waves = null,
+        RenderMode render = RenderMode.Auto
     )
     {
         _life = life;
         _mirror = GitMirror.Open(
             repository.Folder($"mirror-{Guid.NewGuid()}"),
             new() { Url = url ?? repository.FileUrl, Path = path },
-            new GitNetwork(TimeProvider.System)
+            new GitNetwork(TimeProvider.System),
+            Renderer,
+            render
         );
         var rollout = waves is null ? null : new RepositoryRollout(name, waves, records!, life.Known, TimeProvider.System);
         Follower = Of(
@@ -74,6 +78,8 @@ internal sealed class FollowedRepository : IAsyncDisposable
     }
 
     public RepositoryFollower Follower { get; }
+
+    public ManifestRenderer Renderer { get; } = new(Modules.AllKinds, TimeProvider.System);
 
     /// <summary>What was found wrong at the last pass, without what is only advised.</summary>
     public ImmutableArray<Finding> Errors => [.. Follower.Report.Findings.Where(finding => finding.Severity == FindingSeverity.Error)];
@@ -96,6 +102,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
         new(
             name,
             mirror,
+            new(name, mirror, reader ?? new(Modules.AllKinds), clusters, records),
             new(
                 mirror,
                 reader ?? new(Modules.AllKinds),

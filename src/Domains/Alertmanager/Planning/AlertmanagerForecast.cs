@@ -25,7 +25,7 @@ public static class AlertmanagerForecast
         var has = forecast.End.Set?.Replicas ?? 0;
         return new(
             start.Cluster,
-            $"{desired.Document.Location.Path}:{desired.Document.Location.Line}",
+            $"{desired.Document.Entry.Path}:{desired.Document.Entry.Line}",
             desired.Commit,
             Changes(desired, start),
             forecast.Steps,

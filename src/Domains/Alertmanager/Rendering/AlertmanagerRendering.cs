@@ -119,7 +119,7 @@ public static partial class AlertmanagerRendering
     {
         var annotations = new Dictionary<string, string>
         {
-            [ObjectLabels.PathAnnotation] = desired.Document.Location.Path,
+            [ObjectLabels.PathAnnotation] = desired.Document.Entry.Path,
             [ObjectLabels.RepositoryAnnotation] = desired.Repository,
         };
         if (digest is not null)

@@ -23,7 +23,7 @@ public static class AlertmanagerReport
         {
             Cluster = live.Cluster,
             Revision = desired.Commit,
-            Path = desired.Document.Location.Path,
+            Path = desired.Document.Entry.Path,
             Desired = AlertmanagerForecast.InWords(desired),
             Spec = new JsonObject
             {

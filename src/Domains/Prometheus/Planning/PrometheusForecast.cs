@@ -35,7 +35,7 @@ public static class PrometheusForecast
         var others = OthersToRestart(start, first, forecast.End);
         return new(
             start.Cluster,
-            $"{desired.Document.Location.Path}:{desired.Document.Location.Line}",
+            $"{desired.Document.Entry.Path}:{desired.Document.Entry.Line}",
             desired.Commit,
             Changes(desired, start),
             forecast.Steps,

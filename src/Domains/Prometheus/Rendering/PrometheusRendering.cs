@@ -225,7 +225,7 @@ public static partial class PrometheusRendering
     {
         var annotations = new Dictionary<string, string>
         {
-            [ObjectLabels.PathAnnotation] = desired.Document.Location.Path,
+            [ObjectLabels.PathAnnotation] = desired.Document.Entry.Path,
             [ObjectLabels.RepositoryAnnotation] = desired.Repository,
         };
         if (digest is not null)

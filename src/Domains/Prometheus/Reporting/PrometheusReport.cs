@@ -27,7 +27,7 @@ public static class PrometheusReport
         {
             Cluster = live.Cluster,
             Revision = desired.Commit,
-            Path = desired.Document.Location.Path,
+            Path = desired.Document.Entry.Path,
             Desired = PrometheusForecast.InWords(desired),
             Spec = Shown(desired).ToJsonString(),
             Phase = phase,

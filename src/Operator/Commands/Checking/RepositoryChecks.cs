@@ -73,7 +73,14 @@ internal static class RepositoryChecks
     {
         var check = $"repository {repository.Name}";
         using var scratch = new ScratchFolder();
-        using var mirror = GitMirror.Open(Path.Combine(scratch.Path, "mirror"), repository.OpenRemote(TimeProvider.System), network);
+        var time = TimeProvider.System;
+        using var mirror = configuration.OpenMirror(
+            repository,
+            Path.Combine(scratch.Path, "mirror"),
+            repository.OpenRemote(time),
+            network,
+            time
+        );
         const string UntilThen = "Until then its clusters stay as they are";
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed { Error: var error })
         {
@@ -82,9 +89,7 @@ internal static class RepositoryChecks
 
         return mirror.ReadFiles(mirror.Revision!) switch
         {
-            RevisionFiles.PathMissing missing => [CheckResult.Error(check, $"{repository.Url}: {missing.Message}", UntilThen)],
-            RevisionFiles.Empty empty => [CheckResult.Error(check, $"{repository.Url}: {empty.Message}", UntilThen)],
-            RevisionFiles.TooLarge tooLarge => [CheckResult.Error(check, $"{repository.Url}: {tooLarge.Message}", UntilThen)],
+            RevisionFiles.Unusable unusable => [CheckResult.Error(check, $"{repository.Url}: {unusable.Message}", UntilThen)],
             RevisionFiles.Read read =>
             [
                 CheckResult.Ok(check, $"{repository.Url} {repository.Ref} is at {mirror.Revision}"),

@@ -99,6 +99,9 @@ internal sealed class RepositoryStatusDto
     /// <summary>Why it cannot be followed now; null while it can.</summary>
     public string? Error { get; set; }
 
+    /// <summary>True if every YAML file is read as it is. Null if the folder is rendered.</summary>
+    public bool? ReadPlain { get; set; }
+
     /// <summary>Why its status is not written back; null while it is.</summary>
     public string? StatusError { get; set; }
 

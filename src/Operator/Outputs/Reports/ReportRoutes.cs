@@ -67,6 +67,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                             : repository.Commits.Any(commit => commit.StartsWith(revision, StringComparison.OrdinalIgnoreCase)),
                         Polled = repository.LastPolled is { } polled ? DriftTime.Shown(now - time.GetElapsedTime(polled)) : null,
                         Error = repository.Report.Error,
+                        ReadPlain = repository.Report.IsReadPlain ? true : null,
                         StatusError = state.NotWritten.GetValueOrDefault(repository.Name),
                         Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),
                         Findings = [.. BulkChangeLimit.RemoveRepeats(repository.Report.Findings).Select(finding => finding.ToString())],

@@ -1,4 +1,3 @@
-using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Network;
 using LibGit2Sharp;
 
@@ -109,18 +108,6 @@ public sealed partial class GitMirror
                         .Select(Redaction.Printable),
                 ]);
         });
-
-    /// <summary>As <see cref="ReadFiles"/>, of the tree that a merge gave.</summary>
-    /// <param name="name">What to call it in messages.</param>
-    /// <exception cref="IOException">The tree is not there, or the copy on disk is damaged.</exception>
-    public RevisionFiles ReadTree(string tree, string name, Action<long>? spend = null) =>
-        _repository.Read(repository =>
-            new FolderReader(repository, Options.Limits, _repository.MayRebuild, spend).Read(
-                repository.Lookup<Tree>(tree) ?? throw new IOException($"The tree {tree} is not in the mirror {repository.Info.Path}."),
-                name,
-                Options.Path
-            )
-        );
 
     /// <summary>What a commit was made on top of, a merge on top of its target; null where the mirror has not got it, or it is the
     /// first.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git.Network;
+using GitOpsOperator.Sync.Rendering;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Mirror;
@@ -53,8 +54,15 @@ public sealed partial class GitMirror : IDisposable
 
     /// <summary>Touches no file: what is wrong with the folder is the error of a poll.</summary>
     /// <param name="directory">Made if missing; used by this mirror alone.</param>
+    /// <param name="renderer">If null, every YAML file is read as it is.</param>
     /// <exception cref="ArgumentException">The options are not usable.</exception>
-    public static GitMirror Open(string directory, RepositoryOptions options, GitNetwork network) =>
+    public static GitMirror Open(
+        string directory,
+        RepositoryOptions options,
+        GitNetwork network,
+        ManifestRenderer? renderer = null,
+        RenderMode mode = RenderMode.Auto
+    ) =>
         new(
             BareRepository.Open(
                 directory,
@@ -70,7 +78,11 @@ public sealed partial class GitMirror : IDisposable
                 }
             ),
             new(directory, $"{options.Url} {options.Ref}")
-        );
+        )
+        {
+            Renderer = renderer,
+            Mode = mode,
+        };
 
     public async Task<PollResult> PollAsync(CancellationToken cancellationToken)
     {
@@ -96,18 +108,6 @@ public sealed partial class GitMirror : IDisposable
         }
     }
 
-    /// <summary>The YAML files under the configured path at a revision that was reported.</summary>
-    /// <param name="spend">Gets the bytes of each file before it is read, and throws to end the reading.</param>
-    /// <exception cref="IOException">The revision is not there, or the copy on disk is damaged.</exception>
-    public RevisionFiles ReadFiles(string revision, Action<long>? spend = null) =>
-        _repository.Read(repository =>
-            new FolderReader(repository, Options.Limits, _repository.MayRebuild, spend).Read(
-                Find(repository, revision).Tree,
-                $"revision {revision[..12]}",
-                Options.Path
-            )
-        );
-
     /// <summary>Whether there is a file or folder of this path at a revision, also outside the configured one.</summary>
     /// <exception cref="IOException">The revision is not there, or the copy on disk is damaged.</exception>
     public bool Has(string revision, string path) => _repository.Read(repository => Find(repository, revision)[path] is not null);
@@ -132,12 +132,12 @@ public sealed partial class GitMirror : IDisposable
         );
 
     /// <summary>
-    /// For each path the commit that gave it the content it has at this revision. A path is left out where it does not exist,
-    /// or where the history read ended before the answer.
+    /// Returns the commit that last changed the files of each manifest. A manifest is left out if its file does not exist, or if the
+    /// change is older than the limit on history.
     /// </summary>
     /// <exception cref="IOException">The revision is not there, or the copy on disk is damaged.</exception>
-    public ImmutableDictionary<string, string> LastCommitsThatChanged(string revision, IEnumerable<string> paths) =>
-        _repository.Read(repository => _lastChanges.Find(repository, Find(repository, revision), paths));
+    public ImmutableDictionary<ManifestFiles, string> LastCommitsThatChanged(string revision, IEnumerable<ManifestFiles> manifests) =>
+        _repository.Read(repository => _lastChanges.Find(repository, Find(repository, revision), manifests));
 
     /// <summary>Bytes that the copy takes on disk.</summary>
     public long Size => _repository.Size;

@@ -1,151 +1,115 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Specs;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Finds for paths the commit that last changed them, as <c>git log -1</c> does: back in history along the parent that has the
-/// same content, until no parent has. All paths go back together, and a walk stops where an earlier one began, so that the
-/// cost of a poll is its new commits.
+/// Finds the commit that last changed a manifest's files, like <c>git log -1 -- PATH…</c>. The walk follows the parent in which the files
+/// are identical, until there is no such parent. All manifests are walked together, and a walk stops where an earlier walk began, so a poll
+/// only pays for its new commits.
 /// </summary>
 internal sealed class LastChanges(int maxCommits)
 {
-    /// <summary>Up to here it is cheaper to look each up than to compare all that two commits have.</summary>
+    /// <summary>Up to this number of paths, separate lookups are cheaper than a diff of two trees.</summary>
     private const int FewPaths = 20;
 
-    private readonly Lock _lock = new();
+    /// <summary>The results of the last walk only, so that deleted paths do not accumulate.</summary>
+    private volatile ImmutableDictionary<ManifestFiles, CachedLastChange> _known = ImmutableDictionary<
+        ManifestFiles,
+        CachedLastChange
+    >.Empty;
 
-    /// <summary>The results by path: a revision already walked from, the content there, and what was found.</summary>
-    private ImmutableDictionary<string, CachedLastChange> _known = ImmutableDictionary<string, CachedLastChange>.Empty;
-
-    public ImmutableDictionary<string, string> Find(Repository repository, Commit start, IEnumerable<string> paths)
+    public ImmutableDictionary<ManifestFiles, string> Find(Repository repository, Commit start, IEnumerable<ManifestFiles> manifests)
     {
-        ImmutableDictionary<string, CachedLastChange> known;
-        lock (_lock)
-        {
-            known = _known;
-        }
-
-        var content = paths
-            .Distinct(StringComparer.Ordinal)
-            .Select(path => (Path: path, Id: start.Tree[path]?.Target.Id))
-            .Where(entry => entry.Id is not null)
-            .ToDictionary(entry => entry.Path, entry => entry.Id!, StringComparer.Ordinal);
-        var found = Walk(repository, start, content, known);
-        lock (_lock)
-        {
-            // Only what is asked for now is kept: paths that are gone do not pile up.
-            _known = found.ToImmutableDictionary(
-                entry => entry.Key,
-                entry => new CachedLastChange(start.Sha, content[entry.Key].Sha, entry.Value)
-            );
-        }
-
+        var existing = manifests.Distinct().Where(files => files.Inputs is not null || start.Tree[files.Path] is not null).ToList();
+        var found = Walk(repository, start, existing, _known);
+        _known = found.ToImmutableDictionary(entry => entry.Key, entry => new CachedLastChange(start.Sha, entry.Value));
         return found.ToImmutableDictionary();
     }
 
-    /// <summary>Looks up one path. It uses the results of <see cref="Find"/> but does not replace them.</summary>
-    /// <returns>Null if the path does not exist, or its last change is beyond the history limit.</returns>
-    public string? FindOne(Repository repository, Commit start, string path)
-    {
-        ImmutableDictionary<string, CachedLastChange> known;
-        lock (_lock)
-        {
-            known = _known;
-        }
+    /// <summary>Looks up one file. It uses the results of <see cref="Find"/> but does not replace them.</summary>
+    /// <returns>Null if the file does not exist, or its last change is beyond the history limit.</returns>
+    public string? FindOne(Repository repository, Commit start, string path) =>
+        start.Tree[path] is null ? null : Walk(repository, start, [new(path)], _known).GetValueOrDefault(new ManifestFiles(path));
 
-        return start.Tree[path]?.Target.Id is { } id ? Walk(repository, start, new() { [path] = id }, known).GetValueOrDefault(path) : null;
-    }
-
-    private Dictionary<string, string> Walk(
+    private Dictionary<ManifestFiles, string> Walk(
         Repository repository,
         Commit start,
-        Dictionary<string, ObjectId> content,
-        ImmutableDictionary<string, CachedLastChange> known
+        List<ManifestFiles> manifests,
+        ImmutableDictionary<ManifestFiles, CachedLastChange> known
     )
     {
-        var found = new Dictionary<string, string>(StringComparer.Ordinal);
-        var waiting = new Dictionary<string, List<string>>(StringComparer.Ordinal) { [start.Sha] = [.. content.Keys] };
+        var found = new Dictionary<ManifestFiles, string>();
+        var waiting = new Dictionary<string, List<ManifestFiles>>(StringComparer.Ordinal) { [start.Sha] = manifests };
         var order = new PriorityQueue<Commit, long>();
         order.Enqueue(start, 0);
         for (var visited = 0; visited < maxCommits && order.TryDequeue(out var commit, out _); visited++)
         {
-            if (!waiting.Remove(commit.Sha, out var paths))
+            if (!waiting.Remove(commit.Sha, out var open))
             {
                 continue;
             }
 
-            paths.RemoveAll(path => Settled(path, commit.Sha));
-            foreach (var parent in commit.Parents)
+            open.RemoveAll(files => TakeKnown(files, commit.Sha));
+            foreach (var parent in commit.Parents.TakeWhile(_ => open.Count > 0))
             {
-                if (paths.Count == 0)
-                {
-                    break;
-                }
-
-                var same = parent.Tree.Id == commit.Tree.Id ? [.. paths] : Same(repository, parent, commit, paths, content);
-                if (same.Count == 0)
+                var unchanged = parent.Tree.Id == commit.Tree.Id ? [.. open] : FindUnchanged(repository, parent, commit, open);
+                if (unchanged.Count == 0)
                 {
                     continue;
                 }
 
-                paths = [.. paths.Except(same, StringComparer.Ordinal)];
-                if (waiting.TryGetValue(parent.Sha, out var already))
+                open = [.. open.Except(unchanged)];
+                if (!waiting.TryAdd(parent.Sha, unchanged))
                 {
-                    already.AddRange(same);
-                }
-                else
-                {
-                    waiting[parent.Sha] = same;
+                    waiting[parent.Sha].AddRange(unchanged);
                 }
 
-                // Newest first, so that paths which took different branches meet again at the fork.
+                // The newest commit comes first, so that manifests which took different branches meet again at the fork.
                 order.Enqueue(parent, -parent.Committer.When.ToUnixTimeSeconds());
             }
 
-            foreach (var path in paths)
-            {
-                found[path] = commit.Sha;
-            }
+            open.ForEach(files => found[files] = commit.Sha);
         }
 
         return found;
 
-        bool Settled(string path, string commit)
+        bool TakeKnown(ManifestFiles files, string commit)
         {
-            if (!known.TryGetValue(path, out var earlier) || earlier.WalkedFrom != commit || earlier.BlobId != content[path].Sha)
+            if (!known.TryGetValue(files, out var earlier) || earlier.WalkedFrom != commit)
             {
                 return false;
             }
 
-            found[path] = earlier.ChangedBy;
+            found[files] = earlier.ChangedBy;
             return true;
         }
     }
 
-    /// <summary>Paths that have the same content in both.</summary>
-    private static List<string> Same(
-        Repository repository,
-        Commit parent,
-        Commit commit,
-        List<string> paths,
-        Dictionary<string, ObjectId> content
-    )
+    private static List<ManifestFiles> FindUnchanged(Repository repository, Commit parent, Commit commit, List<ManifestFiles> manifests)
     {
-        if (paths.Count <= FewPaths)
-        {
-            return [.. paths.Where(path => parent.Tree[path]?.Target.Id == content[path])];
-        }
+        var inputSets = manifests.Select(files => files.Inputs).OfType<InputSet>().Distinct().ToList();
+        var changed =
+            manifests.Count + inputSets.Sum(inputs => inputs.Paths.Length) <= FewPaths
+                ? manifests.Select(files => files.Path).Concat(inputSets.SelectMany(inputs => inputs.Paths)).Where(Differs).ToHashSet()
+                : Diff(repository, parent, commit);
+        var changedSets = inputSets.Where(inputs => inputs.Paths.Any(changed.Contains)).ToHashSet();
+        return manifests.FindAll(files => !changed.Contains(files.Path) && (files.Inputs is null || !changedSets.Contains(files.Inputs)));
 
-        // A comparison of trees looks only into folders that differ.
+        bool Differs(string path) => parent.Tree[path]?.Target.Id != commit.Tree[path]?.Target.Id;
+    }
+
+    /// <summary>A diff of two trees only descends into the folders that differ.</summary>
+    private static HashSet<string> Diff(Repository repository, Commit parent, Commit commit)
+    {
         using var changes = repository.Diff.Compare<TreeChanges>(
             parent.Tree,
             commit.Tree,
             new CompareOptions { Similarity = SimilarityOptions.None }
         );
-        var changed = changes.Select(change => change.Path).ToHashSet(StringComparer.Ordinal);
-        return [.. paths.Where(path => !changed.Contains(path))];
+        return [.. changes.Select(change => change.Path)];
     }
 
-    private sealed record CachedLastChange(string WalkedFrom, string BlobId, string ChangedBy);
+    private sealed record CachedLastChange(string WalkedFrom, string ChangedBy);
 }

@@ -1,0 +1,144 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Rendering;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Operator.Commands;
+
+/// <summary>A folder or file that the user has named. It is read with the same renderer as the operator's repositories.</summary>
+/// <param name="mode">The value of <c>--render</c>. Null to use the repository's setting.</param>
+internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> modules, RenderMode? mode = null)
+{
+    private readonly ImmutableArray<DocumentKind> _kinds = Modules.EveryKindOf(modules);
+    private readonly WorkingCopy? _copy = WorkingCopy.Find(path);
+
+    public string Path => path;
+
+    private WorkingFolder Folder => field ??= new(path, _copy?.Root, new(_kinds, TimeProvider.System));
+
+    /// <summary>Reads the path as if the operator followed it.</summary>
+    /// <exception cref="IOException">The path does not exist, or cannot be read.</exception>
+    public LocalDocuments Read() => ReadOwn(RenderMode.Kustomize);
+
+    /// <summary>
+    /// Reads the path with the settings of the operator's configuration. If a followed folder includes files of this folder, as an overlay
+    /// includes its base, the result contains the manifests that the operator builds from them.
+    /// </summary>
+    /// <param name="place">Null if the folder belongs to no configured repository.</param>
+    /// <exception cref="IOException">The path does not exist, or cannot be read.</exception>
+    public LocalDocuments Read(OperatorConfiguration configuration, FolderPlace? place)
+    {
+        var followed =
+            place is { IsGuessed: false } && Directory.Exists(path)
+                ? place.Repositories.Select(ReadFollowed).OfType<FollowedFolder>().ToList()
+                : [];
+        if (followed.Count == 0)
+        {
+            var repositories = place?.Repositories ?? [.. configuration.Repositories];
+            var isPlain = repositories.Length > 0 && repositories.All(repository => repository.Render == RenderMode.Plain);
+            return ReadOwn(isPlain ? RenderMode.Plain : RenderMode.Kustomize);
+        }
+
+        // The remaining files are only listed, so that the command can warn that the operator does not read them.
+        var rest = ToDocuments(Render(RenderMode.Plain, RepositoryIdentity.Unknown, followed: null));
+        return new(
+            [
+                .. followed.SelectMany(one => one.Documents.Files).DistinctBy(file => (file.Path, file.BlobId)),
+                .. rest.Files.Where(file => IsUncovered(file.Path)),
+            ],
+            [
+                .. followed
+                    .SelectMany(one => one.Documents.Findings)
+                    .Concat(rest.Findings.Where(found => IsUncovered(found.Location.Path)))
+                    .Distinct(),
+            ]
+        );
+
+        bool IsUncovered(string file) => !followed.Exists(one => one.Covers(place!.PathInRepository(file), file));
+    }
+
+    private LocalDocuments ReadOwn(RenderMode configured)
+    {
+        if (File.Exists(path))
+        {
+            return new([WorkingFolder.ReadFile(path, new(_kinds))], []);
+        }
+
+        return Directory.Exists(path)
+            ? ToDocuments(Render(mode ?? configured, new([.. _copy?.ReadRemotes() ?? []], Ref: null), followed: null))
+            : throw new FileNotFoundException($"{path}: there is no such file or folder");
+    }
+
+    /// <returns>Null if the repository entry renders nothing from this folder.</returns>
+    private FollowedFolder? ReadFollowed(RepositoryConfiguration repository)
+    {
+        var own = _copy!.PathOf(path);
+        var isContained = TreePath.IsWithin(repository.Path, own);
+        if (!isContained && (mode ?? repository.Render) == RenderMode.Plain)
+        {
+            return null;
+        }
+
+        var files = Render(mode ?? repository.Render, new([repository.Url, .. repository.FormerUrls], repository.Ref), repository.Path);
+        var read = files as RevisionFiles.Read;
+        var isAffected = files is RevisionFiles.BuildFailed failed
+            ? IsInside(failed.Error.Location.Path) || TreePath.IsWithin(own, repository.Path)
+            : read?.Inputs.Any(IsInside) == true;
+        if (files is RevisionFiles.PathMissing || !(isContained || isAffected))
+        {
+            return null;
+        }
+
+        var documents = ToDocuments(files);
+        return new(
+            repository.Path,
+            isContained ? documents : SelectAffected(documents),
+            read?.Inputs ?? [],
+            IsFailed: files is RevisionFiles.BuildFailed
+        );
+    }
+
+    /// <summary>
+    /// Keeps the builds that use a file of this folder. A build is kept whole, because a cluster's plan needs all its resources.
+    /// </summary>
+    private static LocalDocuments SelectAffected(LocalDocuments all)
+    {
+        var entries = all
+            .Files.Where(file => IsInside(file.Path) || file.Rendering?.Origin.Inputs.Paths.Any(IsInside) == true)
+            .Select(file => file.EntryPath)
+            .ToHashSet();
+        return new(
+            all.Files.RemoveAll(file => !entries.Contains(file.EntryPath)),
+            all.Findings.RemoveAll(finding => finding.Severity == FindingSeverity.Warning && !IsInside(finding.Location.Path))
+        );
+    }
+
+    private static bool IsInside(string file) => !file.StartsWith("../", StringComparison.Ordinal);
+
+    private RevisionFiles Render(RenderMode chosen, RepositoryIdentity identity, string? followed)
+    {
+        using var scratch = new ScratchFolder();
+        return Folder.Read(scratch.Path, chosen, identity, followed);
+    }
+
+    private static LocalDocuments ToDocuments(RevisionFiles files) =>
+        files switch
+        {
+            RevisionFiles.Read read => new(read.Files, read.Findings),
+            RevisionFiles.Empty empty => new([], empty.Findings),
+            RevisionFiles.BuildFailed failed => new([], [failed.Error]),
+            RevisionFiles.Unusable unusable => throw new IOException(unusable.Message),
+            _ => throw new InvalidOperationException($"Unknown result of a reading: {files.GetType().Name}"),
+        };
+
+    /// <param name="Folder">The followed path, from the repository's root.</param>
+    /// <param name="IsFailed">True if the build failed, so it is unknown which other files it uses.</param>
+    private sealed record FollowedFolder(string Folder, LocalDocuments Documents, ImmutableHashSet<string> Inputs, bool IsFailed)
+    {
+        public bool Covers(string pathInRepository, string file) =>
+            IsFailed || Inputs.Contains(file) || TreePath.IsWithin(pathInRepository, Folder);
+    }
+}

@@ -1,0 +1,21 @@
+using System.CommandLine;
+using GitOpsOperator.Sync.Rendering;
+
+namespace GitOpsOperator.Operator.Commands;
+
+/// <summary><c>--render</c>: overrides the repository's <c>render</c> setting for the folder that a command reads.</summary>
+internal sealed class RenderOption : Option<string?>
+{
+    public RenderOption()
+        : base("--render")
+    {
+        Description =
+            "How to read the folder. kustomize builds Kustomize folders and follows Flux and Argo CD. plain reads every YAML file as it "
+            + "is. Default: the repository's setting, or kustomize";
+        AcceptOnlyFromAmong("kustomize", "plain");
+    }
+
+    /// <returns>Null if the option is not given.</returns>
+    public RenderMode? Read(ParseResult parsed) =>
+        parsed.GetValue(this) is { } name ? Enum.Parse<RenderMode>(name, ignoreCase: true) : null;
+}

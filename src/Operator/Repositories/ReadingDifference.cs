@@ -1,0 +1,62 @@
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Operator.Repositories;
+
+/// <summary>Compares the plain reading of a revision with the result of Kustomize, Flux and Argo CD.</summary>
+internal static class ReadingDifference
+{
+    private const int MaxNames = 3;
+
+    /// <param name="plain">Null if the folder cannot be read in that way.</param>
+    /// <param name="rendered">Null if the folder cannot be read in that way.</param>
+    /// <returns>A sentence without a final period, or null if both readings define the same manifests.</returns>
+    public static string? Describe(DesiredState? plain, DesiredState? rendered)
+    {
+        if (rendered is null)
+        {
+            return plain is null ? null : "With Kustomize, the folder cannot be read";
+        }
+
+        var (before, after) = (Index(plain), Index(rendered));
+        var common = before.Keys.Intersect(after.Keys);
+        var newErrors = FindUnreadableFiles(rendered).Except(FindUnreadableFiles(plain));
+        string?[] effects =
+        [
+            List("add", after.Keys.Except(before.Keys).Order()),
+            List("no longer manage", before.Keys.Except(after.Keys).Order()),
+            List("change", common.Where(key => !IsSame(before[key], after[key])).Order()),
+            List("reject", newErrors),
+        ];
+        return effects.OfType<string>().ToList() is { Count: > 0 } listed
+            ? $"With Kustomize, the operator would {string.Join("; ", listed)}"
+            : null;
+    }
+
+    /// <summary>Returns every defined object. The value is null for a manifest that has an error.</summary>
+    private static Dictionary<ClusterKey, ClusterDocument?> Index(DesiredState? state)
+    {
+        var defined = (state?.Documents ?? []).Concat(state?.Parts ?? []).ToDictionary(one => one.Key, ClusterDocument? (one) => one);
+        foreach (var subject in FindErrors(state).Select(error => error.Subject).OfType<ClusterKey>())
+        {
+            defined.TryAdd(subject, null);
+        }
+
+        return defined;
+    }
+
+    private static bool IsSame(ClusterDocument? before, ClusterDocument? after) =>
+        before is null || after is null ? before == after : before.Fields.SequenceEqual(after.Fields);
+
+    private static IEnumerable<Finding> FindErrors(DesiredState? state) =>
+        (state?.Findings ?? []).Where(finding => finding.Severity == FindingSeverity.Error);
+
+    private static IEnumerable<string> FindUnreadableFiles(DesiredState? state) =>
+        FindErrors(state).Where(error => error.Subject is null).Select(error => error.Location.Path);
+
+    private static string? List<T>(string verb, IEnumerable<T> items)
+    {
+        var all = items.ToList();
+        var rest = all.Count > MaxNames ? $" and {all.Count - MaxNames} more" : "";
+        return all.Count == 0 ? null : $"{verb} {string.Join(", ", all.Take(MaxNames))}{rest}";
+    }
+}

@@ -1,0 +1,25 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace GitOpsOperator.Specs;
+
+/// <summary>A set of file paths. Hundreds of manifests can share one set, so it is compared by a digest.</summary>
+public sealed class InputSet : IEquatable<InputSet>
+{
+    private readonly string _digest;
+
+    public InputSet(IEnumerable<string> paths)
+    {
+        Paths = [.. paths.Distinct().Order(StringComparer.Ordinal)];
+        _digest = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', Paths))));
+    }
+
+    public ImmutableArray<string> Paths { get; }
+
+    public bool Equals(InputSet? other) => _digest == other?._digest;
+
+    public override bool Equals(object? obj) => Equals(obj as InputSet);
+
+    public override int GetHashCode() => _digest.GetHashCode(StringComparison.Ordinal);
+}

@@ -1,0 +1,82 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs.Reading;
+
+/// <summary>
+/// Determines whether a text contains manifests for this operator. Most files in a GitOps repository belong to other tools, and their size
+/// or syntax must not cause an error.
+/// </summary>
+public sealed partial class ManifestFilter
+{
+    private static readonly ReadingLimits Limits = new();
+
+    private readonly DocumentRecognizer _recognizer;
+    private readonly ImmutableArray<string> _groups;
+    private readonly ImmutableHashSet<string> _kinds;
+    private readonly ImmutableArray<string> _markers;
+
+    public ManifestFilter(ImmutableArray<DocumentKind> kinds)
+    {
+        _recognizer = new(kinds);
+        _groups =
+        [
+            .. kinds.Select(kind => kind.ApiGroup).Concat(kinds.SelectMany(kind => kind.Related, (_, other) => other.Group)).Distinct(),
+        ];
+        _kinds = [.. kinds.Select(kind => kind.Name)];
+        _markers = [.. _groups, .. kinds.Where(kind => kind.ApiGroup == DocumentKind.Group).Select(kind => kind.Name)];
+    }
+
+    /// <summary>Returns true if the text names an API group or a kind of this operator anywhere. The text is not parsed.</summary>
+    public bool MentionsOwnKind(string text) => _markers.Any(marker => text.Contains(marker, StringComparison.Ordinal));
+
+    /// <summary>Returns true if the text contains a manifest that the operator reads or warns about, even a malformed one.</summary>
+    public bool ContainsOwnManifest(string text) => MentionsOwnKind(text) && DocumentSplitter.Split(text).Exists(IsOwnManifest);
+
+    /// <summary>Returns true if the file is a Helm template that declares none of the operator's kinds.</summary>
+    public bool IsForeignHelmTemplate(string path, string text) =>
+        text.Contains("{{", StringComparison.Ordinal)
+        && ($"/{path}".Contains("/templates/", StringComparison.Ordinal) || HelmExpression().IsMatch(text))
+        && !DeclaresOwnKind(text);
+
+    private bool IsOwnManifest(DocumentSplitter.Part part)
+    {
+        if (!DeclaresOwnKind(part.Text))
+        {
+            return false;
+        }
+
+        // The declaration may be nested, as in a CRD or a JSON schema, so only the top-level fields decide.
+        var manifest = YamlDocument.Read("", part, Limits, root => _recognizer.IsForeign(root, needsKind: true));
+        if (manifest.Root is not YamlMapping root)
+        {
+            return manifest.Root is null;
+        }
+
+        if (manifest.IsForeign)
+        {
+            return _recognizer.Notice(root) is not null;
+        }
+
+        if (_recognizer.IsList(root) && root["items"] is YamlSequence list && manifest.IsWhole)
+        {
+            return list.Items.OfType<YamlMapping>().Any(item => !_recognizer.IsForeign(item, needsKind: false));
+        }
+
+        return root["apiVersion"] is not null || root["kind"] is not null || !manifest.IsWhole;
+    }
+
+    private bool DeclaresOwnKind(string text) =>
+        MentionsOwnKind(text)
+        && Declaration()
+            .Matches(text)
+            .Select(match => match.Groups["value"].Value)
+            .Any(value => _kinds.Contains(value) || _groups.Contains(value) || DocumentRecognizer.LooksLikeOurs(value));
+
+    [GeneratedRegex("""\b(?:apiVersion|kind)["']?[ \t]*:[ \t]*["']?(?<value>[A-Za-z0-9.-]+)""", RegexOptions.CultureInvariant)]
+    private static partial Regex Declaration();
+
+    [GeneratedRegex("""\.(?:Values|Release|Chart|Capabilities|Files)\b|\{\{-? *include """, RegexOptions.CultureInvariant)]
+    private static partial Regex HelmExpression();
+}

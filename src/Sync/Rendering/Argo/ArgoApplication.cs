@@ -1,0 +1,138 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+using GitOpsOperator.Sync.Rendering.Kustomize;
+
+namespace GitOpsOperator.Sync.Rendering.Argo;
+
+/// <summary>
+/// Translates an Argo CD Application (https://argo-cd.readthedocs.io/en/stable/user-guide/application_sources/) into sources.
+/// </summary>
+internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
+{
+    private const string InClusterServer = "https://kubernetes.default.svc";
+
+    public List<ManifestSource> ToSources(YamlMapping application)
+    {
+        var listed = application.Items("spec", "sources") is { Count: > 0 } several
+            ? several
+            : [application.At("spec", "source") ?? application];
+
+        // A source with a chart is in a Helm repository. A source without a path only provides values files.
+        var folders = listed
+            .Where(source => source.Text("chart").Length == 0 && (listed.Count == 1 || source.At("path") is not null))
+            .ToList();
+        if (folders.Count > 0 && ExplainSkip(application) is { } reason)
+        {
+            matcher.Skip(application, reason);
+            return [];
+        }
+
+        return [.. folders.Select(source => ToSource(application, source)).OfType<ManifestSource>()];
+    }
+
+    private static string? ExplainSkip(YamlMapping application)
+    {
+        var destination = application.At("spec", "destination");
+        if (destination.Text("name") != "in-cluster" && !destination.Text("server").StartsWith(InClusterServer, StringComparison.Ordinal))
+        {
+            return "its destination is another cluster. In that cluster, set the repository's path to the Application's folder";
+        }
+
+        return application.At("spec", "sourceHydrator") is null ? null : "spec.sourceHydrator is not supported. Follow the hydrated branch";
+    }
+
+    private ManifestSource? ToSource(YamlMapping application, YamlNode source)
+    {
+        if (matcher.FindFolder(application, source.Text("path"), source.Text("repoURL"), source.Text("targetRevision")) is not { } folder)
+        {
+            return null;
+        }
+
+        var entry = tree.Find(folder);
+        var hasKustomization = entry is not null && Kustomization.FindFileName(entry) is not null;
+        var isDirectory = source.Entries("directory").Count > 0;
+        var isChart = source.Entries("helm").Count > 0 || (!hasKustomization && !isDirectory && entry?.FindChild("Chart.yaml") is not null);
+        if (isChart || source.At("plugin") is not null)
+        {
+            matcher.Skip(application, $"it is rendered by {(isChart ? "Helm" : "a plugin")}, which the operator does not run");
+            return null;
+        }
+
+        WarnOfUnsupportedFiles(application, folder);
+        var location = (source.At("path") ?? source).Location;
+        var common = new ManifestSource(folder, location)
+        {
+            DefaultNamespace = application.At("spec", "destination", "namespace") as YamlScalar,
+        };
+        return hasKustomization && !isDirectory
+            ? common with
+            {
+                Overrides = ReadOverrides(source.At("kustomize"), folder, location),
+            }
+            : common with
+            {
+                Directory = ReadDirectory(source.At("directory")),
+            };
+    }
+
+    private void WarnOfUnsupportedFiles(YamlMapping application, string folder)
+    {
+        var names = tree.Find(folder)?.Entries.Take(tree.Limits.MaxFiles).Select(entry => entry.Name) ?? [];
+        var unsupported = names.FirstOrDefault(name =>
+            name.StartsWith(".argocd-source", StringComparison.Ordinal) || name.EndsWith(".jsonnet", StringComparison.Ordinal)
+        );
+        if (unsupported is not null)
+        {
+            matcher.Warn(
+                application,
+                $"is read without {Shown.Quoted(unsupported)}: Jsonnet and parameter override files are not supported"
+            );
+        }
+    }
+
+    private static DirectorySelection ReadDirectory(YamlNode? directory)
+    {
+        var include = directory.Text("include") is { Length: > 0 } pattern ? ArgoGlob.Compile(pattern) : _ => true;
+        var exclude = ArgoGlob.Compile(directory.Text("exclude"));
+        return new(directory.IsTrue("recurse"), path => include(path) && !exclude(path), $"directory {FlowYaml.Write(directory)}");
+    }
+
+    private YamlMapping ReadOverrides(YamlNode? options, string folder, SourceLocation location)
+    {
+        var includesSelectors = new YamlScalar(location, options.IsTrue("labelWithoutSelector") ? "false" : "true", plain: true);
+        var labels = options.At("commonLabels") is { } pairs
+            ? YamlTrees.Sequence(location, YamlTrees.Mapping(location, ("pairs", pairs), ("includeSelectors", includesSelectors)))
+            : null;
+        return ManifestSource.CreateOverrides(
+            location,
+            ("namespace", options.At("namespace")),
+            ("namePrefix", options.At("namePrefix")),
+            ("nameSuffix", options.At("nameSuffix")),
+            ("patches", options.At("patches")),
+            ("images", YamlTrees.Sequence(location, options.Items("images").Select(ReadImage))),
+            ("components", ManifestSource.ReadComponents(tree, folder, options)),
+            ("labels", labels),
+            ("commonAnnotations", options.At("commonAnnotations"))
+        );
+    }
+
+    /// <summary>Parses <c>[NAME=]IMAGE[:TAG][@DIGEST]</c>, the argument of <c>kustomize edit set image</c>.</summary>
+    private static YamlMapping ReadImage(YamlNode node)
+    {
+        var sides = node.Text().Split('=', 2);
+        var digested = sides[^1].Split('@', 2);
+        var colon = digested[0].LastIndexOf(':');
+        var hasTag = colon > digested[0].LastIndexOf('/');
+        var image = hasTag ? digested[0][..colon] : digested[0];
+        return YamlTrees.Mapping(
+            node.Location,
+            ("name", Text(sides.Length > 1 ? sides[0] : image)),
+            ("newName", sides.Length > 1 ? Text(image) : null),
+            ("newTag", hasTag ? Text(digested[0][(colon + 1)..]) : null),
+            ("digest", digested.Length > 1 ? Text(digested[1]) : null)
+        );
+
+        YamlScalar Text(string text) => YamlTrees.Scalar(node.Location, text);
+    }
+}

@@ -1,0 +1,52 @@
+using System.Text;
+using System.Text.RegularExpressions;
+
+namespace GitOpsOperator.Sync.Rendering.Argo;
+
+/// <summary>
+/// Matches the patterns of <c>directory.include</c> and <c>directory.exclude</c>. In Argo CD, <c>*</c> also matches slashes.
+/// </summary>
+internal static class ArgoGlob
+{
+    /// <summary>An invalid pattern matches nothing, as in Argo CD.</summary>
+    public static Func<string, bool> Compile(string pattern)
+    {
+        try
+        {
+            return new Regex($"\\A(?:{Translate(pattern)})\\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking).IsMatch;
+        }
+        catch (Exception error) when (error is ArgumentException or NotSupportedException)
+        {
+            return _ => false;
+        }
+    }
+
+    private static string Translate(string pattern)
+    {
+        var expression = new StringBuilder();
+        var (depth, isInClass) = (0, false);
+        for (var index = 0; index < pattern.Length; index++)
+        {
+            var letter = pattern[index];
+            var part = letter switch
+            {
+                '\\' when index + 1 < pattern.Length => Regex.Escape($"{pattern[++index]}"),
+                '!' when isInClass && pattern[index - 1] == '[' => "^",
+                '-' or ']' when isInClass => $"{letter}",
+                _ when isInClass => Regex.Escape($"{letter}"),
+                '[' => "[",
+                '*' => ".*",
+                '?' => ".",
+                '{' => "(?:",
+                ',' when depth > 0 => "|",
+                '}' when depth > 0 => ")",
+                _ => Regex.Escape($"{letter}"),
+            };
+            expression.Append(part);
+            isInClass = part == "[" || (isInClass && part != "]");
+            depth += (part == "(?:" ? 1 : 0) - (part == ")" ? 1 : 0);
+        }
+
+        return expression.ToString();
+    }
+}

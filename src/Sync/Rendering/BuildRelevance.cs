@@ -1,0 +1,61 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+using GitOpsOperator.Sync.Rendering.Kustomize;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>
+/// Determines from a build's inputs whether its output can matter. Most builds of a repository belong to applications without our kinds.
+/// Skipping them saves a process each, and their errors cannot stop the operator.
+/// </summary>
+internal sealed partial class BuildRelevance(SourceTree tree, ManifestFilter filter)
+{
+    private readonly Dictionary<string, FileSummary> _files = new(StringComparer.Ordinal);
+
+    /// <summary>The names of the ConfigMaps and Secrets that Flux Kustomizations take variables from.</summary>
+    public HashSet<string> VariableSourceNames { get; } = new(StringComparer.Ordinal);
+
+    public bool IsRelevant(Kustomization root) =>
+        root.All.Any(one =>
+            one.Resources.Any(file => Summarize(file) is var summary && (summary.IsDamaged || IsRelevant(summary)))
+            || one.Settings.Any(file => tree.Find(file)?.Size is not null && IsRelevant(Summarize(file)))
+        );
+
+    public bool MentionsOwnKind(string file) => Summarize(file).MentionsOwnKind;
+
+    /// <summary>Kustomize can add a prefix or suffix to a name.</summary>
+    private bool IsRelevant(FileSummary summary) =>
+        summary.MentionsOwnKind
+        || summary.MayContainDelivery
+        || summary.DataNames.Any(name => VariableSourceNames.Any(wanted => wanted.Contains(name, StringComparison.Ordinal)));
+
+    private FileSummary Summarize(string file)
+    {
+        if (_files.TryGetValue(file, out var known))
+        {
+            return known;
+        }
+
+        var text = tree.ReadText(file);
+        return _files[file] = new(
+            filter.MentionsOwnKind(text),
+            DeliveryManifests.MayContain(text),
+            IsDamaged: !text.Contains("apiVersion", StringComparison.Ordinal) && DocumentSplitter.Count(text) > 0,
+            DefinesData().IsMatch(text) ? [.. Name().Matches(text).Select(match => match.Groups["name"].Value).Distinct().Take(1000)] : []
+        );
+    }
+
+    [GeneratedRegex("""kind["']?: *["']?(?:ConfigMap|Secret)|(?:configMap|secret)Generator""", RegexOptions.CultureInvariant)]
+    private static partial Regex DefinesData();
+
+    [GeneratedRegex("""\bname["']?: *["']?(?<name>[a-z0-9][a-z0-9.-]{0,252})""", RegexOptions.CultureInvariant)]
+    private static partial Regex Name();
+
+    /// <param name="IsDamaged">
+    /// True if a resource file would have content but no manifest, like a Git LFS pointer. It may have been ours.
+    /// </param>
+    /// <param name="DataNames">The names in a file that may define ConfigMaps or Secrets.</param>
+    private sealed record FileSummary(bool MentionsOwnKind, bool MayContainDelivery, bool IsDamaged, string[] DataNames);
+}

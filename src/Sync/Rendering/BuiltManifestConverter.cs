@@ -1,0 +1,114 @@
+using System.Text;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Git;
+using GitOpsOperator.Sync.Rendering.Flux;
+using GitOpsOperator.Sync.Rendering.Inputs;
+using GitOpsOperator.Sync.Rendering.Kustomize;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>Applies the steps that follow a build to each manifest, and adds the manifest to the rendered source.</summary>
+internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sources, ManifestSource source, RenderedSource rendered)
+{
+    private readonly Dictionary<IReadOnlyList<string>, IReadOnlyList<string>> _inputs = [];
+
+    public void Add(BuiltManifest manifest)
+    {
+        var traced = sources.Trace(manifest);
+        if (manifest.ContainsSecret)
+        {
+            Refuse(
+                traced.File,
+                RenderRules.SecretInManifest.Id,
+                $"the build copies a Secret's value into {manifest.Kind} {Shown.Shorten(manifest.Name)}, where plans and comments would "
+                    + "show it. Refer to the Secret by its name instead"
+            );
+            return;
+        }
+
+        var variables = manifest.SkipsSubstitution ? null : source.Variables;
+        var result = variables is null
+            ? new(manifest.Text, [])
+            : VariableSubstitution.Apply(manifest.Text, variables.Values.GetValueOrDefault);
+        tree.Spend(ReferenceEquals(result.Text, manifest.Text) ? 0 : result.Text.Length * (long)sizeof(char));
+        if (manifest.IsOwn)
+        {
+            AddOwn(traced, result, variables);
+        }
+        else
+        {
+            AddDelivery(traced, result, variables);
+        }
+    }
+
+    private void AddOwn(ManifestSources traced, SubstitutionResult result, VariableSet? variables)
+    {
+        var content = Encoding.UTF8.GetBytes(result.Text);
+        if (tree.Limits.ExplainTooLarge(content.Length) is { } tooLarge)
+        {
+            Refuse(traced.File, RepositoryLimits.FileTooLargeRule, tooLarge);
+            return;
+        }
+
+        var start = tree.StartOf(traced.File);
+        var defaultNamespace = source.DefaultNamespace;
+
+        // The origin annotation depends on the folder that was built, and is no part of the manifest.
+        var identity = BuildInput.Digest([
+            BuildOutput.WithoutOriginText(result.Text),
+            defaultNamespace?.Text ?? "",
+            .. result.Problems.Select(p => $"{p}"),
+        ]);
+        rendered.Files.Add(
+            new(traced.File, content, identity, InputsOf(traced))
+            {
+                Complete = Complete,
+                IsBuilt = true,
+                IsSubstituted = source.Variables is not null,
+            }
+        );
+
+        void Complete(YamlDocument manifest)
+        {
+            var root = traced.MapToSources(manifest.Root ?? YamlTrees.Mapping(start));
+            manifest.ReplaceRoot(root);
+            manifest.Findings.MoveTo(root.Location);
+            DefaultNamespace.Apply(manifest, defaultNamespace);
+            if (variables is not null)
+            {
+                FluxVariables.Report(root, result.Problems, variables, manifest.Findings);
+            }
+        }
+    }
+
+    private void AddDelivery(ManifestSources traced, SubstitutionResult result, VariableSet? variables)
+    {
+        var parsed = YamlTrees.Parse(tree.Show(traced.File), new(result.Text, 1));
+        if (!parsed.IsWhole || traced.MapToSources(parsed.Root!) is not YamlMapping root)
+        {
+            throw new BuildException(
+                tree.StartOf(traced.File),
+                "cannot follow the manifest: it is not valid YAML after variable substitution. Check the values of its variables"
+            );
+        }
+
+        List<string> unresolved =
+        [
+            .. result.Problems.Where(problem => FluxVariables.IsError(problem, variables!)).Select(p => p.Expression),
+        ];
+        var inputs = InputsOf(traced).Append(traced.File).Where(file => tree.Find(file) is not null);
+        rendered.DeliveryManifests.Add(new(DefaultNamespace.Apply(root, source.DefaultNamespace), [.. inputs], unresolved));
+    }
+
+    private IReadOnlyList<string> InputsOf(ManifestSources traced) =>
+        _inputs.TryGetValue(traced.Inputs, out var known)
+            ? known
+            : _inputs[traced.Inputs] = [.. traced.Inputs, .. source.Variables?.Inputs ?? []];
+
+    private void Refuse(string file, string rule, string message)
+    {
+        rendered.Refused.Add(file);
+        rendered.Findings.Add(new(FindingSeverity.Error, tree.StartOf(file), "", message, rule));
+    }
+}

@@ -1,0 +1,26 @@
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>Applies an Application's destination namespace. Argo CD sets it only on manifests that have no namespace.</summary>
+internal static class DefaultNamespace
+{
+    public static void Apply(YamlDocument document, YamlScalar? @namespace)
+    {
+        if (@namespace is null || document.Root is not YamlMapping root)
+        {
+            return;
+        }
+
+        var items = root.At("items") is YamlSequence list ? YamlTrees.Sequence(list.Location, list.Items.Select(ApplyToItem)) : null;
+        document.ReplaceRoot(items is null ? Apply(root, @namespace) : root.With("items", items));
+
+        YamlNode ApplyToItem(YamlNode item) => item is YamlMapping manifest ? Apply(manifest, @namespace) : item;
+    }
+
+    public static YamlMapping Apply(YamlMapping manifest, YamlScalar? @namespace) =>
+        @namespace is { Text.Length: > 0 } && manifest.At("metadata") is YamlMapping metadata && metadata.At("namespace") is null
+            ? manifest.With("metadata", metadata.With("namespace", @namespace))
+            : manifest;
+}

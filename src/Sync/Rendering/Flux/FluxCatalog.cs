@@ -1,0 +1,39 @@
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Flux;
+
+/// <summary>
+/// The GitRepositories, ConfigMaps and Secrets that Flux Kustomizations refer to. Flux reads them from the cluster, so a Kustomization can
+/// depend on one that a later build defines. The repository is therefore walked repeatedly, each time with the previous walk's catalog.
+/// </summary>
+/// <param name="previous">Null in the first walk.</param>
+internal sealed class FluxCatalog(FluxCatalog? previous)
+{
+    private readonly Dictionary<(string Kind, string Name), List<DeliveryManifest>> _manifests = [];
+
+    /// <summary>The names of the ConfigMaps and Secrets that were looked up.</summary>
+    public HashSet<string> VariableSourceNames { get; } = new(StringComparer.Ordinal);
+
+    public void Add(DeliveryManifest manifest)
+    {
+        var key = (manifest.Kind, manifest.Name);
+        _manifests.TryAdd(key, []);
+        _manifests[key].Add(manifest);
+    }
+
+    /// <summary>Returns every definition of an object. A manifest without a namespace matches any namespace.</summary>
+    public List<DeliveryManifest> Find(string kind, string @namespace, string name)
+    {
+        if (kind is "ConfigMap" or "Secret")
+        {
+            VariableSourceNames.Add(name);
+        }
+
+        return previous?.FindOwn(kind, @namespace, name) is { Count: > 0 } earlier ? earlier : FindOwn(kind, @namespace, name);
+    }
+
+    private List<DeliveryManifest> FindOwn(string kind, string @namespace, string name) =>
+        _manifests
+            .GetValueOrDefault((kind, name), [])
+            .FindAll(one => one.Namespace == @namespace || one.Namespace == "" || @namespace == "");
+}

@@ -1,0 +1,119 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Flux;
+
+/// <summary>Collects the variables of a Flux Kustomization's <c>postBuild</c>, and reports the variables that have no value.</summary>
+internal static class FluxVariables
+{
+    /// <returns>Null if Flux substitutes nothing, which is the case when no variable is defined.</returns>
+    public static VariableSet? Read(DeliveryManifest kustomization, FluxCatalog catalog)
+    {
+        var postBuild = kustomization.Manifest.At("spec", "postBuild");
+        var values = new SortedDictionary<string, string?>(StringComparer.Ordinal);
+        var missing = new List<string>();
+        var inputs = new List<string>();
+        foreach (var reference in postBuild.Items("substituteFrom"))
+        {
+            var definitions = catalog.Find(reference.Text("kind"), kustomization.Namespace, reference.Text("name"));
+            if (definitions.Count == 0)
+            {
+                missing.Add(Shown.Shorten($"{reference.Text("kind")} {reference.Text("name")}", 100));
+            }
+
+            inputs.AddRange(definitions.SelectMany(definition => definition.Inputs));
+            foreach (var variable in definitions.SelectMany(ReadData).GroupBy(pair => pair.Name, pair => pair.Value))
+            {
+                // A folder that covers several clusters can define one ConfigMap twice. Neither value is known to be the right one.
+                values[variable.Key] = variable.Distinct().ToList() is [var only] ? only : null;
+            }
+        }
+
+        foreach (var (name, value) in postBuild.Entries("substitute"))
+        {
+            values[name.Text] = ReadValue(kustomization, value);
+        }
+
+        var isActive = values.Count > 0 || missing.Count > 0 || postBuild.Text("substituteStrategy") == "Always";
+        return isActive ? new(values, missing, inputs) : null;
+    }
+
+    /// <summary>Adds a finding for each variable of a manifest that was not substituted as Flux would substitute it.</summary>
+    /// <param name="manifest">Its nodes already point to the source files.</param>
+    public static void Report(YamlNode manifest, IEnumerable<VariableProblem> problems, VariableSet variables, FindingList findings)
+    {
+        foreach (var problem in problems.Distinct().Take(MaxReported))
+        {
+            if (Explain(problem, variables) is not var (severity, message))
+            {
+                continue;
+            }
+
+            var fields = YamlScalars
+                .Below(manifest, "", text => IsMentioned(problem, text), [])
+                .ConvertAll(at => (at.Field, at.Scalar.Location));
+            foreach (var (field, location) in fields.DefaultIfEmpty(("", manifest.Location)))
+            {
+                findings.Add(severity, location, field, message, DocumentRules.UnresolvedVariable);
+            }
+        }
+    }
+
+    /// <summary>Returns true if the substituted text differs from what Flux would apply.</summary>
+    public static bool IsError(VariableProblem problem, VariableSet variables) => Explain(problem, variables) is (FindingSeverity.Error, _);
+
+    private const int MaxReported = 50;
+
+    private static bool IsMentioned(VariableProblem problem, string text) =>
+        problem.Expression.Length > 0 && text.Contains(problem.Expression, StringComparison.Ordinal);
+
+    private static (FindingSeverity Severity, string Message)? Explain(VariableProblem problem, VariableSet variables)
+    {
+        const string Fix = "Define it in postBuild.substitute, or in a ConfigMap of this repository";
+        var expression = Shown.Shorten(problem.Expression);
+        var missing = string.Join(", ", variables.MissingSources.Take(3));
+        return problem.Kind switch
+        {
+            VariableProblemKind.InvalidSyntax => (
+                FindingSeverity.Error,
+                $"invalid variable {expression}. Correct it, or escape it as $${{…}}"
+            ),
+            VariableProblemKind.TooLarge => (
+                FindingSeverity.Error,
+                "cannot substitute variables: the result is too large. Use smaller values"
+            ),
+            _ when variables.Values.ContainsKey(problem.Name) => (
+                FindingSeverity.Error,
+                $"unresolved variable {expression}: its value comes from a Secret, or has conflicting or unresolved definitions. {Fix}"
+            ),
+            VariableProblemKind.Undefined when missing.Length > 0 => (
+                FindingSeverity.Error,
+                $"unresolved variable {expression}: it may be defined in {missing}, which is not in this repository. {Fix}"
+            ),
+            VariableProblemKind.Undefined => (FindingSeverity.Error, $"unresolved variable {expression}. {Fix}, or escape it as $${{…}}"),
+            _ when missing.Length > 0 => (
+                FindingSeverity.Warning,
+                $"using the default of {expression}, but Flux may take the value from {missing}, which is not in this repository. {Fix}"
+            ),
+            _ => null,
+        };
+    }
+
+    /// <summary>The values of a Secret are never used, because manifests are shown in plans and pull request comments.</summary>
+    private static IEnumerable<(string Name, string? Value)> ReadData(DeliveryManifest source) =>
+        source
+            .Manifest.Entries("data")
+            .Concat(source.Manifest.Entries("stringData"))
+            .Select(entry => (entry.Key.Text, source.Kind == "Secret" ? null : ReadValue(source, entry.Value)));
+
+    /// <summary>Flux removes line breaks from every value.</summary>
+    private static string? ReadValue(DeliveryManifest owner, YamlNode node)
+    {
+        var value = node.Text();
+        var isUnreadable =
+            value.StartsWith("ENC[", StringComparison.Ordinal)
+            || owner.UnresolvedExpressions.Any(expression => value.Contains(expression, StringComparison.Ordinal));
+        return isUnreadable ? null : value.Replace("\n", "", StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,107 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Rendering.Inputs;
+using GitOpsOperator.Sync.Rendering.Kustomize;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>
+/// Renders the followed folder. Its entries are its plain files and its outermost Kustomize folders. An entry that another build or source
+/// includes is read only in that way, so a base next to its overlay does not define a second set of clusters.
+/// </summary>
+internal sealed class FolderRenderer(
+    SourceTree tree,
+    FolderScanner scanner,
+    SourceRenderer sources,
+    RepositoryIdentity identity,
+    string path
+)
+{
+    /// <summary>Each walk can discover one more level of ConfigMaps that depend on each other.</summary>
+    private const int MaxWalks = 10;
+
+    /// <summary>The entries that a followed source includes.</summary>
+    private readonly HashSet<string> _included = new(StringComparer.Ordinal);
+
+    /// <summary>The entries that stopped being included once they were left out, as when two entries include each other.</summary>
+    private readonly HashSet<string> _alwaysRead = new(StringComparer.Ordinal);
+
+    public RevisionFiles Render()
+    {
+        var scan = scanner.ScanFollowed(path);
+        if (scan.Files is not RevisionFiles.Read && (scan.Files is not RevisionFiles.Empty || scan.BuildFolders.Count == 0))
+        {
+            return scan.Files;
+        }
+
+        var plain = scan.Files as RevisionFiles.Read ?? new([], ((RevisionFiles.Empty)scan.Files).Findings, []);
+        var (buildFolders, buildInputs) = FindTopLevelBuilds(scan.BuildFolders);
+        var files = plain.Files.RemoveAll(file => buildInputs.Contains(file.Path));
+        SourceWalk? previous = null;
+        for (var count = 0; count < MaxWalks; count++)
+        {
+            var entries = files.Select(RenderFile).Concat(buildFolders.Select(RenderBuild)).ToList();
+            var own = entries.Where(entry => !_included.Contains(entry.Path)).Select(entry => entry.Source).ToList();
+            var walk = new SourceWalk(tree, sources, identity, previous, IsSkipped);
+            walk.Run(own, entries.Where(entry => _included.Contains(entry.Path)).Select(entry => (entry.Source, entry.Path)));
+
+            var hasChanged = sources.WantVariableSources(walk.Catalog.VariableSourceNames);
+            hasChanged |= UpdateIncluded(walk, entries.Select(entry => entry.Path));
+            if (!hasChanged && walk.Followed.Keys.ToHashSet().SetEquals(previous?.Followed.Keys ?? Enumerable.Empty<string>()))
+            {
+                return walk.Failure is { } failure
+                    ? new RevisionFiles.BuildFailed(failure)
+                    : new RenderedFiles(tree).Combine(plain, [.. own, .. walk.Followed.Values], walk.Warnings);
+            }
+
+            previous = walk;
+        }
+
+        throw new RenderLimitException("has Flux variables that depend on each other in a cycle");
+    }
+
+    /// <summary>A Kustomization that applies the followed folder without changing it adds nothing.</summary>
+    private bool IsSkipped(ManifestSource source) =>
+        scanner.IsIgnored(source.Folder) || (source.Folder == path && source is { IsPlain: true, DefaultNamespace: null, Directory: null });
+
+    /// <summary>Leaves out bases and components before anything is built.</summary>
+    private (List<string> Folders, HashSet<string> Inputs) FindTopLevelBuilds(IReadOnlyList<string> folders)
+    {
+        var loaded = folders.Select(folder => (Folder: folder, Kustomization: sources.TryLoad(folder))).ToList();
+        var builds = loaded
+            .Select(one => one.Kustomization)
+            .OfType<Kustomization>()
+            .Where(one => !one.IsComponent || one.Folder == path)
+            .ToList();
+        var included = builds.SelectMany(one => one.All.Skip(1)).Select(one => one.Folder).ToHashSet();
+        var topLevel = loaded.Where(one =>
+            !included.Contains(one.Folder) && (one.Kustomization is null || builds.Contains(one.Kustomization))
+        );
+        return ([.. topLevel.Select(one => one.Folder)], [.. builds.SelectMany(one => one.Inputs)]);
+    }
+
+    private (string Path, ReachedSource Source) RenderFile(SourceFile file)
+    {
+        var rendered = new RenderedSource { PlainFile = file };
+        rendered.DeliveryManifests.AddRange(sources.FindDeliveryManifests(file, defaultNamespace: null));
+        return (file.Path, new(rendered, tree.StartOf(file.Path), []));
+    }
+
+    private (string Path, ReachedSource Source) RenderBuild(string folder)
+    {
+        var file = TreePath.Child(folder, Kustomization.FindFileName(tree.Find(folder)!)!);
+        return (file, new(sources.Render(new(folder, tree.StartOf(file))), tree.StartOf(file), []));
+    }
+
+    /// <returns>True if the set of included entries has changed.</returns>
+    private bool UpdateIncluded(SourceWalk walk, IEnumerable<string> entries)
+    {
+        var inputs = walk.Followed.Values.SelectMany(source => source.Rendered.Inputs).ToHashSet();
+        _alwaysRead.UnionWith(_included.Where(entry => !inputs.Contains(entry)));
+        var included = entries.Where(entry => inputs.Contains(entry) && !_alwaysRead.Contains(entry)).ToHashSet();
+        var hasChanged = !_included.SetEquals(included);
+        _included.Clear();
+        _included.UnionWith(included);
+        return hasChanged;
+    }
+}

@@ -1,0 +1,87 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Rendering.Inputs;
+using GitOpsOperator.Sync.Rendering.Kustomize;
+using LibGit2Sharp;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <param name="Files">The files that are not in one of the <paramref name="BuildFolders"/>, with paths from the repository's root.</param>
+/// <param name="BuildFolders">The outermost folders that have a kustomization.</param>
+internal sealed record FolderScan(RevisionFiles Files, IReadOnlyList<string> BuildFolders);
+
+/// <summary>Lists the manifest files and Kustomize folders below a path, by the rules of the operator, Flux or Argo CD.</summary>
+/// <param name="name">The revision's name in messages.</param>
+internal sealed class FolderScanner(SourceTree tree, Repository repository, ManifestFilter filter, string name, bool holesAreDamage)
+    : IDisposable
+{
+    private readonly IgnoreRules _ignored = new(tree, repository.Info.Path, IgnoreFiles.FileName);
+    private readonly IgnoreRules _ignoredByFlux = new(tree, repository.Info.Path, ".sourceignore");
+
+    public bool IsIgnored(string folder) => _ignored.Covers(folder, isFolder: true);
+
+    /// <summary>Returns true if the folder has a kustomization that <c>.gitopsignore</c> does not exclude.</summary>
+    public bool IsBuildFolder(string folder) =>
+        tree.Find(folder) is { } entry
+        && Kustomization.FindFileName(entry) is { } file
+        && !_ignored.Covers(TreePath.Child(folder, file), isFolder: false);
+
+    public RevisionFiles ScanPlain(string path) => Read(path, DocumentReader.IsDocumentFile, _ => true);
+
+    public FolderScan ScanFollowed(string path) => ScanWithBuilds(path, IsYamlOrJson, _ => true);
+
+    /// <summary>Flux lists only YAML files when it generates a kustomization.</summary>
+    public FolderScan ScanForFlux(string folder) =>
+        ScanWithBuilds(
+            folder,
+            file => DocumentReader.IsDocumentFile(file) && !_ignoredByFlux.Covers(file, isFolder: false),
+            subfolder => !_ignoredByFlux.Covers(subfolder, isFolder: true)
+        );
+
+    /// <summary>Argo CD does not build the kustomizations in the subfolders of a directory source.</summary>
+    public FolderScan ScanForArgo(string folder, DirectorySelection selection) =>
+        new(
+            Read(folder, file => IsYamlOrJson(file) && selection.Includes(TreePath.Relative(folder, file)), _ => selection.IsRecursive),
+            []
+        );
+
+    public void Dispose()
+    {
+        _ignored.Dispose();
+        _ignoredByFlux.Dispose();
+    }
+
+    private static bool IsYamlOrJson(string file) => DocumentReader.IsDocumentFile(file) || DocumentReader.IsJsonFile(file);
+
+    private FolderScan ScanWithBuilds(string path, Func<string, bool> readsFile, Func<string, bool> readsFolder)
+    {
+        if (IsBuildFolder(path))
+        {
+            return new(new RevisionFiles.Read([], [], []), [path]);
+        }
+
+        var buildFolders = new List<string>();
+        return new(Read(path, readsFile, folder => readsFolder(folder) && !Collect(folder)), buildFolders);
+
+        bool Collect(string folder)
+        {
+            if (!IsBuildFolder(folder))
+            {
+                return false;
+            }
+
+            buildFolders.Add(folder);
+            return true;
+        }
+    }
+
+    private RevisionFiles Read(string path, Func<string, bool> readsFile, Func<string, bool> readsFolder) =>
+        new FolderReader(repository, tree.Limits, holesAreDamage, tree.Spend)
+        {
+            Filter = filter,
+            ReadsFile = readsFile,
+            ReadsFolder = readsFolder,
+            KeepsJson = DeliveryManifests.MayContain,
+        }.Read(tree.Root, name, path);
+}

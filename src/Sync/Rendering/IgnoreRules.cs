@@ -1,0 +1,32 @@
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Rendering.Inputs;
+using LibGit2Sharp;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>Tests single paths against the ignore files in their parent folders, which are loaded on demand.</summary>
+/// <param name="gitFolder">Any Git repository. libgit2 matches the patterns, and keeps them in a repository handle.</param>
+/// <param name="fileName">The name of the ignore files.</param>
+internal sealed class IgnoreRules(SourceTree tree, string gitFolder, string fileName) : IDisposable
+{
+    private readonly HashSet<string> _loaded = new(StringComparer.Ordinal);
+    private Repository? _handle;
+    private IgnoreFiles? _patterns;
+
+    public bool Covers(string path, bool isFolder)
+    {
+        foreach (var folder in TreePath.FromRoot(TreePath.Parent(path)).Where(_loaded.Add))
+        {
+            var file = TreePath.Child(folder, fileName);
+            if (tree.Find(file) is { Kind: SourceEntryKind.File, Size: <= IgnoreFiles.MaxBytes })
+            {
+                _patterns ??= new(_handle = new(gitFolder));
+                _patterns.Add(folder, tree.ReadBytes(file));
+            }
+        }
+
+        return path.Length > 0 && _patterns is { Any: true } && _patterns.Covers(path, isFolder);
+    }
+
+    public void Dispose() => _handle?.Dispose();
+}

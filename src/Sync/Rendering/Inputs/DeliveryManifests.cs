@@ -1,0 +1,50 @@
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Sync.Rendering.Inputs;
+
+/// <summary>Recognizes the manifests of Flux and Argo CD that determine which folders are applied.</summary>
+internal static class DeliveryManifests
+{
+    public const string FluxKustomizeGroup = "kustomize.toolkit.fluxcd.io";
+    public const string FluxSourceGroup = "source.toolkit.fluxcd.io";
+    public const string ArgoGroup = "argoproj.io";
+
+    /// <summary>Returns false if the text certainly contains no such manifest. The text is not parsed.</summary>
+    public static bool MayContain(string text) =>
+        Has(text, $"{FluxKustomizeGroup}/v")
+        || (Has(text, $"{FluxSourceGroup}/v") && Has(text, "GitRepository"))
+        || (Has(text, $"{ArgoGroup}/v") && Has(text, "Application"))
+        || (Has(text, "HelmRelease") && Has(text, HelmCharts.MonitoringStack))
+        || Has(text, "ResourceSet");
+
+    public static bool IsOne(YamlMapping manifest) =>
+        (manifest.Group(), manifest.Text("kind"))
+            is
+                (FluxKustomizeGroup, "Kustomization")
+                or
+                (FluxSourceGroup, "GitRepository")
+                or
+                ("helm.toolkit.fluxcd.io", "HelmRelease")
+                or
+                (ArgoGroup, "Application")
+        || IsTemplate(manifest);
+
+    /// <summary>Returns true if a controller generates other manifests from this one at run time.</summary>
+    public static bool IsTemplate(YamlMapping manifest) =>
+        (manifest.Group(), manifest.Text("kind")) is (ArgoGroup, "ApplicationSet") or ("fluxcd.controlplane.io", "ResourceSet");
+
+    private static bool Has(string text, string marker) => text.Contains(marker, StringComparison.Ordinal);
+}
+
+/// <summary>A manifest of Flux or Argo CD, or a ConfigMap or Secret that may provide variables.</summary>
+/// <param name="Manifest">Its nodes point to the source files.</param>
+/// <param name="Inputs">The files that determine the manifest's content.</param>
+/// <param name="UnresolvedExpressions">The variables that remain in the manifest because they have no value.</param>
+internal sealed record DeliveryManifest(YamlMapping Manifest, IReadOnlyList<string> Inputs, IReadOnlyList<string> UnresolvedExpressions)
+{
+    public string Kind => Manifest.Text("kind");
+
+    public string Namespace => Manifest.Text("metadata", "namespace");
+
+    public string Name => Manifest.Text("metadata", "name");
+}

@@ -1,0 +1,62 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Sync.Rendering.Inputs;
+
+/// <summary>A folder of the repository and the settings with which Kustomize, Flux or Argo CD applies it.</summary>
+/// <param name="Location">The field that names the folder.</param>
+internal sealed record ManifestSource(string Folder, SourceLocation Location)
+{
+    /// <summary>Fields to merge into the folder's kustomization. Scalars replace, lists append and mappings merge.</summary>
+    public YamlMapping? Overrides { get; init; }
+
+    /// <summary>Null if no variables are substituted.</summary>
+    public VariableSet? Variables { get; init; }
+
+    /// <summary>The namespace for manifests that have none.</summary>
+    public YamlScalar? DefaultNamespace { get; init; }
+
+    /// <summary>Selects the files of an Argo CD directory by their relative path. Null for Flux and Kustomize.</summary>
+    public DirectorySelection? Directory { get; init; }
+
+    /// <summary>True if the settings change no manifest, so the folder's files can be read as they are.</summary>
+    public bool IsPlain => Overrides is not { Entries.Count: > 0 } && Variables is null;
+
+    /// <summary>Two sources with the same key render the same manifests.</summary>
+    public string Key => string.Join('\0', Folder, FlowYaml.Write(Overrides), Variables?.Key, DefaultNamespace?.Text, Directory?.Key);
+
+    /// <summary>Creates <see cref="Overrides"/> from the fields that are not empty.</summary>
+    public static YamlMapping CreateOverrides(SourceLocation location, params IEnumerable<(string Key, YamlNode? Value)> fields) =>
+        YamlTrees.Mapping(
+            location,
+            fields.Where(field => field.Value.Text().Length + field.Value.Items().Count + field.Value.Entries().Count > 0)
+        );
+
+    /// <summary>Reads <c>components</c> and <c>ignoreMissingComponents</c>, which mean the same in Flux and Argo CD.</summary>
+    public static YamlSequence? ReadComponents(SourceTree tree, string folder, YamlNode? options)
+    {
+        var components = options
+            .Items("components")
+            .FindAll(component =>
+                !options.IsTrue("ignoreMissingComponents") || tree.Resolve(folder, component.Text(), []).Kind != PathKind.Missing
+            );
+        return components.Count == 0 ? null : YamlTrees.Sequence(components[0].Location, components);
+    }
+}
+
+/// <param name="Key">Identifies the settings behind <paramref name="Includes"/>.</param>
+internal sealed record DirectorySelection(bool IsRecursive, Func<string, bool> Includes, string Key);
+
+/// <summary>The values of a Flux Kustomization's variables.</summary>
+/// <param name="Values">A null value marks a variable that is defined, but whose value the operator cannot or must not read.</param>
+/// <param name="MissingSources">The ConfigMaps and Secrets in <c>substituteFrom</c> that are not in the repository.</param>
+/// <param name="Inputs">The files that define the values.</param>
+internal sealed record VariableSet(
+    IReadOnlyDictionary<string, string?> Values,
+    IReadOnlyList<string> MissingSources,
+    IReadOnlyList<string> Inputs
+)
+{
+    public string Key =>
+        string.Join('\n', Values.Select(pair => $"{pair.Key}{(pair.Value is null ? '?' : '=')}{pair.Value}").Concat(MissingSources));
+}

@@ -1,0 +1,21 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Sync.Git;
+
+namespace GitOpsOperator.Sync.Rendering.Inputs;
+
+/// <summary>Determines whether a Flux or Argo CD source refers to the repository and revision that is being read.</summary>
+/// <param name="Urls">The repository's URLs. Empty for a folder that has no Git remote.</param>
+/// <param name="Ref">The followed branch, tag or commit. Null for a working copy, which is assumed to match any revision.</param>
+public sealed record RepositoryIdentity(ImmutableArray<string> Urls, string? Ref)
+{
+    public static readonly RepositoryIdentity Unknown = new([], null);
+
+    /// <summary>A local path cannot be compared with the URL that a cluster uses to reach the same repository.</summary>
+    internal bool HasRemoteUrl => Urls.Any(url => !RepositoryUrl.IdentityOf(url).StartsWith('/'));
+
+    internal bool HasUrl(string url) => Urls.Any(own => RepositoryUrl.IdentityOf(own) == RepositoryUrl.IdentityOf(url));
+
+    internal bool HasRevision(string revision) => Ref is null || revision is "" or "HEAD" || ShortName(revision) == ShortName(Ref);
+
+    private static string ShortName(string name) => name.Split('/', 3) is ["refs", "heads" or "tags", var shortName] ? shortName : name;
+}

@@ -1,0 +1,158 @@
+using System.Text;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Git;
+
+namespace GitOpsOperator.Sync.Rendering.Inputs;
+
+/// <summary>Gives one reading access to the files of a revision or working copy. No path resolves to a file outside the root.</summary>
+/// <param name="spend">Receives the bytes that the reading keeps, and throws if the repository's budget is exhausted.</param>
+internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Action<long>? spend)
+{
+    private const int MaxLinks = 16;
+
+    private readonly Dictionary<string, SourceEntry?> _entries = new(StringComparer.Ordinal) { [""] = root };
+    private readonly Dictionary<string, string> _blobIds = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _kept = new(StringComparer.Ordinal);
+    private long _readBytes;
+
+    public SourceEntry Root => root;
+
+    public RepositoryLimits Limits => limits;
+
+    /// <summary>The folder that paths in findings are relative to. Commands use the folder that the user named.</summary>
+    public string ShownFrom { get; init; } = "";
+
+    /// <summary>True if the root is the file system's root, because a folder on disk is not in a Git working copy.</summary>
+    public bool IsRootUnknown { get; init; }
+
+    public string Show(string path) => ShownFrom.Length == 0 ? path : TreePath.Relative(ShownFrom, path);
+
+    public SourceFile Show(SourceFile file) => file with { Path = Show(file.Path) };
+
+    public Finding Show(Finding finding) => finding with { Location = finding.Location with { Path = Show(finding.Location.Path) } };
+
+    public SourceLocation StartOf(string path) => new(Show(path), 1, 1);
+
+    /// <summary>Returns the entry at a path without following symbolic links. Null if it does not exist.</summary>
+    public SourceEntry? Find(string path)
+    {
+        if (_entries.TryGetValue(path, out var known))
+        {
+            return known;
+        }
+
+        if (_entries.Count > limits.MaxTreeEntries)
+        {
+            throw new RenderLimitException($"refers to more than {limits.MaxTreeEntries} files and folders");
+        }
+
+        var name = TreePath.Name(path);
+        var isUsable = EntryName.Error(name) is null && path.AsSpan().Count('/') <= limits.MaxTreeDepth;
+        return _entries[path] = isUsable ? Find(TreePath.Parent(path))?.FindChild(name) : null;
+    }
+
+    public bool IsFolder(string path) => path.Length == 0 || Find(path)?.Kind == SourceEntryKind.Folder;
+
+    /// <summary>Resolves a reference from a folder, and follows symbolic links that stay inside the repository.</summary>
+    /// <param name="links">Receives the links that were followed.</param>
+    public (PathKind Kind, string Path) Resolve(string folder, string reference, ICollection<string> links)
+    {
+        var path = TreePath.Join(folder, reference);
+        for (var followed = 0; path is not null && followed <= MaxLinks; followed++)
+        {
+            if (path.AsSpan().Count('/') > limits.MaxTreeDepth)
+            {
+                return (PathKind.Missing, path);
+            }
+
+            var step = TreePath.FromRoot(path).FirstOrDefault(step => !IsFolder(step));
+            switch (step is null ? SourceEntryKind.Folder : Find(step)?.Kind)
+            {
+                case SourceEntryKind.Folder:
+                    return (PathKind.Folder, path);
+                case SourceEntryKind.File when step == path:
+                    return (PathKind.File, path);
+                case SourceEntryKind.Submodule:
+                    return (PathKind.Submodule, path);
+                case SourceEntryKind.SymbolicLink:
+                    links.Add(step!);
+                    var target = Find(step!)!.ReadLink();
+                    _blobIds[step!] = target;
+                    path = TreePath.Join(TreePath.Parent(step!), target + path[step!.Length..]);
+                    break;
+                default:
+                    return (PathKind.Missing, path);
+            }
+        }
+
+        return (PathKind.Outside, "");
+    }
+
+    /// <summary>Reads a file without keeping it in memory.</summary>
+    /// <exception cref="BuildException">The file is too large.</exception>
+    public byte[] ReadBytes(string path)
+    {
+        var entry = Find(path)!;
+        if (entry.Size is not { } size)
+        {
+            throw new DamagedCopyException($"The local copy of the repository lacks the content of {Redaction.Printable(path)}.");
+        }
+
+        if (size > RepositoryLimits.MaxInspectedFileBytes)
+        {
+            throw new BuildException(
+                StartOf(path),
+                $"cannot build a file of {size} bytes: the limit is {RepositoryLimits.MaxInspectedFileBytes}. Split the file"
+            );
+        }
+
+        _readBytes += _blobIds.ContainsKey(path) ? 0 : size;
+        if (_readBytes > limits.MaxInspectedBytes)
+        {
+            throw new RenderLimitException(
+                $"has more than {limits.MaxInspectedBytes} bytes of build inputs (4 times limits.maxTotalBytes)"
+            );
+        }
+
+        Spend(0);
+        (_blobIds[path], var content) = entry.Read();
+        return content;
+    }
+
+    public string ReadText(string path) => _kept.GetValueOrDefault(path) ?? Encoding.UTF8.GetString(ReadBytes(path)).TrimStart('\uFEFF');
+
+    /// <summary>Reads a file that is needed after the tree is closed, and charges it to the budget once.</summary>
+    public string KeepText(string path)
+    {
+        if (!_kept.TryGetValue(path, out var text))
+        {
+            _kept[path] = text = ReadText(path);
+            Spend(text.Length * (long)sizeof(char));
+        }
+
+        return text;
+    }
+
+    /// <summary>Returns a value that changes whenever the file's content changes.</summary>
+    public string BlobIdOf(string path)
+    {
+        if (!_blobIds.ContainsKey(path))
+        {
+            ReadBytes(path);
+        }
+
+        return _blobIds[path];
+    }
+
+    public void Spend(long bytes) => spend?.Invoke(bytes);
+}
+
+internal enum PathKind
+{
+    File,
+    Folder,
+    Submodule,
+    Missing,
+    Outside,
+}

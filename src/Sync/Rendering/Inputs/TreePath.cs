@@ -1,0 +1,59 @@
+namespace GitOpsOperator.Sync.Rendering.Inputs;
+
+/// <summary>Operations on normalized paths from the repository's root. The root itself is the empty string.</summary>
+public static class TreePath
+{
+    /// <summary>Resolves a relative path. Returns null if the path is absolute or leaves the repository.</summary>
+    public static string? Join(string folder, string relative)
+    {
+        if (relative.StartsWith('/'))
+        {
+            return null;
+        }
+
+        var names = Split(folder).ToList();
+        foreach (var name in Split(relative).Where(name => name != "."))
+        {
+            if (name != "..")
+            {
+                names.Add(name);
+            }
+            else if (names.Count == 0)
+            {
+                return null;
+            }
+            else
+            {
+                names.RemoveAt(names.Count - 1);
+            }
+        }
+
+        return string.Join('/', names);
+    }
+
+    /// <summary>Returns true if the path is the folder or is below it.</summary>
+    public static bool IsWithin(string path, string folder) =>
+        folder.Length == 0 || path == folder || path.StartsWith($"{folder}/", StringComparison.Ordinal);
+
+    internal static string Child(string folder, string name) => folder.Length == 0 ? name : $"{folder}/{name}";
+
+    internal static string Parent(string path) => path[..Math.Max(0, path.LastIndexOf('/'))];
+
+    internal static string Name(string path) => path[(path.LastIndexOf('/') + 1)..];
+
+    /// <summary>Returns the relative path from a folder to another path.</summary>
+    internal static string Relative(string folder, string path)
+    {
+        var from = Split(folder);
+        var to = Split(path);
+        var common = from.Zip(to).TakeWhile(pair => pair.First == pair.Second).Count();
+        var relative = string.Join('/', Enumerable.Repeat("..", from.Length - common).Concat(to[common..]));
+        return relative.Length == 0 ? "." : relative;
+    }
+
+    /// <summary>Returns the folders from the root down to the given one.</summary>
+    internal static IEnumerable<string> FromRoot(string folder) =>
+        Enumerable.Range(0, Split(folder).Length + 1).Select(count => string.Join('/', Split(folder)[..count]));
+
+    internal static string[] Split(string path) => path.Split('/', StringSplitOptions.RemoveEmptyEntries);
+}

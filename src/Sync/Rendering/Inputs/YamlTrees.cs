@@ -1,0 +1,84 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Sync.Rendering.Inputs;
+
+/// <summary>Parses, queries and edits the YAML of other tools. Edits return copies, because aliases can share a node.</summary>
+internal static class YamlTrees
+{
+    private static readonly ReadingLimits Limits = new() { Depth = 64 };
+
+    public static YamlDocument Parse(string path, DocumentSplitter.Part part, Func<YamlMapping, bool>? stopsAt = null) =>
+        YamlDocument.Read(path, part, Limits, stopsAt ?? (_ => false));
+
+    /// <summary>Returns the manifests of a text, with lists flattened.</summary>
+    /// <param name="isWanted">Selects the YAML documents to parse, by their text.</param>
+    public static IEnumerable<YamlMapping> ParseManifests(string path, string text, Func<string, bool> isWanted) =>
+        DocumentSplitter.Split(text).Where(part => isWanted(part.Text)).SelectMany(part => Flatten(Parse(path, part).Root));
+
+    public static IEnumerable<YamlMapping> Flatten(YamlNode? root) =>
+        root switch
+        {
+            YamlMapping list when list.Text("kind").EndsWith("List", StringComparison.Ordinal) => list.Items("items").OfType<YamlMapping>(),
+            YamlMapping manifest => [manifest],
+            _ => [],
+        };
+
+    /// <summary>Returns the node at a path of keys. Null if it is missing or null.</summary>
+    public static YamlNode? At(this YamlNode? node, params string[] keys) =>
+        keys.Aggregate(node, (current, key) => (current as YamlMapping)?[key]) is { } found and not YamlScalar { Type: ScalarType.Null }
+            ? found
+            : null;
+
+    /// <summary>Returns the scalar at a path of keys, or an empty string.</summary>
+    public static string Text(this YamlNode? node, params string[] keys) => (node.At(keys) as YamlScalar)?.Text ?? "";
+
+    public static bool IsTrue(this YamlNode? node, params string[] keys) => node.Text(keys) is "true" or "True" or "TRUE";
+
+    public static List<YamlNode> Items(this YamlNode? node, params string[] keys) => (node.At(keys) as YamlSequence)?.Items ?? [];
+
+    public static List<YamlEntry> Entries(this YamlNode? node, params string[] keys) => (node.At(keys) as YamlMapping)?.Entries ?? [];
+
+    /// <summary>Returns the manifest's API group.</summary>
+    public static string Group(this YamlNode manifest) => manifest.Text("apiVersion").Split('/') is [var group, _] ? group : "";
+
+    /// <summary>Returns a copy in which a key has a new value, or is removed if the value is null.</summary>
+    public static YamlMapping With(this YamlMapping mapping, string key, YamlNode? value)
+    {
+        var copy = new YamlMapping(mapping.Location) { IsWhole = mapping.IsWhole };
+        copy.Ambiguous.UnionWith(mapping.Ambiguous);
+        copy.Entries.AddRange(mapping.Entries.Where(entry => entry.Key.Text != key));
+        if (value is not null)
+        {
+            var index = mapping.Entries.FindIndex(entry => entry.Key.Text == key);
+            var name = index < 0 ? Scalar(value.Location, key) : mapping.Entries[index].Key;
+            copy.Entries.Insert(index < 0 ? copy.Entries.Count : index, new(name, value));
+        }
+
+        return copy;
+    }
+
+    public static YamlScalar Scalar(SourceLocation location, string text) => new(location, text, plain: false);
+
+    /// <summary>Creates a mapping from the entries whose value is not null.</summary>
+    public static YamlMapping Mapping(SourceLocation location, params IEnumerable<(string Key, YamlNode? Value)> entries)
+    {
+        var mapping = new YamlMapping(location) { IsWhole = true };
+        foreach (var (key, value) in entries)
+        {
+            if (value is not null)
+            {
+                mapping.Entries.Add(new(Scalar(value.Location, key), value));
+            }
+        }
+
+        return mapping;
+    }
+
+    public static YamlSequence Sequence(SourceLocation location, params IEnumerable<YamlNode> items)
+    {
+        var sequence = new YamlSequence(location);
+        sequence.Items.AddRange(items);
+        return sequence;
+    }
+}

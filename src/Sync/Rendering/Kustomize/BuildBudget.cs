@@ -1,0 +1,27 @@
+using GitOpsOperator.Sync.Budgets;
+using GitOpsOperator.Sync.Git;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>The resources that all builds of one reading share.</summary>
+/// <param name="share">Null in a command, which shares memory with no other repository.</param>
+internal sealed class BuildBudget(RepositoryLimits limits, RepositoryShare? share, bool isPullRequest)
+{
+    private readonly TimeSpan _total = TimeSpan.FromSeconds(limits.MaxReadSeconds) / (isPullRequest ? 4 : 1);
+    private TimeSpan _used;
+
+    public RepositoryLimits Limits => limits;
+
+    public RepositoryShare? Share => share;
+
+    public bool IsPullRequest => isPullRequest;
+
+    /// <summary>The CPU time that is left.</summary>
+    public TimeSpan RemainingTime => _total - _used;
+
+    public void Charge(TimeSpan cpuTime) => _used += cpuTime;
+
+    public string ExplainTimeLimit() =>
+        $"the builds exceed their time limit of {_total.TotalSeconds:0.##} s of CPU time. Follow a smaller folder, or raise "
+        + "limits.maxReadSeconds";
+}

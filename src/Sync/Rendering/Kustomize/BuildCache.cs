@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>The outcome of one build.</summary>
+/// <param name="Error">Null if the build succeeded. It contains no value of a generated Secret.</param>
+internal sealed record BuildResult(ImmutableArray<BuiltManifest> Manifests, string? Error)
+{
+    /// <summary>The time after which a failure that did not depend on the input alone is tried again. Null for other results.</summary>
+    public DateTimeOffset? RetryAt { get; init; }
+
+    public long Bytes { get; } = 512 + ((Manifests.Sum(manifest => 256L + manifest.Text.Length) + (Error?.Length ?? 0)) * sizeof(char));
+}
+
+/// <summary>
+/// Stores one repository's build results by the digest of their inputs, so that a commit only runs the builds that it changes. Pull
+/// requests have their own limited space and cannot evict the builds of the followed branch.
+/// </summary>
+internal sealed class BuildCache(TimeProvider time)
+{
+    /// <summary>Waves read earlier revisions between two readings of the newest revision.</summary>
+    private const int KeptReadings = 4;
+
+    private const long MaxPullRequestBytes = 8 * 1024 * 1024;
+
+    private readonly Lock _lock = new();
+    private readonly List<Dictionary<string, BuildResult>> _readings = [];
+    private readonly OrderedDictionary<string, BuildResult> _pullRequests = [];
+
+    public BuildResult? Find(string key, bool isPullRequest)
+    {
+        lock (_lock)
+        {
+            var followed = _readings.Select(reading => reading.GetValueOrDefault(key)).LastOrDefault(IsUsable);
+            var proposed = _pullRequests.GetValueOrDefault(key);
+
+            // A pull request has a smaller time limit, so its aborted build proves nothing about the same build after the merge.
+            return followed ?? (IsUsable(proposed) && (isPullRequest || proposed!.RetryAt is null) ? proposed : null);
+        }
+    }
+
+    /// <summary>Stores all the results that one reading has used.</summary>
+    public void Keep(Dictionary<string, BuildResult> results, bool isPullRequest)
+    {
+        lock (_lock)
+        {
+            if (isPullRequest)
+            {
+                KeepForPullRequest(results);
+                return;
+            }
+
+            _readings.RemoveAll(reading => reading.Keys.All(results.ContainsKey));
+            _readings.Add(results);
+            _readings.RemoveRange(0, Math.Max(0, _readings.Count - KeptReadings));
+        }
+    }
+
+    private void KeepForPullRequest(Dictionary<string, BuildResult> results)
+    {
+        foreach (
+            var (key, result) in results.Where(entry => !_readings.Exists(reading => reading.GetValueOrDefault(entry.Key) == entry.Value))
+        )
+        {
+            _pullRequests.Remove(key);
+            _pullRequests.Add(key, result);
+        }
+
+        for (var bytes = _pullRequests.Values.Sum(result => result.Bytes); bytes > MaxPullRequestBytes; _pullRequests.RemoveAt(0))
+        {
+            bytes -= _pullRequests.GetAt(0).Value.Bytes;
+        }
+    }
+
+    private bool IsUsable(BuildResult? result) => result is not null && !(result.RetryAt <= time.GetUtcNow());
+}

@@ -1,0 +1,150 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>The files that one run of Kustomize receives: the checked kustomizations and the files that they refer to.</summary>
+internal sealed class BuildInput
+{
+    private readonly SourceTree _tree;
+    private readonly Dictionary<string, string> _kustomizations;
+    private readonly Dictionary<string, string> _files = new(StringComparer.Ordinal);
+
+    /// <param name="withoutSecrets">Removes the contents of generated Secrets, so that an error message cannot quote them.</param>
+    public BuildInput(SourceTree tree, Kustomization root, bool withoutSecrets = false)
+    {
+        _tree = tree;
+        Root = root;
+        foreach (var (staged, file) in root.All.SelectMany(one => one.StagedFiles))
+        {
+            _files[staged] = file;
+        }
+
+        var isIncomplete = root.All.Any(one => one.IsIncomplete);
+        _kustomizations = root.All.ToDictionary(one => one.Path, Write);
+
+        string Write(Kustomization one)
+        {
+            var fields = isIncomplete ? TolerateMissingTargets(one) : one.Fields;
+            fields = withoutSecrets && one.GeneratesSecrets ? RemoveSecrets(fields) : fields;
+            return FlowYaml.Write(one == root ? RequestOrigins(fields) : fields);
+        }
+    }
+
+    public Kustomization Root { get; }
+
+    /// <summary>Two inputs with the same key produce the same output.</summary>
+    public string Key =>
+        field ??= Digest([
+            Root.Path,
+            .. _kustomizations.Select(entry => $"{entry.Key}\0{entry.Value}"),
+            .. _files.Select(entry => $"{entry.Key}\0{_tree.BlobIdOf(entry.Value)}"),
+        ]);
+
+    public static string Digest(IEnumerable<string> parts) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))))[..40];
+
+    /// <summary>Returns the repository file behind a path that Kustomize reports. Null if the path is not a staged file.</summary>
+    public string? FindSource(string pathFromRoot) => _files.GetValueOrDefault(TreePath.Join(Root.Folder, pathFromRoot) ?? "");
+
+    /// <summary>Writes the files to an empty folder, at their paths in the repository.</summary>
+    public void WriteTo(string folder)
+    {
+        var bytes = 0L;
+        foreach (var (staged, file) in _files)
+        {
+            Write(staged, _tree.ReadBytes(file));
+        }
+
+        // A generator may list a kustomization as a file. The checked version must overwrite that copy.
+        foreach (var (path, text) in _kustomizations)
+        {
+            Write(path, Encoding.UTF8.GetBytes(text));
+        }
+
+        void Write(string path, byte[] content)
+        {
+            bytes += content.Length;
+            if (bytes > _tree.Limits.MaxTotalBytes)
+            {
+                throw new RenderLimitException($"has a build with more than {_tree.Limits.MaxTotalBytes} bytes of input");
+            }
+
+            var target = Path.Combine(folder, path);
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+            File.WriteAllBytes(target, content);
+        }
+    }
+
+    private static YamlMapping RequestOrigins(YamlMapping fields)
+    {
+        var options = fields.Items("buildMetadata").Where(option => option.Text() != "originAnnotations");
+        var origins = YamlTrees.Scalar(fields.Location, "originAnnotations");
+        return fields.With("buildMetadata", YamlTrees.Sequence(fields.Location, options.Append(origins)));
+    }
+
+    private static YamlMapping RemoveSecrets(YamlMapping fields)
+    {
+        var generators = fields
+            .Items("secretGenerator")
+            .Select(generator =>
+                YamlTrees.Mapping(generator.Location, ((string[])["name", "namespace", "behavior"]).Select(key => (key, generator.At(key))))
+            );
+        return fields.With("secretGenerator", YamlTrees.Sequence(fields.Location, generators)).With("generators", null);
+    }
+
+    /// <summary>
+    /// Keeps a build working although a remote base was left out. Kustomize rejects a patch that matches nothing unless it has a target,
+    /// and a generator that merges into a missing object.
+    /// </summary>
+    private YamlMapping TolerateMissingTargets(Kustomization kustomization)
+    {
+        var fields = kustomization.Fields;
+        var patches = Patch
+            .ReadAll(_tree, kustomization)
+            .Where(patch => patch.Field != "patchesJson6902")
+            .Select(patch => patch.Target is null ? AddTarget(patch) : patch.Entry)
+            .Distinct();
+        fields = fields.With("patchesStrategicMerge", null).With("patches", YamlTrees.Sequence(fields.Location, patches));
+        foreach (var field in (string[])["configMapGenerator", "secretGenerator"])
+        {
+            var generators = fields.Items(field).Where(one => one.Text("behavior") is not ("merge" or "replace") || HasBase(field, one));
+            fields = fields.With(field, YamlTrees.Sequence(fields.Location, generators));
+        }
+
+        return fields;
+    }
+
+    private bool HasBase(string field, YamlNode generator) =>
+        Root.All.SelectMany(one => one.Fields.Items(field))
+            .Any(other => other.Text("name") == generator.Text("name") && other.Text("behavior") is "" or "create")
+        || Root.All.SelectMany(one => one.Resources).Any(file => Defines(file, generator.Text("name")));
+
+    private bool Defines(string file, string name) =>
+        YamlTrees
+            .ParseManifests(file, _tree.ReadText(file), text => text.Contains(name, StringComparison.Ordinal))
+            .Any(manifest => manifest.Text("kind") is "ConfigMap" or "Secret" && manifest.Text("metadata", "name") == name);
+
+    private static YamlMapping AddTarget(Patch patch)
+    {
+        var at = patch.Entry.Location;
+        var target = YamlTrees.Mapping(
+            at,
+            ("group", Literal(patch.Content.Group())),
+            ("kind", Literal(patch.Content.Text("kind"))),
+            ("name", Literal(patch.Content.Text("metadata", "name"))),
+            ("namespace", Literal(patch.Content.Text("metadata", "namespace")))
+        );
+        return YamlTrees.Mapping(
+            at,
+            ("patch", YamlTrees.Scalar(at, patch.Text)),
+            ("target", target.Entries.Count > 0 ? target : null),
+            ("options", patch.Entry.At("options"))
+        );
+
+        YamlScalar? Literal(string text) => text.Length == 0 ? null : YamlTrees.Scalar(at, Regex.Escape(text));
+    }
+}

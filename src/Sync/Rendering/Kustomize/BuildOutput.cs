@@ -1,0 +1,148 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>One manifest of Kustomize's output.</summary>
+/// <param name="OriginPath">The manifest's file, relative to the top-level kustomization. Empty if Kustomize did not report one.</param>
+/// <param name="IsOwn">False for a manifest that is only needed to follow Flux or Argo CD.</param>
+internal sealed record BuiltManifest(string Text, string Kind, string Namespace, string Name, string OriginPath, bool IsOwn)
+{
+    /// <summary>True if the manifest's own labels or annotations disable Flux's variable substitution.</summary>
+    public bool SkipsSubstitution { get; init; }
+
+    /// <summary>True if the build copied a Secret's value into the manifest.</summary>
+    public bool ContainsSecret { get; init; }
+}
+
+/// <summary>Selects the manifests of Kustomize's output that the operator needs. The values of Secrets are discarded here.</summary>
+internal static partial class BuildOutput
+{
+    public const string OriginAnnotation = "config.kubernetes.io/origin";
+
+    private const string SubstitutionSwitch = "kustomize.toolkit.fluxcd.io/substitute";
+
+    /// <summary>Shorter values, such as a port number, also occur in manifests by coincidence.</summary>
+    private const int MinSecretLength = 8;
+
+    public static ImmutableArray<BuiltManifest> Read(string file, ManifestFilter filter, Action checkBudget)
+    {
+        var manifests = new List<BuiltManifest>();
+        var secretValues = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var text in Split(file))
+        {
+            checkBudget();
+            var isOwn = filter.ContainsOwnManifest(text);
+            var kind = TopLevelKind().Match(text).Groups["kind"].Value;
+            if (!isOwn && kind is not ("ConfigMap" or "Secret") && !DeliveryManifests.MayContain(text))
+            {
+                continue;
+            }
+
+            var root = YamlTrees.Parse("", new(text, 1)).Root;
+            var kept = isOwn ? text : Reduce(kind, text, root);
+            if (kind == "Secret")
+            {
+                secretValues.UnionWith(root.Entries("data").Select(entry => entry.Value.Text().Trim()));
+            }
+
+            if (kept is not null)
+            {
+                manifests.Add(Describe(kept, kind, root, isOwn));
+            }
+        }
+
+        secretValues.RemoveWhere(value => value.Length < MinSecretLength);
+        return [.. manifests.Select(manifest => manifest with { ContainsSecret = ContainsAny(manifest, secretValues, checkBudget) })];
+    }
+
+    /// <summary>Removes the origin annotation from a manifest's text.</summary>
+    public static string WithoutOriginText(string text) => OriginText().Replace(text, "");
+
+    /// <summary>A replacement copies the base64 value as it is. A long value is wrapped, so its first line is enough evidence.</summary>
+    private static bool ContainsAny(BuiltManifest manifest, HashSet<string> secretValues, Action checkBudget)
+    {
+        checkBudget();
+        return manifest.Kind != "Secret"
+            && secretValues.Any(value => manifest.Text.Contains(value.Split('\n')[0], StringComparison.Ordinal));
+    }
+
+    private static BuiltManifest Describe(string text, string kind, YamlNode? root, bool isOwn)
+    {
+        var origin = YamlTrees.Parse("", new(root.Text("metadata", "annotations", OriginAnnotation), 1)).Root;
+        var originPath = origin.Text("path") is { Length: > 0 } path ? path : origin.Text("configuredIn");
+        return new(text, kind, root.Text("metadata", "namespace"), root.Text("metadata", "name"), originPath, isOwn)
+        {
+            SkipsSubstitution =
+                root.Text("metadata", "labels", SubstitutionSwitch) == "disabled"
+                || root.Text("metadata", "annotations", SubstitutionSwitch) == "disabled",
+        };
+    }
+
+    /// <summary>Returns the part of another tool's manifest that is needed to follow Flux and Argo CD, or null.</summary>
+    private static string? Reduce(string kind, string text, YamlNode? root)
+    {
+        if (root is not YamlMapping manifest)
+        {
+            return null;
+        }
+
+        if (kind is not ("ConfigMap" or "Secret"))
+        {
+            return DeliveryManifests.IsOne(manifest) ? text : null;
+        }
+
+        // Dashboards and other files have keys with a dot, which Flux does not accept as variables.
+        var keys = manifest.Entries("data").Concat(manifest.Entries("stringData")).Select(entry => entry.Key.Text).ToList();
+        if (!keys.TrueForAll(key => VariableName().IsMatch(key)))
+        {
+            return null;
+        }
+
+        return kind == "ConfigMap" ? text : WithoutValues(manifest, keys);
+    }
+
+    private static string WithoutValues(YamlMapping secret, List<string> keys)
+    {
+        var at = secret.Location;
+        var metadata = YamlTrees.Mapping(at, ("name", Copy("metadata", "name")), ("namespace", Copy("metadata", "namespace")));
+        var data = YamlTrees.Mapping(at, keys.Distinct().Select(key => (key, (YamlNode?)YamlTrees.Scalar(at, ""))));
+        return FlowYaml.Write(
+            YamlTrees.Mapping(at, ("apiVersion", Copy("apiVersion")), ("kind", Copy("kind")), ("metadata", metadata), ("data", data))
+        );
+
+        YamlScalar Copy(params string[] path) => YamlTrees.Scalar(at, secret.Text(path));
+    }
+
+    /// <summary>Reads one manifest at a time, because most of a large output belongs to other tools.</summary>
+    private static IEnumerable<string> Split(string file)
+    {
+        var text = new StringBuilder();
+        foreach (var line in File.ReadLines(file))
+        {
+            if (line != "---")
+            {
+                text.Append(line).Append('\n');
+                continue;
+            }
+
+            yield return text.ToString();
+            text.Clear();
+        }
+
+        yield return text.ToString();
+    }
+
+    [GeneratedRegex(@"^    config\.kubernetes\.io/origin: \|\n(?:      .*\n)+", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
+    private static partial Regex OriginText();
+
+    [GeneratedRegex(@"^kind: (?<kind>\w+)$", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
+    private static partial Regex TopLevelKind();
+
+    [GeneratedRegex(@"\A[_A-Za-z][_A-Za-z0-9]*\z", RegexOptions.CultureInvariant)]
+    private static partial Regex VariableName();
+}

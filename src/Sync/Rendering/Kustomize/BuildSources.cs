@@ -1,0 +1,151 @@
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>The sources of one built manifest.</summary>
+/// <param name="File">The repository file that contains the manifest, or else the top-level kustomization.</param>
+/// <param name="Inputs">The other files that can change the manifest. Manifests of the same kustomization share the list.</param>
+/// <param name="MapToSources">Points a parsed manifest to its sources. It may be called after the repository is closed.</param>
+internal sealed record ManifestSources(string File, IReadOnlyList<string> Inputs, Func<YamlNode, YamlNode> MapToSources);
+
+/// <summary>Traces the manifests of one build back to the files and patches that produced them.</summary>
+internal sealed class BuildSources(SourceTree tree, BuildInput input)
+{
+    /// <summary>With these fields, any file of the build can change any manifest.</summary>
+    private static readonly string[] GlobalFields = ["replacements", "vars", "configurations", "crds", "transformers"];
+
+    private readonly Dictionary<string, Lazy<ILookup<string, YamlMapping>>> _files = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IReadOnlyList<string>> _inputs = new(StringComparer.Ordinal);
+    private readonly Dictionary<Kustomization, List<Patch>> _patches = [];
+
+    /// <summary>The inputs that every manifest of the build shares, or null if they depend on the manifest.</summary>
+    private readonly IReadOnlyList<string>? _allInputs = input.Root.All.Any(one =>
+        GlobalFields.Any(field => one.Fields.Items(field).Count > 0)
+    )
+        ? [.. input.Root.Inputs]
+        : null;
+
+    public ManifestSources Trace(BuiltManifest manifest)
+    {
+        var file = input.FindSource(manifest.OriginPath) ?? SearchFile(manifest);
+        var chain = FindChain(file, manifest);
+        var inputs = _allInputs ?? FindInputs(file is null ? input.Root.All : chain);
+        var shownFile = file ?? input.Root.Path;
+        var start = file is null ? input.Root.Fields.Location : tree.StartOf(file);
+        if (manifest.Kind is "ConfigMap" or "Secret")
+        {
+            return new(shownFile, inputs, built => SourceMap.Apply(built, [], start));
+        }
+
+        var manifests = file is null ? null : ParseLater(file);
+        var edits = chain.ConvertAll(one => (one.Fields, Patches: PatchesOf(one)));
+        return new(
+            shownFile,
+            inputs,
+            built =>
+            {
+                var source = manifests is null ? null : FindSource(manifests.Value[manifest.Kind], manifest);
+                var name = source is null ? manifest.Name : source.Text("metadata", "name");
+                var layers = edits.SelectMany(edit =>
+                    ToLayers(edit.Fields, edit.Patches.Where(patch => patch.MayApplyTo(manifest.Kind, name, manifest.Name)))
+                );
+                return SourceMap.Apply(WithoutOrigin(built, source), [source ?? YamlTrees.Mapping(start), .. layers], start);
+            }
+        );
+    }
+
+    /// <summary>A JSON patch that replaces all annotations also removes the origin.</summary>
+    private string? SearchFile(BuiltManifest manifest) =>
+        manifest.IsOwn ? input.Root.All.SelectMany(one => one.Resources).FirstOrDefault(file => Defines(file, manifest)) : null;
+
+    private bool Defines(string file, BuiltManifest manifest) =>
+        tree.ReadText(file).Contains(manifest.Kind, StringComparison.Ordinal)
+        && ParseLater(file)
+            .Value[manifest.Kind]
+            .Any(source => manifest.Name.Contains(source.Text("metadata", "name"), StringComparison.Ordinal));
+
+    /// <summary>Returns the kustomizations and components that edit a file's manifests, from the innermost to the outermost.</summary>
+    private List<Kustomization> FindChain(string? file, BuiltManifest manifest)
+    {
+        var chain = new List<Kustomization>();
+        for (var current = input.Root; current is not null; current = FindIncluding(current))
+        {
+            chain.InsertRange(0, [.. current.Components.SelectMany(component => component.All.Reverse()), current]);
+        }
+
+        return [.. chain.Distinct()];
+
+        // Sibling overlays can include the same base. Their namespace, prefix and suffix tell which one built this manifest.
+        Kustomization? FindIncluding(Kustomization parent) =>
+            file is null ? null : parent.Bases.Where(child => child.Includes(file)).MaxBy(child => child.All.Sum(CountEvidence));
+
+        int CountEvidence(Kustomization one) =>
+            (one.Fields.Text("namespace") is { Length: > 0 } name && name == manifest.Namespace ? 1 : 0)
+            + ((string[])["namePrefix", "nameSuffix"])
+                .Select(field => one.Fields.Text(field))
+                .Where(affix => affix.Length > 0)
+                .Sum(affix => manifest.Name.Contains(affix, StringComparison.Ordinal) ? 1 : -1);
+    }
+
+    private IReadOnlyList<string> FindInputs(IReadOnlyList<Kustomization> chain)
+    {
+        var key = string.Join('\0', chain.Select(one => one.Path));
+        return _inputs.TryGetValue(key, out var known) ? known : _inputs[key] = [.. chain.SelectMany(one => one.Settings).Distinct()];
+    }
+
+    private List<Patch> PatchesOf(Kustomization kustomization) =>
+        _patches.TryGetValue(kustomization, out var known) ? known : _patches[kustomization] = Patch.ReadAll(tree, kustomization);
+
+    /// <summary>Reads a file now and parses it on first use. The reader does not parse a manifest that is unchanged.</summary>
+    private Lazy<ILookup<string, YamlMapping>> ParseLater(string file)
+    {
+        if (!_files.TryGetValue(file, out var manifests))
+        {
+            var (path, text) = (tree.Show(file), tree.KeepText(file));
+            _files[file] = manifests = new(() => YamlTrees.ParseManifests(path, text, IsNoCrd).ToLookup(one => one.Text("kind")));
+        }
+
+        return manifests;
+
+        static bool IsNoCrd(string text) => !text.Contains("\nkind: CustomResourceDefinition", StringComparison.Ordinal);
+    }
+
+    private static YamlMapping? FindSource(IEnumerable<YamlMapping> sameKind, BuiltManifest manifest) =>
+        sameKind.MaxBy(source =>
+            (
+                source.Text("metadata", "name") is var name && manifest.Name.Contains(name, StringComparison.Ordinal) ? name.Length : -1,
+                source.Text("metadata", "namespace") == manifest.Namespace
+            )
+        );
+
+    /// <summary>Returns what one kustomization sets: its patches, then its namespace, labels and annotations.</summary>
+    private static IEnumerable<YamlNode> ToLayers(YamlMapping fields, IEnumerable<Patch> patches)
+    {
+        var labels = fields.Items("labels").Select(entry => entry.At("pairs")).Append(fields.At("commonLabels"));
+        var metadata = labels
+            .Select(pairs => YamlTrees.Mapping(fields.Location, ("labels", pairs)))
+            .Append(
+                YamlTrees.Mapping(fields.Location, ("namespace", fields.At("namespace")), ("annotations", fields.At("commonAnnotations")))
+            );
+        return patches
+            .SelectMany(patch => patch.ToLayers())
+            .Concat(metadata.Select(set => YamlTrees.Mapping(fields.Location, ("metadata", set))));
+    }
+
+    private static YamlNode WithoutOrigin(YamlNode built, YamlMapping? source)
+    {
+        if (
+            built is not YamlMapping root
+            || root.At("metadata") is not YamlMapping metadata
+            || metadata.At("annotations") is not YamlMapping all
+        )
+        {
+            return built;
+        }
+
+        var annotations = all.With(BuildOutput.OriginAnnotation, null);
+        var isKept = annotations.Entries.Count > 0 || source.At("metadata", "annotations") is YamlMapping { Entries.Count: 0 };
+        return root.With("metadata", metadata.With("annotations", isKept ? annotations : null));
+    }
+}

@@ -1,0 +1,60 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>A kustomization whose references have been checked and resolved to files of the repository.</summary>
+/// <param name="path">The kustomization file. It does not exist in the repository if it is generated for Flux.</param>
+internal sealed class Kustomization(string path, YamlMapping fields)
+{
+    public static readonly string[] FileNames = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
+
+    public string Path => path;
+
+    public string Folder { get; } = TreePath.Parent(path);
+
+    /// <summary>
+    /// The fields to pass to Kustomize. They refer only to <see cref="StagedFiles"/> and to other checked kustomizations.
+    /// </summary>
+    public YamlMapping Fields { get; set; } = fields;
+
+    /// <summary>Maps each path in the build folder to the repository file that provides its content.</summary>
+    public Dictionary<string, string> StagedFiles { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The files that are listed as resources.</summary>
+    public HashSet<string> Resources { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The other files that affect the result: the kustomization itself, patches, generator inputs and symbolic links.</summary>
+    public HashSet<string> Settings { get; } = new(StringComparer.Ordinal);
+
+    public List<Kustomization> Bases { get; } = [];
+
+    public List<Kustomization> Components { get; } = [];
+
+    /// <summary>The folders that are listed as generators or transformers.</summary>
+    public List<Kustomization> PluginFolders { get; } = [];
+
+    public List<Finding> Warnings { get; } = [];
+
+    /// <summary>True if a remote base, Helm chart or generator plugin was left out.</summary>
+    public bool IsIncomplete { get; set; }
+
+    public bool GeneratesSecrets { get; set; }
+
+    public bool IsComponent => Fields.Text("kind") == "Component";
+
+    /// <summary>This kustomization and all that it includes, each once.</summary>
+    public IReadOnlyList<Kustomization> All =>
+        field ??= [.. Bases.Concat(Components).Concat(PluginFolders).SelectMany(child => child.All).Prepend(this).Distinct()];
+
+    /// <summary>Every repository file that the build reads.</summary>
+    public IEnumerable<string> Inputs => All.SelectMany(one => one.Resources.Concat(one.Settings)).Distinct();
+
+    /// <summary>Returns the name of a folder's kustomization file, or null if it has none.</summary>
+    public static string? FindFileName(SourceEntry folder) =>
+        Array.Find(FileNames, name => folder.FindChild(name)?.Kind is SourceEntryKind.File or SourceEntryKind.SymbolicLink);
+
+    public bool Includes(string resource) => All.Any(one => one.Resources.Contains(resource));
+}

@@ -1,0 +1,150 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>
+/// Parses and validates the top-level fields of a kustomization. A build without relevant inputs never reaches Kustomize, so a misspelled
+/// <c>resources</c> field has to fail here. Otherwise it would look like the removal of every manifest.
+/// </summary>
+internal static class KustomizationFile
+{
+    private static readonly string[] ListFields =
+    [
+        "resources",
+        "bases",
+        "components",
+        "crds",
+        "configurations",
+        "patches",
+        "patchesStrategicMerge",
+        "patchesJson6902",
+        "replacements",
+        "configMapGenerator",
+        "secretGenerator",
+        "generators",
+        "transformers",
+        "validators",
+        "labels",
+        "images",
+        "imageTags",
+        "replicas",
+        "vars",
+        "helmCharts",
+        "helmChartInflationGenerator",
+        "buildMetadata",
+    ];
+
+    private static readonly string[] Fields =
+    [
+        .. ListFields,
+        "apiVersion",
+        "kind",
+        "metadata",
+        "namespace",
+        "namePrefix",
+        "nameSuffix",
+        "commonLabels",
+        "commonAnnotations",
+        "generatorOptions",
+        "helmGlobals",
+        "openapi",
+        "sortOptions",
+    ];
+
+    /// <exception cref="BuildException">The text is not a valid kustomization.</exception>
+    public static YamlMapping Parse(string shownPath, string text)
+    {
+        var document = DocumentSplitter.Split(text) is [var first, ..] ? YamlTrees.Parse(shownPath, first) : null;
+        if (document?.Findings.Take(null, 1).FirstOrDefault(IsSyntaxError) is { } error)
+        {
+            throw new BuildException(error.Location, $"invalid kustomization: {error.Message}", error.Field);
+        }
+
+        if (document?.Root is not YamlMapping root || root.Entries.TrueForAll(IsHeaderOrNull))
+        {
+            throw new BuildException(
+                new(shownPath, 1, 1),
+                "invalid kustomization: the file is empty. Restore its content, or write \"resources: []\" to apply nothing"
+            );
+        }
+
+        var fields = NormalizeKeys(root, Fields);
+        foreach (var (key, value) in fields.Entries)
+        {
+            if (!Fields.Contains(key.Text))
+            {
+                var hint = NearestName.Find(key.Text, Fields) is { } meant ? $"Did you mean \"{meant}\"?" : "Remove it";
+                throw new BuildException(key.Location, $"invalid kustomization: unknown field {Shown.Quoted(key.Text)}. {hint}");
+            }
+
+            if (ListFields.Contains(key.Text) && value.At() is not (null or YamlSequence))
+            {
+                throw new BuildException(value.Location, "invalid kustomization: the value must be a list", key.Text);
+            }
+        }
+
+        return fields;
+    }
+
+    /// <summary>Kustomize matches field names without regard to case, so <c>Path</c> must be checked like <c>path</c>.</summary>
+    public static YamlMapping NormalizeKeys(YamlMapping mapping, string[] known)
+    {
+        var normalized = new YamlMapping(mapping.Location) { IsWhole = true };
+        var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var (key, value) in mapping.Entries)
+        {
+            if (!seen.Add(key.Text) || !key.Text.All(char.IsAscii))
+            {
+                throw new BuildException(
+                    key.Location,
+                    $"invalid kustomization: duplicate or unknown field {Shown.Quoted(key.Text)}. Remove it"
+                );
+            }
+
+            var name = Array.Find(known, name => name.Equals(key.Text, StringComparison.OrdinalIgnoreCase)) ?? key.Text;
+            normalized.Entries.Add(new(YamlTrees.Scalar(key.Location, name), value));
+        }
+
+        return normalized;
+    }
+
+    /// <summary>Applies the settings of a Flux Kustomization or an Application. Both tools edit the top-level kustomization.</summary>
+    public static YamlMapping Override(YamlMapping fields, YamlMapping? overrides) =>
+        overrides.Entries().Aggregate(fields, (edited, entry) => edited.With(entry.Key.Text, Merge(edited, entry)));
+
+    private static YamlNode Merge(YamlMapping fields, YamlEntry added) =>
+        (added.Key.Text, fields.At(added.Key.Text), added.Value) switch
+        {
+            ("images", YamlSequence images, YamlSequence changed) => MergeImages(images, changed),
+            (_, YamlSequence own, YamlSequence more) => YamlTrees.Sequence(own.Location, own.Items.Concat(more.Items)),
+            (_, YamlMapping own, YamlMapping more) => Override(own, more),
+            _ => added.Value,
+        };
+
+    private static YamlSequence MergeImages(YamlSequence images, YamlSequence changed)
+    {
+        var merged = images.Items.ToList();
+        foreach (var image in changed.Items.OfType<YamlMapping>())
+        {
+            var own = merged.OfType<YamlMapping>().FirstOrDefault(own => own.Text("name") == image.Text("name"));
+            if (own is null)
+            {
+                merged.Add(image);
+                continue;
+            }
+
+            var setsVersion = (image.At("newTag") ?? image.At("digest")) is not null;
+            merged[merged.IndexOf(own)] = Override(setsVersion ? own.With("newTag", null).With("digest", null) : own, image);
+        }
+
+        return YamlTrees.Sequence(images.Location, merged);
+    }
+
+    private static bool IsSyntaxError(Finding finding) =>
+        finding.Severity == FindingSeverity.Error && finding.Rule != DocumentRules.ControlCharacter.Id;
+
+    private static bool IsHeaderOrNull(YamlEntry entry) => entry.Key.Text is "apiVersion" or "kind" || entry.Value.At() is null;
+}

@@ -1,0 +1,81 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>Loads the kustomizations of one reading. A base that several overlays share is loaded once.</summary>
+internal sealed class KustomizationLoader(SourceTree tree)
+{
+    private readonly Dictionary<string, Kustomization> _loaded = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _loading = new(StringComparer.Ordinal);
+
+    /// <param name="reference">The field that names the folder.</param>
+    /// <exception cref="BuildException">The kustomization, or one that it includes, is invalid.</exception>
+    public Kustomization Load(string folder, SourceLocation reference, YamlMapping? overrides = null)
+    {
+        var isShared = overrides is not { Entries.Count: > 0 };
+        if (isShared && _loaded.TryGetValue(folder, out var known))
+        {
+            return known;
+        }
+
+        var name =
+            Kustomization.FindFileName(tree.Find(folder)!)
+            ?? throw new BuildException(
+                reference,
+                $"cannot build: the folder {Shown.Quoted(tree.Show(folder))} has no kustomization.yaml. Add one, or list the folder's files"
+            );
+        var links = new List<string>();
+        var (kind, file) = tree.Resolve(folder, name, links);
+        if (kind != PathKind.File)
+        {
+            throw new BuildException(reference, $"cannot build: {name} is a broken symbolic link. Replace it with a file");
+        }
+
+        var fields = KustomizationFile.Override(KustomizationFile.Parse(tree.Show(file), tree.ReadText(file)), overrides);
+        var kustomization = new Kustomization(TreePath.Child(folder, name), fields);
+        kustomization.Settings.UnionWith([file, .. links]);
+        Resolve(kustomization, reference);
+        return isShared ? _loaded[folder] = kustomization : kustomization;
+    }
+
+    /// <summary>Creates the kustomization that Flux generates for a folder without one.</summary>
+    /// <param name="resources">Paths of files, and of folders that have a kustomization.</param>
+    public Kustomization Generate(ManifestSource source, IEnumerable<string> resources)
+    {
+        var listed = resources.Select(path => YamlTrees.Scalar(source.Location, TreePath.Relative(source.Folder, path)));
+        var fields = YamlTrees.Mapping(source.Location, ("resources", YamlTrees.Sequence(source.Location, listed)));
+        var kustomization = new Kustomization(
+            TreePath.Child(source.Folder, Kustomization.FileNames[0]),
+            KustomizationFile.Override(fields, source.Overrides)
+        );
+        Resolve(kustomization, source.Location);
+        return kustomization;
+    }
+
+    private void Resolve(Kustomization kustomization, SourceLocation reference)
+    {
+        if (_loading.Count >= tree.Limits.MaxTreeDepth)
+        {
+            throw new RenderLimitException($"nests kustomizations deeper than {tree.Limits.MaxTreeDepth}");
+        }
+
+        if (!_loading.Add(kustomization.Folder))
+        {
+            throw new BuildException(
+                reference,
+                $"cannot build: {Shown.Quoted(tree.Show(kustomization.Path))} includes itself. Remove this entry"
+            );
+        }
+
+        try
+        {
+            new ReferenceResolver(tree, kustomization, (folder, at) => Load(folder, at)).ResolveAll();
+        }
+        finally
+        {
+            _loading.Remove(kustomization.Folder);
+        }
+    }
+}

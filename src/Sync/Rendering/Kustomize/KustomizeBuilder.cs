@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>Runs the builds of one reading, or takes their results from the cache.</summary>
+internal sealed class KustomizeBuilder(
+    SourceTree tree,
+    ManifestFilter filter,
+    KustomizeProgram program,
+    BuildCache cache,
+    BuildBudget budget,
+    TimeProvider time
+)
+{
+    /// <summary>Without a pause, every poll would repeat a build that exceeds its limits.</summary>
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(2);
+
+    private readonly Dictionary<string, BuildResult> _used = new(StringComparer.Ordinal);
+
+    /// <exception cref="BuildException">The build failed.</exception>
+    public ImmutableArray<BuiltManifest> Build(BuildInput input)
+    {
+        if (!_used.TryGetValue(input.Key, out var result))
+        {
+            _used[input.Key] = result = cache.Find(input.Key, budget.IsPullRequest) ?? RunWithSafeError(input);
+            tree.Spend(result.Bytes);
+        }
+
+        if (result.Error is null)
+        {
+            return result.Manifests;
+        }
+
+        throw result.RetryAt is null
+            ? BuildErrors.Locate(tree, input.Root, result.Error)
+            : new BuildException(input.Root.Fields.Location, $"cannot build: {result.Error}");
+    }
+
+    /// <summary>
+    /// Stores the results. Call it after a failed reading too, so that the next attempt continues instead of starting over.
+    /// </summary>
+    public void KeepResults() => cache.Keep(_used, budget.IsPullRequest);
+
+    /// <summary>
+    /// Kustomize quotes invalid input in its errors. A build with generated Secrets is therefore repeated without their values.
+    /// </summary>
+    private BuildResult RunWithSafeError(BuildInput input)
+    {
+        var result = Run(input);
+        if (result.Error is null || result.RetryAt is not null || !input.Root.All.Any(one => one.GeneratesSecrets))
+        {
+            return result;
+        }
+
+        var repeated = Run(new(tree, input.Root, withoutSecrets: true));
+        return repeated.Error is null
+            ? new([], "a Secret generator is invalid. The error may quote the Secret, so run kustomize build on the folder to see it")
+            : repeated;
+    }
+
+    private BuildResult Run(BuildInput input)
+    {
+        // Only the owner can read a temporary subdirectory.
+        var scratch = Directory.CreateTempSubdirectory("kustomize-").FullName;
+        try
+        {
+            var files = Path.Combine(scratch, "repository");
+            var output = Path.Combine(scratch, "output.yaml");
+            input.WriteTo(files);
+            var exit = program.Run(Path.Combine(files, input.Root.Folder), output, budget);
+            return exit switch
+            {
+                { Error: null } => new(BuildOutput.Read(output, filter, () => tree.Spend(0)), Error: null),
+                { IsAborted: true } => new([], exit.Error) { RetryAt = time.GetUtcNow() + RetryPause },
+                _ => new([], BuildErrors.Shorten(exit.Error, files, tree.IsRootUnknown)),
+            };
+        }
+        finally
+        {
+            Directory.Delete(scratch, recursive: true);
+        }
+    }
+}

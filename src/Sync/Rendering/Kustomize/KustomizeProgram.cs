@@ -1,0 +1,172 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using GitOpsOperator.Sync.Budgets;
+using GitOpsOperator.Sync.Git;
+using GitOpsOperator.Sync.Git.Network;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>Runs <c>kustomize build</c> without network access, within limits on CPU time, memory and output size.</summary>
+/// <param name="candidates">Paths or names of programs, in order of preference.</param>
+internal sealed class KustomizeProgram(params string[] candidates)
+{
+    private const int MaxErrorLength = 64 * 1024;
+
+    /// <summary>The CPU time can only be sampled while the process runs, so every build is charged at least one interval.</summary>
+    private static readonly TimeSpan SampleInterval = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>The wall-clock time that a build may take in addition to twice its CPU time, which allows for a busy node.</summary>
+    private static readonly TimeSpan WallClockMargin = TimeSpan.FromMinutes(2);
+
+    private int _runs;
+
+    public static KustomizeProgram FromPath() => new("kustomize", "kubectl");
+
+    /// <summary>The number of processes that were started.</summary>
+    public int Runs => _runs;
+
+    /// <param name="folder">The folder with the top-level kustomization.</param>
+    /// <param name="output">The file that receives the manifests.</param>
+    public KustomizeExit Run(string folder, string output, BuildBudget budget)
+    {
+        if (budget.RemainingTime <= TimeSpan.Zero)
+        {
+            return KustomizeExit.Aborted(budget.ExplainTimeLimit());
+        }
+
+        if (candidates.Select(ProgramFile.Find).FirstOrDefault(File.Exists) is not { } program)
+        {
+            return KustomizeExit.Aborted(
+                "neither kustomize nor kubectl is on the PATH. Install one of them, or select \"render: plain\" to read the "
+                    + "files as they are"
+            );
+        }
+
+        try
+        {
+            using var process = OfflineProcess.Start(Describe(program, folder, output, budget.Limits));
+            Interlocked.Increment(ref _runs);
+            var exit = Supervise(process, budget);
+            return File.Exists(output) && new FileInfo(output).Length >= budget.Limits.MaxTotalBytes
+                ? KustomizeExit.Aborted(
+                    $"the output exceeds {budget.Limits.MaxTotalBytes} bytes. Split the build, or raise limits.maxTotalBytes"
+                )
+                : exit;
+        }
+        catch (Win32Exception error)
+        {
+            return KustomizeExit.Aborted($"{program} did not start: {error.Message}");
+        }
+    }
+
+    private static ProcessStartInfo Describe(string program, string folder, string output, RepositoryLimits limits)
+    {
+        var start = new ProcessStartInfo(program, [Path.GetFileName(program) == "kubectl" ? "kustomize" : "build", ".", "--output", output])
+        {
+            WorkingDirectory = folder,
+            RedirectStandardError = true,
+        };
+        start.Environment.Clear();
+
+        // The shims of version managers such as asdf need these two.
+        start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
+        start.Environment["HOME"] = Environment.GetEnvironmentVariable("HOME");
+        start.Environment["KUBECONFIG"] = "/dev/null";
+
+        // Thread stacks count against the memory limit, and a build is single-threaded apart from garbage collection.
+        start.Environment["GOMAXPROCS"] = "2";
+        start.Environment["GOGC"] = "200";
+        start.Environment["GOMEMLIMIT"] = $"{limits.MaxMemoryBytes / 2}";
+        return start;
+    }
+
+    private static KustomizeExit Supervise(Process process, BuildBudget budget)
+    {
+        using var errors = process.StandardError;
+        using var watched = budget.Share?.Children.Watch(budget.Share.Repository, process.Id, () => Kill(process), "kustomize");
+        var started = Stopwatch.GetTimestamp();
+        var used = SampleInterval;
+        try
+        {
+            if (OperatingSystem.IsLinux())
+            {
+                ProcessLimits.Set(process.Id, budget.Limits.MaxMemoryBytes, budget.Limits.MaxTotalBytes);
+            }
+
+            var message = ReadErrorsAsync(errors);
+            while (!process.WaitForExit(SampleInterval))
+            {
+                used = SampleCpuTime(process) is { } sampled && sampled > used ? sampled : used;
+                if (used > budget.RemainingTime || Stopwatch.GetElapsedTime(started) > (budget.RemainingTime * 2) + WallClockMargin)
+                {
+                    return KustomizeExit.Aborted(budget.ExplainTimeLimit());
+                }
+            }
+
+            return Classify(process.ExitCode, message.GetAwaiter().GetResult(), watched?.Excess, budget.Limits);
+        }
+        finally
+        {
+            Kill(process);
+            process.WaitForExit();
+            budget.Charge(used);
+        }
+    }
+
+    /// <summary>Kustomize exits with 1 for invalid input. Other codes come from a crash or a signal.</summary>
+    private static KustomizeExit Classify(int exitCode, string errors, string? excess, RepositoryLimits limits)
+    {
+        var isOutOfMemory =
+            errors.Contains("out of memory", StringComparison.Ordinal) || errors.Contains("cannot allocate", StringComparison.Ordinal);
+        return exitCode switch
+        {
+            0 => new(Error: null, IsAborted: false),
+            1 => new(errors, IsAborted: false),
+            _ when excess is not null => KustomizeExit.Aborted(excess),
+            _ when isOutOfMemory => KustomizeExit.Aborted(
+                $"kustomize needs more than {ByteCount.Format(limits.MaxMemoryBytes)} of memory. Split the build, or raise "
+                    + "limits.maxMemoryBytes"
+            ),
+            _ => KustomizeExit.Aborted(
+                $"kustomize crashed or was killed (exit code {exitCode}). Run kustomize build on the folder for details"
+            ),
+        };
+    }
+
+    private static void Kill(Process process)
+    {
+        if (!process.HasExited)
+        {
+            process.Kill(entireProcessTree: true);
+        }
+    }
+
+    /// <returns>Null if the process has exited in the meantime.</returns>
+    private static TimeSpan? SampleCpuTime(Process process)
+    {
+        try
+        {
+            process.Refresh();
+            return process.TotalProcessorTime;
+        }
+        catch (Exception error) when (error is InvalidOperationException or Win32Exception)
+        {
+            return null;
+        }
+    }
+
+    private static async Task<string> ReadErrorsAsync(StreamReader errors)
+    {
+        var buffer = new char[MaxErrorLength];
+        var length = await errors.ReadBlockAsync(buffer);
+        await errors.BaseStream.CopyToAsync(Stream.Null);
+        return new(buffer, 0, length);
+    }
+}
+
+/// <param name="Error">Null if the build succeeded.</param>
+/// <param name="IsAborted">True if Kustomize did not finish, so the error is the operator's own text and a retry may succeed.</param>
+internal sealed record KustomizeExit(string? Error, bool IsAborted)
+{
+    public static KustomizeExit Aborted(string reason) => new(reason, IsAborted: true);
+}

@@ -1,0 +1,97 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.ExceptionServices;
+using System.Runtime.InteropServices;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>
+/// Starts a process that cannot open sockets. A restricted pod cannot create a network namespace, but any thread can install a seccomp
+/// filter, and a child process inherits the filter of the thread that starts it.
+/// </summary>
+/// <remarks>
+/// This is the second line of defense, after the removal of URLs from the input. Where seccomp is unavailable, as on macOS, the process
+/// starts without a filter.
+/// </remarks>
+internal static class OfflineProcess
+{
+    private const int SetNoNewPrivileges = 38;
+    private const int SetSeccomp = 22;
+    private const int FilterMode = 2;
+
+    private const ushort LoadWord = 0x20;
+    private const ushort JumpIfEqual = 0x15;
+    private const ushort Return = 0x06;
+    private const uint Allow = 0x7fff0000;
+    private const uint FailWithAccessDenied = 0x00050000 | 13;
+
+    /// <exception cref="Win32Exception">The program cannot be started.</exception>
+    public static Process Start(ProcessStartInfo start)
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            return Process.Start(start)!;
+        }
+
+        // The first Process.Start creates the runtime's signal thread, which must not inherit the filter. A registration creates it here.
+        PosixSignalRegistration.Create(PosixSignal.SIGCONT, _ => { }).Dispose();
+
+        Process? process = null;
+        ExceptionDispatchInfo? failure = null;
+        var thread = new Thread(() =>
+        {
+            try
+            {
+                DenySocketsOnThisThread();
+                process = Process.Start(start);
+            }
+            catch (Exception error) when (error is Win32Exception or IOException)
+            {
+                failure = ExceptionDispatchInfo.Capture(error);
+            }
+        });
+        thread.Start();
+        thread.Join();
+        failure?.Throw();
+        return process!;
+    }
+
+    private static void DenySocketsOnThisThread()
+    {
+        uint? socket = RuntimeInformation.ProcessArchitecture switch
+        {
+            Architecture.X64 => 41,
+            Architecture.Arm64 => 198,
+            _ => null,
+        };
+        if (socket is null || Prctl(SetNoNewPrivileges, 1, 0, 0, 0) != 0)
+        {
+            return;
+        }
+
+        Instruction[] filter =
+        [
+            new(LoadWord, 0, 0, 0),
+            new(JumpIfEqual, 0, 1, socket.Value),
+            new(Return, 0, 0, FailWithAccessDenied),
+            new(Return, 0, 0, Allow),
+        ];
+        var pinned = GCHandle.Alloc(filter, GCHandleType.Pinned);
+        _ = InstallFilter(SetSeccomp, FilterMode, new((ushort)filter.Length, pinned.AddrOfPinnedObject()), 0, 0);
+        pinned.Free();
+    }
+
+    [DllImport("libc", EntryPoint = "prctl")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int Prctl(int option, nuint second, nuint third, nuint fourth, nuint fifth);
+
+    [DllImport("libc", EntryPoint = "prctl")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static extern int InstallFilter(int option, nuint mode, in FilterProgram program, nuint fourth, nuint fifth);
+
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct Instruction(ushort Code, byte IfTrue, byte IfFalse, uint Value);
+
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct FilterProgram(ushort Length, nint Instructions);
+}

@@ -1,0 +1,94 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>One strategic merge patch or JSON patch of a kustomization.</summary>
+/// <param name="Field">The kustomization's field that lists the patch.</param>
+/// <param name="Entry">The entry in that list. A file with several patches has one entry.</param>
+internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode Content)
+{
+    /// <summary>The fields that list patches, in the order in which Kustomize applies them.</summary>
+    public static readonly string[] Fields = ["patchesStrategicMerge", "patches", "patchesJson6902"];
+
+    public YamlNode? Target => Entry.At("target");
+
+    public static List<Patch> ReadAll(SourceTree tree, Kustomization kustomization) =>
+        [.. Fields.SelectMany(field => kustomization.Fields.Items(field).SelectMany(entry => Read(tree, kustomization, field, entry)))];
+
+    /// <summary>
+    /// Returns true if the patch may apply to a manifest. Label and annotation selectors are not evaluated, because the result only selects
+    /// the line of a finding.
+    /// </summary>
+    /// <param name="sourceName">The manifest's name in its own file.</param>
+    /// <param name="builtName">The name with all prefixes and suffixes.</param>
+    public bool MayApplyTo(string kind, string sourceName, string builtName)
+    {
+        if (Target is null)
+        {
+            return Content.Text("kind") == kind && IsSameName(Content.Text("metadata", "name"));
+        }
+
+        return Matches(Target.Text("kind"), kind) && (IsSameName(Target.Text("name")) || Matches(Target.Text("name"), sourceName));
+
+        bool IsSameName(string name) =>
+            name == sourceName
+            || (name.Contains(sourceName, StringComparison.Ordinal) && builtName.Contains(name, StringComparison.Ordinal));
+    }
+
+    /// <summary>Returns the values that the patch sets, as partial manifests. A JSON patch uses list indexes as keys.</summary>
+    public IEnumerable<YamlNode> ToLayers() =>
+        Content is YamlSequence operations
+            ? from operation in operations.Items
+            let value = (operation as YamlMapping)?["value"]
+            where operation.Text("op") is "add" or "replace" && value is not null
+            select operation.Text("path").Split('/').Skip(1).Take(MaxPathLength).Reverse().Aggregate(value, Nest)
+            : [Content];
+
+    private const int MaxPathLength = 64;
+
+    private static YamlNode Nest(YamlNode value, string key) =>
+        YamlTrees.Mapping(
+            value.Location,
+            (key.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal), value)
+        );
+
+    private static IEnumerable<Patch> Read(SourceTree tree, Kustomization kustomization, string field, YamlNode entry)
+    {
+        var inline = ReferenceResolver.IsInline(entry) ? entry : entry.At("patch");
+        var staged = TreePath.Join(kustomization.Folder, entry is YamlScalar ? entry.Text() : entry.Text("path"));
+        if (inline is null && kustomization.StagedFiles.TryGetValue(staged ?? "", out var file))
+        {
+            return Parse(tree.Show(file), tree.KeepText(file), firstLine: 1);
+        }
+
+        // The content of a block scalar starts on the line after its indicator.
+        var text = inline.Text();
+        return inline is null ? [] : Parse(inline.Location.Path, text, inline.Location.Line + (text.Contains('\n') ? 1 : 0));
+
+        IEnumerable<Patch> Parse(string path, string text, int firstLine) =>
+            from part in DocumentSplitter.Split(text)
+            let content = YamlTrees.Parse(path, part with { FirstLine = part.FirstLine + firstLine - 1 }).Root
+            where content.At() is not null
+            select new Patch(field, entry, part.Text, content);
+    }
+
+    private static bool Matches(string pattern, string text)
+    {
+        if (pattern.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-'))
+        {
+            return pattern.Length == 0 || pattern == text;
+        }
+
+        try
+        {
+            return Regex.IsMatch(text, $"\\A(?:{pattern})\\z", RegexOptions.CultureInvariant, TimeSpan.FromMilliseconds(50));
+        }
+        catch (Exception error) when (error is ArgumentException or RegexMatchTimeoutException)
+        {
+            // Kustomize has accepted the pattern, but Go's syntax differs from .NET's. The patch remains a candidate.
+            return true;
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>Reads the configurations that a kustomization lists under <c>generators</c> and <c>transformers</c>.</summary>
+internal static class PluginConfigurations
+{
+    private static readonly string[] FileKeys = ["path", "paths", "files", "envs", "env", "targetFilePath"];
+
+    /// <summary>Any other field could change a configuration after it was checked.</summary>
+    private static readonly string[] FolderFields = ["apiVersion", "kind", "resources", "bases"];
+
+    /// <param name="folder">The kustomization that the entry names. Null if the entry is a file or inline YAML.</param>
+    /// <param name="locateFile">Returns the repository path of an entry that names a file.</param>
+    public static List<YamlMapping> Read(SourceTree tree, YamlNode entry, Kustomization? folder, Func<YamlNode, string> locateFile)
+    {
+        if (ReferenceResolver.IsInline(entry))
+        {
+            return [.. YamlTrees.ParseManifests(entry.Location.Path, entry.Text(), _ => true)];
+        }
+
+        if (folder?.All.SelectMany(one => one.Fields.Entries).FirstOrDefault(field => !FolderFields.Contains(field.Key.Text)) is { } edit)
+        {
+            throw new BuildException(
+                edit.Key.Location,
+                "cannot build: a folder of generators or transformers may only list resources. Write the configurations in full",
+                edit.Key.Text
+            );
+        }
+
+        var files = folder?.All.SelectMany(one => one.Resources) ?? [locateFile(entry)];
+        return [.. files.SelectMany(file => YamlTrees.ParseManifests(tree.Show(file), tree.ReadText(file), _ => true))];
+    }
+
+    public static bool IsBuiltIn(YamlMapping plugin) =>
+        plugin.Text("apiVersion") == "builtin"
+        && plugin.Text("kind") != "HelmChartInflationGenerator"
+        && !plugin
+            .Entries("metadata", "annotations")
+            .Exists(annotation => annotation.Key.Text.EndsWith("/function", StringComparison.Ordinal));
+
+    /// <summary>Returns the paths of the files that a built-in plugin loads.</summary>
+    public static IEnumerable<YamlNode> FindFiles(YamlMapping plugin) =>
+        from owner in plugin.Items("replacements").OfType<YamlMapping>().Prepend(plugin)
+        from field in KustomizationFile.NormalizeKeys(owner, FileKeys).Entries
+        where FileKeys.Contains(field.Key.Text)
+        from value in field.Value is YamlSequence list ? list.Items : [field.Value]
+        where value.Text().Length > 0 && !ReferenceResolver.IsInline(value)
+        select YamlTrees.Scalar(value.Location, field.Key.Text == "files" ? value.Text().Split('=', 2)[^1] : value.Text());
+}

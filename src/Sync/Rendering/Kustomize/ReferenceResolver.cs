@@ -1,0 +1,245 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>
+/// Rewrites every reference of one kustomization to a checked path inside the repository. Kustomize has no offline mode: it downloads any
+/// URL, and it accepts any folder of the machine as a base.
+/// </summary>
+/// <param name="load">Loads the kustomization of a referenced folder.</param>
+internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization target, Func<string, SourceLocation, Kustomization> load)
+{
+    /// <summary>
+    /// Flux allows files above the kustomization's folder. They are copied into this subfolder, so that Kustomize can keep its own
+    /// restriction against reading other files of the machine.
+    /// </summary>
+    private const string OutsideFolder = ".outside";
+
+    private static readonly string[] FileKeys = ["path", "files", "envs", "env"];
+
+    public void ResolveAll()
+    {
+        Rewrite("resources", ResolveResource);
+        Rewrite("bases", ResolveResource);
+        Rewrite("components", entry => ResolveFolder(entry, target.Components));
+        Rewrite("crds", ResolveFile);
+        Rewrite("configurations", ResolveFile);
+        Rewrite("patchesStrategicMerge", entry => IsInline(entry) ? entry : ResolveFile(entry));
+        foreach (var field in (string[])["patches", "patchesJson6902", "replacements", "configMapGenerator", "secretGenerator"])
+        {
+            Rewrite(field, ResolveFileFields);
+        }
+
+        Rewrite("generators", entry => ResolvePlugin(entry, isGenerator: true));
+        Rewrite("transformers", entry => ResolvePlugin(entry, isGenerator: false));
+        Rewrite("helmCharts", SkipChart);
+        Rewrite("helmChartInflationGenerator", SkipChart);
+
+        // Validators are plugins that cannot change the output.
+        Rewrite("validators", _ => null);
+        if (target.Fields.At("openapi") is { } schema)
+        {
+            target.Fields = target.Fields.With("openapi", ResolveFileFields(schema));
+        }
+
+        target.GeneratesSecrets |= target.Fields.Items("secretGenerator").Count > 0;
+    }
+
+    /// <summary>Returns true if a list entry contains YAML instead of a path.</summary>
+    public static bool IsInline(YamlNode entry) => entry.Text().Contains('\n') || entry.Text().TrimStart().StartsWith('{');
+
+    /// <param name="resolve">Returns the entry's replacement, or null to remove the entry.</param>
+    private void Rewrite(string field, Func<YamlNode, YamlNode?> resolve)
+    {
+        if (target.Fields.At(field) is YamlSequence list)
+        {
+            var entries = list.Items.Where(entry => entry.At() is not null).Select(resolve).OfType<YamlNode>();
+            target.Fields = target.Fields.With(field, YamlTrees.Sequence(list.Location, entries));
+        }
+    }
+
+    private YamlScalar? ResolveResource(YamlNode entry)
+    {
+        if (Locate(entry) is not (PathKind.File, var path))
+        {
+            return ResolveFolder(entry, target.Bases);
+        }
+
+        target.Resources.Add(path);
+        return Stage(entry, path);
+    }
+
+    private YamlScalar? ResolveFolder(YamlNode entry, List<Kustomization> loaded)
+    {
+        var (kind, path) = Locate(entry);
+        if (kind == PathKind.Folder)
+        {
+            loaded.Add(load(path, entry.Location));
+            return Reference(entry, path);
+        }
+
+        if (kind != PathKind.Submodule && !IsRemote(entry))
+        {
+            throw Unusable(entry, kind);
+        }
+
+        var what = kind == PathKind.Submodule ? "Git submodule" : "remote base";
+        Skip(
+            RenderRules.RemoteBase,
+            entry,
+            $"skipped the {what} {SourceMatcher.ShowUrl(entry.Text())}: builds use only this repository. If it contains manifests or "
+                + "patches for this operator, copy them into the repository"
+        );
+        return null;
+    }
+
+    private YamlScalar ResolveFile(YamlNode entry)
+    {
+        var (kind, path) = Locate(entry);
+        if (kind != PathKind.File)
+        {
+            throw Unusable(entry, kind);
+        }
+
+        target.Settings.Add(path);
+        return Stage(entry, path);
+    }
+
+    /// <summary>Resolves the paths in a patch, a replacement or a generator.</summary>
+    private YamlNode ResolveFileFields(YamlNode entry)
+    {
+        if (entry is not YamlMapping mapping)
+        {
+            return entry;
+        }
+
+        var fields = KustomizationFile.NormalizeKeys(mapping, FileKeys);
+        foreach (var key in FileKeys.Where(key => fields.At(key) is not (null or YamlScalar { Text: "" })))
+        {
+            Func<YamlNode, YamlNode> resolve = key == "files" ? ResolveGeneratorFile : ResolveFile;
+            var value = fields[key]!;
+            fields = fields.With(
+                key,
+                value is YamlSequence list ? YamlTrees.Sequence(list.Location, list.Items.Select(resolve)) : resolve(value)
+            );
+        }
+
+        return fields;
+    }
+
+    /// <summary>A generator's file is written as <c>PATH</c> or <c>KEY=PATH</c>.</summary>
+    private YamlScalar ResolveGeneratorFile(YamlNode entry)
+    {
+        var parts = entry.Text().Split('=', 2);
+        var staged = ResolveFile(YamlTrees.Scalar(entry.Location, parts[^1]));
+        return YamlTrees.Scalar(entry.Location, $"{(parts.Length > 1 ? parts[0] : TreePath.Name(parts[0]))}={staged.Text}");
+    }
+
+    private YamlNode? ResolvePlugin(YamlNode entry, bool isGenerator)
+    {
+        var folder = !IsInline(entry) && Locate(entry) is (PathKind.Folder, var path) ? load(path, entry.Location) : null;
+        var plugins = PluginConfigurations.Read(tree, entry, folder, LocateFile);
+        if (plugins.Find(plugin => !PluginConfigurations.IsBuiltIn(plugin)) is { } external)
+        {
+            var name = Shown.Quoted(external.Text("kind"));
+            if (!isGenerator)
+            {
+                throw new BuildException(
+                    entry.Location,
+                    $"cannot build: the transformer {name} is a plugin, and builds run no plugins. Use a patch, or commit the "
+                        + "rendered manifests"
+                );
+            }
+
+            Skip(RenderRules.PluginSkipped, entry, $"skipped the generator {name}: builds run no plugins, so its manifests are not read");
+            return null;
+        }
+
+        target.GeneratesSecrets |= plugins.Exists(plugin => plugin.Text("kind") == "SecretGenerator");
+        foreach (var file in plugins.SelectMany(PluginConfigurations.FindFiles))
+        {
+            StageInPlace(file);
+        }
+
+        if (folder is null)
+        {
+            return IsInline(entry) ? entry : ResolveFile(entry);
+        }
+
+        target.PluginFolders.Add(folder);
+        return Reference(entry, folder.Folder);
+    }
+
+    /// <summary>A plugin's configuration is not rewritten, so its file must keep its path.</summary>
+    private void StageInPlace(YamlNode entry)
+    {
+        var path = LocateFile(entry);
+        if (TreePath.Join(target.Folder, entry.Text()) is not { } staged || !TreePath.IsWithin(staged, target.Folder))
+        {
+            throw new BuildException(
+                entry.Location,
+                "cannot build: a plugin's file must be in or below the kustomization's folder. Move it"
+            );
+        }
+
+        target.Settings.Add(path);
+        target.StagedFiles[staged] = path;
+    }
+
+    private YamlNode? SkipChart(YamlNode chart)
+    {
+        target.IsIncomplete = true;
+        target.Warnings.Add(HelmCharts.Warn(chart.Location, chart.Text("name") + chart.Text("chartName")));
+        return null;
+    }
+
+    private void Skip(Rule rule, YamlNode entry, string message)
+    {
+        target.IsIncomplete = true;
+        target.Warnings.Add(RenderRules.Warn(rule, entry.Location, message));
+    }
+
+    private (PathKind Kind, string Path) Locate(YamlNode entry) =>
+        entry.Text() is { Length: > 0 } reference
+            ? tree.Resolve(target.Folder, reference, target.Settings)
+            : throw new BuildException(entry.Location, "invalid kustomization: the entry must be the path of a file or folder");
+
+    private string LocateFile(YamlNode entry) =>
+        Locate(entry) is var (kind, path) && kind == PathKind.File ? path : throw Unusable(entry, kind);
+
+    private YamlScalar Stage(YamlNode entry, string path)
+    {
+        var staged = TreePath.IsWithin(path, target.Folder) ? path : TreePath.Child(target.Folder, $"{OutsideFolder}/{path}");
+        target.StagedFiles[staged] = path;
+        return Reference(entry, staged);
+    }
+
+    /// <summary>The leading <c>./</c> prevents Kustomize from reading a path such as <c>github.com/a/b</c> as a URL.</summary>
+    private YamlScalar Reference(YamlNode entry, string path) =>
+        YamlTrees.Scalar(entry.Location, $"./{TreePath.Relative(target.Folder, path)}");
+
+    private static bool IsRemote(YamlNode entry) => RemoteReference().IsMatch(entry.Text());
+
+    private static BuildException Unusable(YamlNode entry, PathKind kind)
+    {
+        var problem = kind switch
+        {
+            _ when IsRemote(entry) => "is a URL, and builds do not use the network. Commit the file to the repository",
+            PathKind.Outside => "is outside the repository. Move it into the repository",
+            PathKind.Submodule => "is in a Git submodule, which the operator does not fetch. Commit the file to the repository",
+            PathKind.Folder => "is a folder. Name a file",
+            PathKind.File => "is a file. Name the folder that contains the component",
+            _ => "does not exist. Correct the path, or remove the entry",
+        };
+        return new(entry.Location, $"cannot build: {SourceMatcher.ShowUrl(entry.Text())} {problem}");
+    }
+
+    [GeneratedRegex(
+        @"\A(?:git::|[a-z][a-z0-9+.-]*://|[\w.-]+@[\w.-]+[:/]|(?:github\.com|gitlab\.com|bitbucket\.org)[:/])",
+        RegexOptions.CultureInvariant | RegexOptions.IgnoreCase
+    )]
+    private static partial Regex RemoteReference();
+}

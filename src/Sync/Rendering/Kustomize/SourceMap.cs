@@ -1,0 +1,121 @@
+using System.Globalization;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>
+/// Copies a built manifest so that each node points to the source that set it. Kustomize reports only the manifest's file, so each value is
+/// looked up in the layers: the base first, then the patches in the order in which they were applied.
+/// </summary>
+internal static class SourceMap
+{
+    /// <summary>Longer lists are matched by index, because matching by content takes quadratic time.</summary>
+    private const int MaxSearchedItems = 200;
+
+    /// <param name="fallback">The location for a node that no layer sets.</param>
+    public static YamlNode Apply(YamlNode built, IReadOnlyList<YamlNode> layers, SourceLocation fallback) =>
+        built switch
+        {
+            YamlScalar scalar => MapScalar(scalar, layers, fallback),
+            YamlMapping mapping => MapMapping(mapping, [.. layers.OfType<YamlMapping>()], fallback),
+            YamlSequence sequence => MapSequence(sequence, layers, fallback),
+            _ => new YamlRefused(layers.Count > 0 ? layers[^1].Location : fallback),
+        };
+
+    private static YamlScalar MapScalar(YamlScalar built, IReadOnlyList<YamlNode> layers, SourceLocation fallback)
+    {
+        var source = layers.LastOrDefault(layer => CountMatches(built, layer) > 0) ?? (layers.Count > 0 ? layers[^1] : null);
+
+        // Kustomize silently reads 010 as 8. Keeping the source's text lets validation report the ambiguous number.
+        if (built.Type == ScalarType.Integer && source is YamlScalar { Plain: true } written && CoreSchema.IsAmbiguous(written.Text))
+        {
+            return written;
+        }
+
+        return new(source?.Location ?? fallback, built.Text, built.Plain);
+    }
+
+    private static YamlMapping MapMapping(YamlMapping built, List<YamlMapping> layers, SourceLocation fallback)
+    {
+        var mapped = new YamlMapping(layers.Count > 0 ? layers[0].Location : fallback) { IsWhole = built.IsWhole };
+        var sources = layers.SelectMany(layer => layer.Entries).Index().ToLookup(entry => entry.Item.Key.Text);
+
+        // Kustomize sorts keys. The source's order is restored, so a build that changes nothing renders the same configuration.
+        foreach (
+            var (key, value) in built.Entries.OrderBy(entry => sources[entry.Key.Text].Select(one => (int?)one.Index).Min() ?? int.MaxValue)
+        )
+        {
+            var entries = sources[key.Text].Select(source => source.Item).ToList();
+            var node = Apply(value, entries.ConvertAll(entry => entry.Value), mapped.Location);
+            var location = entries.FindLast(entry => entry.Value.Location == node.Location)?.Key.Location ?? node.Location;
+            mapped.Entries.Add(new(new(location, key.Text, key.Plain), node));
+        }
+
+        return mapped;
+    }
+
+    private static YamlSequence MapSequence(YamlSequence built, IReadOnlyList<YamlNode> layers, SourceLocation fallback)
+    {
+        var location = layers.OfType<YamlSequence>().LastOrDefault()?.Location ?? fallback;
+        return YamlTrees.Sequence(
+            location,
+            built.Items.Select((item, index) => Apply(item, FindItemLayers(item, index, layers), location))
+        );
+    }
+
+    /// <summary>Patches replace lists or shift their items, so an item's source is the candidate that matches it best.</summary>
+    private static List<YamlNode> FindItemLayers(YamlNode item, int index, IReadOnlyList<YamlNode> layers)
+    {
+        var complete = CountMatches(item, item);
+        var position = index.ToString(CultureInfo.InvariantCulture);
+        var (best, bestLayer, bestScore) = ((YamlNode?)null, -1, -1);
+        foreach (var (layerIndex, layer) in layers.Index())
+        {
+            foreach (var candidate in FindCandidates(layer, index, position))
+            {
+                var score = CountMatches(item, candidate);
+                if (score > bestScore || (score == bestScore && (score == complete || (layer is YamlSequence && layerIndex > bestLayer))))
+                {
+                    (best, bestLayer, bestScore) = (candidate, layerIndex, score);
+                }
+
+                if (score == complete)
+                {
+                    break;
+                }
+            }
+        }
+
+        var edits = layers.Skip(bestLayer + 1).OfType<YamlMapping>().Select(layer => layer[position]);
+        return [.. edits.Prepend(best).OfType<YamlNode>()];
+    }
+
+    private static IEnumerable<YamlNode> FindCandidates(YamlNode layer, int index, string position) =>
+        layer switch
+        {
+            YamlSequence list => list.Items.Skip(index).Take(1).Concat(list.Items.Count <= MaxSearchedItems ? list.Items : []),
+            YamlMapping jsonPatch => jsonPatch
+                .Entries.Where(entry => entry.Key.Text == position || entry.Key.Text == "-")
+                .Select(e => e.Value),
+            _ => [],
+        };
+
+    /// <summary>Counts the scalars of a built node that a source has at the same path. A value with a variable matches any value.</summary>
+    private static int CountMatches(YamlNode built, YamlNode? source)
+    {
+        switch (built, source)
+        {
+            case (YamlScalar value, YamlScalar written):
+                return value.Text == written.Text || written.Text.Contains("${", StringComparison.Ordinal) ? 1 : 0;
+            case (YamlMapping mapping, YamlMapping written):
+                var values = written.Entries.ToLookup(entry => entry.Key.Text, entry => entry.Value);
+                return mapping.Entries.Sum(entry => CountMatches(entry.Value, values[entry.Key.Text].FirstOrDefault()));
+            case (YamlSequence list, YamlSequence written):
+                return list.Items.Zip(written.Items, CountMatches).Sum();
+            default:
+                return 0;
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Sync.Budgets;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Rendering.Inputs;
+using GitOpsOperator.Sync.Rendering.Kustomize;
+using LibGit2Sharp;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>
+/// Turns a folder into manifests the way Kustomize, Flux and Argo CD do. The operator, pull request reviews and all commands read through
+/// this class. Keep one instance for each repository, because it caches the builds.
+/// </summary>
+/// <param name="kinds">Every kind that the program knows, including the kinds of disabled domains.</param>
+public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimeProvider time)
+{
+    private readonly ManifestFilter _filter = new(kinds);
+    private readonly BuildCache _cache = new(time);
+
+    /// <summary>The number of Kustomize processes that this instance has started.</summary>
+    public int BuildCount => Program.Runs;
+
+    internal KustomizeProgram Program { get; init; } = KustomizeProgram.FromPath();
+
+    internal RevisionFiles Render(SourceTree tree, Repository repository, RenderRequest request)
+    {
+        using var scanner = new FolderScanner(tree, repository, _filter, request.Name, request.HolesAreDamage);
+        if (request.Mode == RenderMode.Plain)
+        {
+            return Show(tree, scanner.ScanPlain(request.Path));
+        }
+
+        var builder = new KustomizeBuilder(tree, _filter, Program, _cache, new(tree.Limits, request.Share, request.IsPullRequest), time);
+        try
+        {
+            var sources = new SourceRenderer(tree, scanner, new(tree, _filter), builder);
+            return new FolderRenderer(tree, scanner, sources, request.Identity, request.Path).Render();
+        }
+        catch (BuildException failure)
+        {
+            return new RevisionFiles.BuildFailed(failure.Finding);
+        }
+        catch (RenderLimitException limit)
+        {
+            return RevisionFiles.TooLarge.Create(request.Name, limit.Message);
+        }
+        finally
+        {
+            builder.KeepResults();
+        }
+    }
+
+    private static RevisionFiles Show(SourceTree tree, RevisionFiles files) =>
+        files is RevisionFiles.Read read
+            ? new RevisionFiles.Read(
+                [.. read.Files.Select(tree.Show)],
+                [.. read.Findings.Select(tree.Show)],
+                [.. read.Refused.Select(tree.Show)]
+            )
+            : files;
+}
+
+/// <param name="Name">The revision's name in messages.</param>
+/// <param name="Path">The followed folder or file, from the tree's root.</param>
+internal sealed record RenderRequest(string Name, string Path, RenderMode Mode, RepositoryIdentity Identity)
+{
+    public bool IsPullRequest { get; init; }
+
+    /// <summary>Null in a command, which shares memory with no other repository.</summary>
+    public RepositoryShare? Share { get; init; }
+
+    /// <summary>True if a missing object means that the local copy of the repository is damaged.</summary>
+    public bool HolesAreDamage { get; init; }
+}

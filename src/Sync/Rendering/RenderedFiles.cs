@@ -1,0 +1,72 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Rendering.Inputs;
+using GitOpsOperator.Sync.Rendering.Kustomize;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>Combines rendered sources into the files that <see cref="DocumentReader"/> reads.</summary>
+internal sealed class RenderedFiles(SourceTree tree)
+{
+    private readonly Dictionary<(ReachedSource Source, IReadOnlyList<string> Inputs), (ManifestOrigin Origin, string Digest)> _origins = [];
+
+    /// <param name="scanned">The plain files of the followed folder, including those that a source has replaced.</param>
+    public RevisionFiles.Read Combine(RevisionFiles.Read scanned, List<ReachedSource> sources, IEnumerable<Finding> warnings)
+    {
+        var inputs = sources.SelectMany(source => source.Rendered.Inputs).ToHashSet();
+        var plain = sources.Select(source => source.Rendered.PlainFile).OfType<SourceFile>().Select(tree.Show);
+
+        // Two sources may apply the same file with the same result.
+        var rendered = sources
+            .SelectMany(source => source.Rendered.Files, (source, file) => (Source: source, File: file))
+            .DistinctBy(one => (one.File.Path, one.File.Identity))
+            .Select(one => ToSourceFile(one.Source, one.File))
+            .ToList();
+        if (rendered.Count > tree.Limits.MaxFiles)
+        {
+            throw new RenderLimitException($"renders more than {tree.Limits.MaxFiles} manifests and files");
+        }
+
+        var findings = scanned
+            .Findings.Where(finding => !inputs.Contains(finding.Location.Path))
+            .Select(tree.Show)
+            .Concat(sources.SelectMany(source => source.Rendered.Findings))
+            .Concat(warnings);
+        var refused = scanned.Refused.Where(path => !inputs.Contains(path)).Concat(sources.SelectMany(source => source.Rendered.Refused));
+        var including = sources.Where(source => source.Rendered.PlainFile is null).Select(source => source.Entry.Path);
+        return new([.. plain, .. rendered], [.. HelmCharts.WithoutRepeatedAdvice(findings)], [.. refused.Distinct().Select(tree.Show)])
+        {
+            Inputs = [.. inputs.Select(tree.Show)],
+            Entries = [.. including],
+        };
+    }
+
+    private SourceFile ToSourceFile(ReachedSource source, RenderedFile file)
+    {
+        if (!_origins.TryGetValue((source, file.Inputs), out var shared))
+        {
+            var inputs = source.Inputs.Union(file.Inputs).ToList();
+            var digest = BuildInput.Digest([$"{source.Entry}", .. inputs.SelectMany(path => (string[])[path, tree.BlobIdOf(path)])]);
+            _origins[(source, file.Inputs)] = shared = (new(source.Entry, new(inputs.Select(tree.Show))), digest);
+        }
+
+        // The ID keys the reader's cache. It covers the sources too, because a moved line changes the locations of findings.
+        var ownFile = file.Content.IsEmpty || tree.Find(file.Path) is null ? "" : tree.BlobIdOf(file.Path);
+        return new(tree.Show(file.Path), BuildInput.Digest([file.Identity, ownFile, shared.Digest]), file.Content)
+        {
+            Rendering = new Rendering(shared.Origin, file),
+        };
+    }
+
+    private sealed class Rendering(ManifestOrigin origin, RenderedFile file) : IManifestRendering
+    {
+        public ManifestOrigin Origin => origin;
+
+        public bool IsBuilt => file.IsBuilt;
+
+        public bool IsSubstituted => file.IsSubstituted;
+
+        public void Complete(YamlDocument manifest) => file.Complete(manifest);
+    }
+}

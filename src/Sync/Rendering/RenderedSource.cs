@@ -1,0 +1,42 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>The manifests and findings of one folder. Paths are from the repository's root, except in findings.</summary>
+internal sealed class RenderedSource
+{
+    /// <summary>Set instead of <see cref="Files"/> for a file of the followed folder that nothing includes.</summary>
+    public SourceFile? PlainFile { get; init; }
+
+    public List<RenderedFile> Files { get; } = [];
+
+    public List<DeliveryManifest> DeliveryManifests { get; } = [];
+
+    public List<Finding> Findings { get; } = [];
+
+    /// <summary>The files whose manifests are unknown because of an error or warning in <see cref="Findings"/>.</summary>
+    public List<string> Refused { get; } = [];
+
+    /// <summary>Every file that was used.</summary>
+    public HashSet<string> Inputs { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Null if the folder was rendered completely.</summary>
+    public Finding? Failure { get; set; }
+}
+
+/// <summary>A file that is read as it is, or one built manifest.</summary>
+/// <param name="Identity">Equal for two files of the same path that have the same effect.</param>
+/// <param name="Inputs">The other files that can change the content.</param>
+internal sealed record RenderedFile(string Path, ReadOnlyMemory<byte> Content, string Identity, IReadOnlyList<string> Inputs)
+{
+    public Action<YamlDocument> Complete { get; init; } = _ => { };
+
+    public bool IsBuilt { get; init; }
+
+    public bool IsSubstituted { get; init; }
+
+    /// <summary>Lists a file that contains none of our manifests, so that a cluster that it used to define is kept.</summary>
+    public static RenderedFile WithoutManifests(string path) => new(path, ReadOnlyMemory<byte>.Empty, Identity: "", []);
+}

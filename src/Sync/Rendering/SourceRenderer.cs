@@ -1,0 +1,169 @@
+using System.Text;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Rendering.Inputs;
+using GitOpsOperator.Sync.Rendering.Kustomize;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>Renders one folder with the settings of its source. It does not follow the Flux and Argo CD manifests that it finds.</summary>
+internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, BuildRelevance relevance, KustomizeBuilder builder)
+{
+    private const string ArgoSkipMarker = "+argocd:skip-file-rendering";
+
+    private readonly KustomizationLoader _loader = new(tree);
+    private readonly Dictionary<string, RenderedSource> _rendered = new(StringComparer.Ordinal);
+
+    /// <summary>Adds ConfigMaps and Secrets to look for. Returns true if any name is new, so that folders must be rendered again.</summary>
+    public bool WantVariableSources(IReadOnlySet<string> names)
+    {
+        if (names.IsSubsetOf(relevance.VariableSourceNames))
+        {
+            return false;
+        }
+
+        relevance.VariableSourceNames.UnionWith(names);
+        _rendered.Clear();
+        return true;
+    }
+
+    /// <summary>
+    /// Loads a folder's kustomization without building it. Returns null if it is invalid, which <see cref="Render"/> reports.
+    /// </summary>
+    public Kustomization? TryLoad(string folder)
+    {
+        try
+        {
+            return _loader.Load(folder, tree.StartOf(folder));
+        }
+        catch (BuildException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// A failure is returned instead of thrown, because it only counts if the source is still followed after the last walk.
+    /// </summary>
+    public RenderedSource Render(ManifestSource source)
+    {
+        var rendered = new RenderedSource();
+        try
+        {
+            if (!_rendered.TryAdd(source.Key, rendered))
+            {
+                return _rendered[source.Key];
+            }
+
+            RenderFolder(source, rendered);
+        }
+        catch (BuildException failure)
+        {
+            rendered.Failure = failure.Finding;
+        }
+
+        return rendered;
+    }
+
+    /// <summary>Finds the manifests of Flux and Argo CD in a file that is read as it is.</summary>
+    public IEnumerable<DeliveryManifest> FindDeliveryManifests(SourceFile file, YamlScalar? defaultNamespace)
+    {
+        var text = Encoding.UTF8.GetString(file.Content.Span).TrimStart('\uFEFF');
+        return !MayBeNeeded(text)
+            ? []
+            : from manifest in YamlTrees.ParseManifests(tree.Show(file.Path), text, MayBeNeeded)
+            where DeliveryManifests.IsOne(manifest) || manifest.Text("kind") is "ConfigMap" or "Secret"
+            select new DeliveryManifest(DefaultNamespace.Apply(manifest, defaultNamespace), [file.Path], []);
+
+        bool MayBeNeeded(string part) =>
+            DeliveryManifests.MayContain(part) || relevance.VariableSourceNames.Any(name => part.Contains(name, StringComparison.Ordinal));
+    }
+
+    private void RenderFolder(ManifestSource source, RenderedSource rendered)
+    {
+        var (kind, folder) = tree.Resolve("", source.Folder, rendered.Inputs);
+        if (kind != PathKind.Folder)
+        {
+            throw new BuildException(
+                source.Location,
+                $"cannot follow {Shown.Quoted(tree.Show(source.Folder))}: it is not a folder of this repository. Correct the "
+                    + "path, or add it "
+                    + "to .gitopsignore"
+            );
+        }
+
+        source = source with { Folder = folder };
+        if (source.Directory is null && scanner.IsBuildFolder(folder))
+        {
+            AddBuild(_loader.Load(folder, source.Location, source.Overrides), source, rendered);
+            return;
+        }
+
+        var scan = source.Directory is { } selection ? scanner.ScanForArgo(folder, selection) : scanner.ScanForFlux(folder);
+        var files = ReadFiles(scan, source, rendered).ToList();
+        if (!source.IsPlain)
+        {
+            // Flux fails on a file that is not a manifest. Here the reader judges such a file, as it does in any other folder.
+            var manifests = files.FindAll(file => file.Content.Span.IndexOf("apiVersion"u8) >= 0);
+            files = [.. files.Except(manifests)];
+            AddBuild(_loader.Generate(source, manifests.Select(file => file.Path).Concat(scan.BuildFolders)), source, rendered);
+        }
+
+        foreach (var subfolder in source.IsPlain ? scan.BuildFolders : [])
+        {
+            AddBuild(_loader.Load(subfolder, source.Location), source, rendered);
+        }
+
+        files.ForEach(file => AddFile(file, source.DefaultNamespace, rendered));
+    }
+
+    private IEnumerable<SourceFile> ReadFiles(FolderScan scan, ManifestSource source, RenderedSource rendered)
+    {
+        if (scan.Files is RevisionFiles.TooLarge tooLarge)
+        {
+            throw new BuildException(source.Location, tooLarge.Message.TrimEnd('.'));
+        }
+
+        if (scan.Files is not RevisionFiles.Read read)
+        {
+            return [];
+        }
+
+        rendered.Findings.AddRange(read.Findings.Select(tree.Show));
+        rendered.Refused.AddRange(read.Refused);
+        rendered.Inputs.UnionWith(read.Files.Select(file => file.Path).Concat(read.Refused));
+        var marker = Encoding.UTF8.GetBytes(ArgoSkipMarker);
+        return read.Files.Where(file => source.Directory is null || file.Content.Span.IndexOf(marker) < 0);
+    }
+
+    private void AddFile(SourceFile file, YamlScalar? defaultNamespace, RenderedSource rendered)
+    {
+        rendered.DeliveryManifests.AddRange(FindDeliveryManifests(file, defaultNamespace));
+        rendered.Files.Add(
+            new(file.Path, file.Content, $"{file.BlobId} {defaultNamespace?.Text}", [])
+            {
+                Complete = manifest => DefaultNamespace.Apply(manifest, defaultNamespace),
+            }
+        );
+    }
+
+    private void AddBuild(Kustomization root, ManifestSource source, RenderedSource rendered)
+    {
+        var resources = root.All.SelectMany(one => one.Resources).Distinct().ToList();
+        rendered.Inputs.UnionWith(root.Inputs);
+        rendered.Findings.AddRange(root.All.SelectMany(one => one.Warnings));
+        rendered.Files.AddRange(resources.Where(file => !relevance.MentionsOwnKind(file)).Select(RenderedFile.WithoutManifests));
+        if (!relevance.IsRelevant(root))
+        {
+            return;
+        }
+
+        var input = new BuildInput(tree, root);
+        var converter = new BuiltManifestConverter(tree, new(tree, input), source, rendered);
+        foreach (var manifest in builder.Build(input))
+        {
+            converter.Add(manifest);
+        }
+    }
+}

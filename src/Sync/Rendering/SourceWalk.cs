@@ -1,0 +1,138 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Rendering.Argo;
+using GitOpsOperator.Sync.Rendering.Flux;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>A rendered folder or file, and the way in which it was reached.</summary>
+/// <param name="Entry">The location in the followed folder that leads to it.</param>
+/// <param name="Inputs">The files of the Flux and Argo CD manifests on the way.</param>
+internal sealed record ReachedSource(RenderedSource Rendered, SourceLocation Entry, IReadOnlyList<string> Inputs);
+
+/// <summary>One pass that follows Flux Kustomizations and Argo CD Applications, breadth first, from the followed folder.</summary>
+internal sealed class SourceWalk
+{
+    private const int MaxSources = 2000;
+
+    private readonly SourceRenderer _renderer;
+    private readonly Func<ManifestSource, bool> _isSkipped;
+    private readonly SourceMatcher _matcher;
+    private readonly FluxKustomization _flux;
+    private readonly ArgoApplication _argo;
+
+    /// <param name="previous">Null for the first walk.</param>
+    /// <param name="isSkipped">Selects the sources that are not followed, without a warning.</param>
+    public SourceWalk(
+        SourceTree tree,
+        SourceRenderer renderer,
+        RepositoryIdentity identity,
+        SourceWalk? previous,
+        Func<ManifestSource, bool> isSkipped
+    )
+    {
+        _renderer = renderer;
+        _isSkipped = isSkipped;
+        Catalog = new(previous?.Catalog);
+        _matcher = new(tree, identity, Warnings);
+        _flux = new(tree, _matcher, Catalog);
+        _argo = new(tree, _matcher);
+    }
+
+    public FluxCatalog Catalog { get; }
+
+    /// <summary>The sources that were followed, by their key.</summary>
+    public OrderedDictionary<string, ReachedSource> Followed { get; } = [];
+
+    public List<Finding> Warnings { get; } = [];
+
+    /// <summary>The first error that prevents a complete result. Null if there is none.</summary>
+    public Finding? Failure { get; private set; }
+
+    /// <summary>Follows the manifests in some entries of the followed folder.</summary>
+    /// <param name="entries">The entries whose own manifests are used.</param>
+    /// <param name="included">
+    /// The entries that a followed source includes, with their paths. Only a source that includes the entry itself is followed from there,
+    /// like the Kustomization with which Flux applies its own folder.
+    /// </param>
+    public void Run(IReadOnlyList<ReachedSource> entries, IEnumerable<(ReachedSource Entry, string Path)> included)
+    {
+        var level = entries.ToList();
+        level.ForEach(Register);
+        var selfReferences = included
+            .SelectMany(one => Follow(one.Entry, source => TreePath.IsWithin(one.Path, source.Folder), warns: false))
+            .ToList();
+        selfReferences.ForEach(Register);
+        for (level.AddRange(selfReferences); level.Count > 0; level.ForEach(Register))
+        {
+            level = [.. level.SelectMany(parent => Follow(parent, _ => true, warns: true))];
+        }
+    }
+
+    private void Register(ReachedSource source)
+    {
+        Failure ??= source.Rendered.Failure;
+        source.Rendered.DeliveryManifests.ForEach(Catalog.Add);
+    }
+
+    private List<ReachedSource> Follow(ReachedSource parent, Func<ManifestSource, bool> isWanted, bool warns)
+    {
+        var reached = new List<ReachedSource>();
+        var warningCount = Warnings.Count;
+        foreach (var manifest in parent.Rendered.DeliveryManifests)
+        {
+            try
+            {
+                foreach (
+                    var source in ToSources(manifest)
+                        .Where(source => isWanted(source) && !_isSkipped(source) && !Followed.ContainsKey(source.Key))
+                )
+                {
+                    if (Followed.Count == MaxSources)
+                    {
+                        throw new RenderLimitException($"has more than {MaxSources} Flux Kustomizations and Argo CD sources");
+                    }
+
+                    // The entry of a plain file moves to the manifest that was followed.
+                    var entry =
+                        parent.Inputs.Count == 0 && manifest.Manifest.Location.Path == parent.Entry.Path
+                            ? manifest.Manifest.Location
+                            : parent.Entry;
+                    Followed[source.Key] = new(_renderer.Render(source), entry, [.. parent.Inputs.Union(manifest.Inputs)]);
+                    reached.Add(Followed[source.Key]);
+                }
+            }
+            catch (BuildException failure)
+            {
+                Failure ??= warns ? failure.Finding : null;
+            }
+        }
+
+        Warnings.RemoveRange(warningCount, warns ? 0 : Warnings.Count - warningCount);
+        return reached;
+    }
+
+    private List<ManifestSource> ToSources(DeliveryManifest delivery)
+    {
+        var manifest = delivery.Manifest;
+        if (HelmCharts.FindMonitoringStack(manifest) is { } advice)
+        {
+            Warnings.Add(advice);
+        }
+
+        if (DeliveryManifests.IsTemplate(manifest))
+        {
+            _matcher.Skip(
+                manifest,
+                "its controller generates the sources at run time. Add a repository entry for each folder that you need"
+            );
+        }
+
+        return (manifest.Group(), delivery.Kind) switch
+        {
+            (DeliveryManifests.FluxKustomizeGroup, "Kustomization") => _flux.ToSource(delivery) is { } source ? [source] : [],
+            (DeliveryManifests.ArgoGroup, "Application") => _argo.ToSources(manifest),
+            _ => [],
+        };
+    }
+}

@@ -1,0 +1,63 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Git;
+using GitOpsOperator.Sync.Rendering.Inputs;
+using LibGit2Sharp;
+
+namespace GitOpsOperator.Sync.Rendering;
+
+/// <summary>Reads files on disk exactly as the operator reads them after a commit. Paths in the result are relative to a folder.</summary>
+/// <param name="folder">The folder that the user named.</param>
+/// <param name="root">The root of the Git working copy. If null, builds may refer to any folder.</param>
+public sealed class WorkingFolder(string folder, string? root, ManifestRenderer renderer)
+{
+    /// <summary>Reads one file that the user named, whatever its extension is.</summary>
+    /// <exception cref="IOException">The file cannot be read, or contains our manifests and exceeds the size limit.</exception>
+    public static SourceFile ReadFile(string file, ManifestFilter filter)
+    {
+        var entry = new DiskEntry(new FileInfo(file));
+        var most = new RepositoryLimits().MaxFileBytes;
+        if (entry.Size <= most)
+        {
+            var (blobId, content) = entry.Read();
+            return new(file, blobId, content) { IsNamed = true };
+        }
+
+        return entry.Size <= RepositoryLimits.MaxInspectedFileBytes && !filter.ContainsOwnManifest(File.ReadAllText(file))
+            ? new(file, BlobId: "", ReadOnlyMemory<byte>.Empty) { IsNamed = true }
+            : throw new IOException($"{file}: the file has {entry.Size} bytes; at most {most} are read");
+    }
+
+    /// <param name="scratch">An empty folder for temporary files.</param>
+    /// <param name="followed">The path to render, from the root of the working copy. If null, the named folder is rendered.</param>
+    /// <exception cref="IOException">The folder cannot be read.</exception>
+    public RevisionFiles Read(string scratch, RenderMode mode, RepositoryIdentity identity, string? followed = null)
+    {
+        LibGit2.Isolate();
+        using var rules = new Repository(Repository.Init(scratch, isBare: true));
+        var rootFolder = ResolveLinks(root ?? "/");
+        var named = Path.GetRelativePath(rootFolder, ResolveLinks(folder)) is var relative and not "." ? relative : "";
+        var tree = new SourceTree(new DiskEntry(new DirectoryInfo(rootFolder), isRoot: true), new(), spend: null)
+        {
+            ShownFrom = named,
+            IsRootUnknown = root is null,
+        };
+        return renderer.Render(tree, rules, new(folder, followed ?? named, mode, identity));
+    }
+
+    /// <summary>Returns the absolute path without symbolic links, because the tree does not follow links to its own folder.</summary>
+    public static string ResolveLinks(string path)
+    {
+        var folder = new DirectoryInfo(Path.GetFullPath(path));
+        if (folder.Parent is not { } parent)
+        {
+            return folder.FullName;
+        }
+
+        var resolved = Path.Combine(ResolveLinks(parent.FullName), folder.Name);
+        return Directory.Exists(resolved) && Directory.ResolveLinkTarget(resolved, returnFinalTarget: true) is { } target
+            ? ResolveLinks(target.FullName)
+            : resolved;
+    }
+}
