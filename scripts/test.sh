@@ -18,7 +18,7 @@ slow=120                          # seconds after which a test still running is 
 traits=()
 if [ "${1:-}" = --check ]; then
   shift
-  traits=(-trait- starts=processes -trait- takes=long)
+  traits=(-trait tier=check)
   export TEST_NO_PROCESSES=1
 
   # A quick test that waits for something in vain says so sooner than one that starts processes.
@@ -90,6 +90,7 @@ run() {
   name=$(basename "$project" .csproj)
   [ "${name#Domains.}" = "$name" ] \
     || runtime+=(DOTNET_TC_CallCountThreshold=400 DOTNET_TC_CallCountingDelayMs=0 "TEST_TIME_LIMIT=${TEST_TIME_LIMIT:-1500}")
+  ((${#only[@]} + ${#traits[@]} > 0)) || only=(-trait tier=check -trait tier=test)
   echo "== $name"
   ((limit < all - SECONDS)) || limit=$((all > SECONDS ? all - SECONDS : 1))
   local pauses=

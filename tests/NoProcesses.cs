@@ -5,9 +5,8 @@ using System.Runtime.InteropServices;
 namespace GitOpsOperator.Tests;
 
 /// <summary>
-/// What <c>make check</c> runs starts no process. A test that does has the trait that keeps it out: <c>[Trait("starts", "processes")]</c>.
-/// With TEST_NO_PROCESSES=1 the kernel refuses execve to this test program, so a test that needs a process and has no trait fails there,
-/// whichever code starts it. One that passes all the same, because what it looks at needs no such process, may stay without the trait.
+/// Forbids processes in <c>make check</c>. With TEST_NO_PROCESSES=1 the kernel refuses execve to this test program, so a test of the check
+/// tier fails if it needs a process, whichever code starts the process. Such a test needs <c>[Tier(Tier.Test)]</c> or a later tier.
 /// </summary>
 internal static class NoProcesses
 {
@@ -33,7 +32,7 @@ internal static class NoProcesses
             {
                 Console.Error.WriteLine(
                     $"{TestContext.Current.Test?.TestDisplayName ?? "A fixture"} starts a process, which make check refuses; "
-                        + $"if it fails for that, it needs [Trait(\"starts\", \"processes\")]. {refused.Message}"
+                        + $"if it fails for that, it needs [Tier(Tier.Test)]. {refused.Message}"
                 );
             }
         };

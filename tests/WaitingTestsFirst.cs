@@ -25,7 +25,7 @@ internal sealed class WaitingTestsFirst : ITestCollectionOrderer
             return place;
         }
 
-        var startsProcesses = testClass?.GetCustomAttributes<TraitAttribute>().Any(trait => trait is { Name: "starts" }) == true;
+        var startsProcesses = testClass?.GetCustomAttribute<TierAttribute>() is not null;
         return startsProcesses ? Longest.Length : Longest.Length + 1;
     }
 

@@ -90,7 +90,6 @@ public sealed class AdmissionPolicyTests
     [Fact]
     public async Task The_example_of_Prometheus_and_an_Alertmanager_converge_under_them()
     {
-        LongTests.Only();
         _ = RealApiServer.Assets();
         var script = Monitoring
             .Replace("RELEASE_2", Binaries.Prometheus(Binaries.Newer), StringComparison.Ordinal)

@@ -15,7 +15,6 @@ public sealed class AlertDeliveryTests
     [Fact]
     public async Task Of_each_alert_there_is_one_notification_though_every_Alertmanager_is_restarted()
     {
-        LongTests.Only();
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.ApplyAsync(AlertDeliveryCheck.Receiver, Token);
         await run.CommitAsync("orders.yaml", PrometheusDocuments.Etcd, Token);

@@ -49,7 +49,6 @@ public sealed class AlertmanagerServingTests
     [InlineData(Binaries.Old)]
     public async Task Replicas_go_over_to_TLS_one_by_one_load_what_comes_then_and_take_the_alerts_of_a_Prometheus(string role)
     {
-        LongTests.Only();
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager(Volumes, Two, role), Token);
         await ConvergedAsync(run, Two);
@@ -91,7 +90,6 @@ public sealed class AlertmanagerServingTests
     [Fact]
     public async Task Replicas_that_answer_inside_their_pods_alone_load_a_new_configuration_by_themselves()
     {
-        LongTests.Only();
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager("  listenLocal: true", Two), Token);
         await run.UntilFileAsync(StatusPath, "both ready", text => text.Contains("summary: 2/2 ready", StringComparison.Ordinal), Token);

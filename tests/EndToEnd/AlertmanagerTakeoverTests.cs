@@ -11,7 +11,6 @@ public sealed class AlertmanagerTakeoverTests
     [Fact]
     public async Task One_of_prometheus_operator_goes_over_with_its_silences_and_sends_nothing_twice()
     {
-        LongTests.Only();
         await using var run = await StartAsync();
         await MakeAsync(run);
         await SilenceAsync(run);
@@ -44,7 +43,6 @@ public sealed class AlertmanagerTakeoverTests
     [Fact]
     public async Task The_way_back_keeps_the_silences_and_sends_nothing_twice()
     {
-        LongTests.Only();
         await using var run = await StartAsync();
         var uid = await MakeAsync(run);
         await run.ApplyAsync(UpstreamAlertmanager.Custom(paused: true), Token);

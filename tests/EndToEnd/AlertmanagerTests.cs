@@ -38,7 +38,6 @@ public sealed class AlertmanagerTests
     [Fact]
     public async Task One_that_is_alone_and_has_no_volume_keeps_its_silences_through_a_change()
     {
-        LongTests.Only();
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager(replicas: 1), Token);
         await ConvergedAsync(run, 1);
@@ -57,7 +56,6 @@ public sealed class AlertmanagerTests
     [Fact]
     public async Task With_volumes_silences_and_what_was_sent_outlive_all_pods_at_once()
     {
-        LongTests.Only();
         await using var run = await StartAsync();
         await run.CommitAsync(
             "main.yaml",
@@ -86,7 +84,6 @@ public sealed class AlertmanagerTests
     [Fact]
     public async Task A_bad_AlertmanagerConfig_is_left_out_alone_and_named_and_the_others_are_at_work()
     {
-        LongTests.Only();
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager("  alertmanagerConfigSelector: {}"), Token);
         await run.CommitAsync("good.yaml", Config("good", "Loud"), Token);
@@ -123,7 +120,6 @@ public sealed class AlertmanagerTests
     [Fact]
     public async Task Nodes_are_drained_of_one_replica_at_a_time_by_one_budget()
     {
-        LongTests.Only();
         await using var run = await StartAsync();
         await run.CommitAsync("main.yaml", Alertmanager(), Token);
         await ConvergedAsync(run);

@@ -27,7 +27,6 @@ public sealed class AuthTests
     [Fact]
     public async Task Users_and_roles_come_from_git_while_clients_write()
     {
-        LongTests.Only();
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, Tls), 1, Token);
@@ -56,7 +55,6 @@ public sealed class AuthTests
     [Fact]
     public async Task The_operator_works_on_with_it_and_goes_by_git_alone()
     {
-        LongTests.Only();
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, Everybody), 1, Token);
@@ -93,7 +91,6 @@ public sealed class AuthTests
     [Fact]
     public async Task Where_git_says_nothing_of_users_etcd_asks_for_none_wherever_its_data_comes_from()
     {
-        LongTests.Only();
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, Everybody), 1, Token);

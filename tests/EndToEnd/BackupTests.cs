@@ -11,7 +11,6 @@ public sealed partial class BackupTests
     [Fact]
     public async Task They_are_taken_by_the_schedule_and_each_is_verified()
     {
-        LongTests.Only();
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, "  backup: {schedule: \"* * * * *\", keep: 3}"), 1, Token);
@@ -31,7 +30,6 @@ public sealed partial class BackupTests
     [Fact]
     public async Task Where_their_volume_is_lost_another_one_takes_its_place_once_that_is_approved()
     {
-        LongTests.Only();
         const string Backup = "  backup: {schedule: \"* * * * *\"}";
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
@@ -58,7 +56,6 @@ public sealed partial class BackupTests
     [Fact]
     public async Task One_is_taken_wherever_the_operator_is_killed()
     {
-        LongTests.Only();
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await run.ResizeAsync(1, Token);

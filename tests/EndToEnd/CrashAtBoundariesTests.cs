@@ -14,7 +14,6 @@ public sealed class CrashAtBoundariesTests
     [MemberData(nameof(Changes))]
     public async Task A_change_comes_to_its_end_wherever_the_operator_is_killed(string change)
     {
-        LongTests.Only();
         var how = change is Replace or Encrypt ? ChangeUnderWay.All["idle"] : ChangeUnderWay.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(how.From, Token);

@@ -12,17 +12,11 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed partial class DemoTests
 {
     [Theory(Timeout = 900_000)]
-    [Trait("starts", "processes")]
     [InlineData("local")]
     [InlineData("local", "--all")]
     [InlineData("in-cluster")]
     public async Task A_demo_runs_to_its_end(string demo, params string[] options)
     {
-        if (demo != "local" || options.Length > 0)
-        {
-            SkipUnlessLong();
-        }
-
         await SandboxSupport.SkipUnlessAvailableAsync();
         await SucceedsAsync(
             [demo, .. options, "--directory", Path.Combine(Directory.CreateTempSubdirectory("demo-").FullName, "demo")],
@@ -34,7 +28,6 @@ public sealed partial class DemoTests
     [Fact(Timeout = 900_000)]
     public async Task A_cluster_that_the_demo_runs_on_is_left_as_it_was()
     {
-        SkipUnlessLong();
         await SandboxSupport.SkipUnlessAvailableAsync();
         var cancellationToken = TestContext.Current.CancellationToken;
         var folder = Directory.CreateTempSubdirectory("demo-").FullName;
@@ -67,7 +60,6 @@ public sealed partial class DemoTests
     }
 
     [Fact(Timeout = 180_000)]
-    [Trait("starts", "processes")]
     public async Task A_browser_on_this_machine_reaches_the_page_of_the_operator_in_the_sandbox()
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
@@ -144,8 +136,6 @@ public sealed partial class DemoTests
             ["reason"] = reason,
             ["message"] = message,
         };
-
-    private static void SkipUnlessLong() => LongTests.Only();
 
     private static Task<string> ObjectsAsync(SandboxEnvironment environment, CancellationToken cancellationToken) =>
         environment.KubectlAsync(

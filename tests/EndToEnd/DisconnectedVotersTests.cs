@@ -13,7 +13,6 @@ public sealed partial class DisconnectedVotersTests
     [Fact]
     public async Task One_of_them_is_restarted_and_then_the_cluster_grows()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(3, Token);
         await run.StartWriterAsync(Token);

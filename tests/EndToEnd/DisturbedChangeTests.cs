@@ -19,7 +19,6 @@ public sealed class DisturbedChangeTests
     [MemberData(nameof(Cases))]
     public async Task What_was_begun_is_finished_once_the_member_is_back(string fault, string change, bool leader)
     {
-        LongTests.Only();
         var how = ChangeUnderWay.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(how.From, Token);
@@ -62,7 +61,6 @@ public sealed class DisturbedChangeTests
     [MemberData(nameof(Losses))]
     public async Task What_was_begun_is_finished_although_a_member_is_killed_or_loses_its_data(string fault, string change)
     {
-        LongTests.Only();
         var how = ChangeUnderWay.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(how.From, Token);

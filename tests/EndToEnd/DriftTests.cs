@@ -12,7 +12,6 @@ public sealed class DriftTests
     [Fact]
     public async Task What_is_changed_by_hand_is_reported_with_who_and_left_in_mode_report_and_cured_in_mode_correct()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, cancellationToken);
@@ -80,7 +79,6 @@ public sealed class DriftTests
     [Fact]
     public async Task A_member_removed_and_a_pod_deleted_by_hand_are_reported_without_an_actor_and_made_good()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
         var status = await run.ResizeAsync(3, cancellationToken);

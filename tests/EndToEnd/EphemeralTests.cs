@@ -10,7 +10,6 @@ public sealed partial class EphemeralTests
     [Fact]
     public async Task A_majority_that_lost_its_data_gives_way_to_a_new_cluster_once_that_is_approved()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         await run.ConvergedAsync(await CommitAsync(run, ""), 3, Token);
         var before = await run.EtcdctlAsync(["put", "a", "1", "-w", "json"], Token);

@@ -29,7 +29,6 @@ public sealed class FailedUpgradeTests
 
     private static async Task StopsAsync(int size, string version, string further, string rule, string why, int reached)
     {
-        LongTests.Only();
         var folder = Directory.CreateTempSubdirectory("mislabelled-").FullName;
         try
         {

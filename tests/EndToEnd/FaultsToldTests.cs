@@ -35,7 +35,6 @@ public sealed class FaultsToldTests
     [Fact]
     public async Task A_member_that_is_down_is_told_the_same_at_every_place()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen, grace: TimeSpan.FromMinutes(10));
         await run.ResizeAsync(3, Token);
 
@@ -80,7 +79,6 @@ public sealed class FaultsToldTests
     [Fact]
     public async Task Five_faults_that_need_a_person_are_told_the_same_at_every_place()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen);
         await run.CommitAsync(3, Version, Token, Options);
         await WellAsync(run);
@@ -169,7 +167,6 @@ public sealed class FaultsToldTests
     [Fact]
     public async Task A_write_that_Kubernetes_refuses_is_told_in_its_words_and_not_as_a_defect()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen);
         var role = JsonNode.Parse(await run.KubectlAsync(["get", "clusterrole", "gitops-operator", "-o", "json"], Token))!.AsObject();
         role["metadata"]!.AsObject().Remove("resourceVersion");

@@ -21,7 +21,6 @@ public sealed class FencingTests
     [Fact]
     public async Task Nothing_arrives_from_a_replica_after_another_has_taken_over()
     {
-        LongTests.Only();
         await SandboxSupport.SkipUnlessAvailableAsync();
         var folder = Directory.CreateTempSubdirectory("fencing-").FullName;
         await PlayAsync(folder);

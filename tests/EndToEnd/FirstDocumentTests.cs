@@ -8,7 +8,6 @@ public sealed class FirstDocumentTests
     [Fact]
     public async Task A_cluster_that_cannot_begin_says_why_and_begins_with_the_next_commit()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
 
         await run.CommitAsync(3, Binaries.Etcd(Binaries.Newer), Token, "  nodeSelector: {disk: none-has-this}");
@@ -24,7 +23,6 @@ public sealed class FirstDocumentTests
     [Fact]
     public async Task A_cluster_without_a_namespace_says_so_in_git_and_begins_when_there_is_one()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         const string Status = "status/payments/ledger.yaml";
 

@@ -13,7 +13,6 @@ public sealed partial class GettingStartedTests
     [Fact]
     public async Task Every_command_of_docs_getting_started_works()
     {
-        LongTests.Only();
         var commands = Shell().Matches(await File.ReadAllTextAsync(Checkout.File("docs", "getting-started.md"), Token));
         Assert.Equal(9, commands.Count);
 

@@ -10,7 +10,6 @@ public sealed class ImageTests
     [Fact]
     public async Task An_operator_in_the_root_of_its_image_makes_a_cluster_from_a_commit_and_grows_it_after_a_restart()
     {
-        LongTests.Only();
         await using var image = new ImageRoot();
         await image.InitializeAsync();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token, image: image);

@@ -12,7 +12,6 @@ public sealed class ImportTests
     [Fact]
     public async Task A_cluster_of_one_is_taken_over_and_no_acknowledged_write_is_lost()
     {
-        LongTests.Only();
         await using var run = await BeginAsync(1);
         Assert.Contains("remove shop-0 of the cluster that is taken over", await PlanAsync(run), StringComparison.Ordinal);
 
@@ -24,7 +23,6 @@ public sealed class ImportTests
     [Fact]
     public async Task A_cluster_of_three_is_taken_over_though_the_operator_is_killed_on_the_way()
     {
-        LongTests.Only();
         await using var run = await BeginAsync(3);
         var id = await ClusterIdAsync(run, "shop-0");
 
@@ -45,7 +43,6 @@ public sealed class ImportTests
     [Fact]
     public async Task It_is_taken_over_wherever_the_operator_is_killed()
     {
-        LongTests.Only();
         await using var run = await BeginAsync(1);
 
         using var walk = await run.WalkAsync(Token);
@@ -60,7 +57,6 @@ public sealed class ImportTests
     [Fact]
     public async Task A_tombstone_on_the_way_gives_it_back()
     {
-        LongTests.Only();
         await using var run = await BeginAsync(1);
         await run.CommitAsync(3, Version, Token, From);
         await run.UntilHeardAsync(["add member orders-1 as a learner"], Token);
@@ -86,7 +82,6 @@ public sealed class ImportTests
     [Fact]
     public async Task One_that_serves_clients_over_tls_is_taken_over_with_a_certificate_of_its_own()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Version, Token);
         using var authority = new CompanyAuthority("shop");
         var (certificate, key) = authority.Issue("*.shop-peers.default.svc", "shop.default.svc");
@@ -109,7 +104,6 @@ public sealed class ImportTests
     [Fact]
     public async Task A_member_that_cannot_reach_the_others_leaves_again_and_the_reason_is_said()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.BeginForeignAsync(ForeignEtcd.Yaml(1, Version, peers: "nowhere.example"), "shop", 1, Token);
 

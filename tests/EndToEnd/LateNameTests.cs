@@ -10,7 +10,6 @@ public sealed class LateNameTests
     [Fact]
     public async Task New_members_whose_names_come_late_join_at_their_first_start()
     {
-        LongTests.Only();
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token, grace: TimeSpan.FromMinutes(5), nameDelay: TimeSpan.FromSeconds(2));
 

@@ -31,7 +31,6 @@ public sealed class LoadedFilesTests
     [Fact]
     public async Task A_rule_that_somebody_emptied_is_at_work_again_once_the_operator_is_back()
     {
-        LongTests.Only();
         await using var run = await StartedAsync();
         await run.KillOperatorAsync();
         await PatchRuleAsync(run, "groups: []\n");
@@ -45,7 +44,6 @@ public sealed class LoadedFilesTests
     [Fact]
     public async Task An_edit_that_was_undone_after_a_pod_had_read_it_is_replaced_too()
     {
-        LongTests.Only();
         await using var run = await StartedAsync();
         await run.KillOperatorAsync();
         var written = await run.KubectlAsync(
@@ -64,7 +62,6 @@ public sealed class LoadedFilesTests
     [Fact]
     public async Task A_configuration_that_somebody_edited_is_replaced_in_the_process_too()
     {
-        LongTests.Only();
         await using var run = await StartedAsync();
         await run.KillOperatorAsync();
         var written = Encoding.UTF8.GetString(

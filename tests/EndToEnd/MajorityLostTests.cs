@@ -8,7 +8,6 @@ public sealed class MajorityLostTests
     [Fact]
     public async Task Nothing_is_changed_while_a_majority_is_lost_and_all_goes_on_by_itself_once_it_is_back()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
         await run.ResizeAsync(3, cancellationToken);

@@ -5,7 +5,6 @@ public sealed class MemberFaultTests
     [Fact]
     public async Task A_killed_member_comes_back_as_itself()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
         await run.ResizeAsync(3, cancellationToken);
@@ -31,7 +30,6 @@ public sealed class MemberFaultTests
     [InlineData(Binaries.Newest, 0)]
     public async Task A_wiped_member_is_replaced_by_one_with_a_new_index(string role, int index)
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(role), cancellationToken);
         await run.ResizeAsync(3, cancellationToken);

@@ -6,6 +6,7 @@ using GitOpsOperator.Sandbox.Alerts;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Changes, typos, refusals, a killed operator and silent replicas at random, by a printed seed, while alerts fire.</summary>
+[Tier(Tier.Storm)]
 public sealed class MonitoringStormTests(ITestOutputHelper output)
 {
     private const string DefaultMinutes = "10";
@@ -19,7 +20,6 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
     [Fact]
     public async Task At_each_rest_every_replica_runs_what_git_says_and_each_alert_is_sent_once()
     {
-        LongTests.Only();
         var seed = TestSeed.Choose();
         var minutes = Environment.GetEnvironmentVariable("TEST_STORM_MINUTES") is { Length: > 0 } given ? given : DefaultMinutes;
         output.WriteLine($"TEST_STORM_MINUTES={minutes}");

@@ -15,7 +15,6 @@ public sealed partial class NodeLostTests
     [Fact]
     public async Task Members_are_spread_and_the_one_on_a_lost_node_is_waited_for_until_the_node_is_back()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(3, Token);
         await run.StartWriterAsync(Token);
@@ -41,7 +40,6 @@ public sealed partial class NodeLostTests
     [Fact]
     public async Task A_drained_node_s_member_waits_for_it_and_no_second_node_can_be_drained_meanwhile()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token, RealApiServer.Assets());
         await run.ResizeAsync(3, Token);
         await run.StartWriterAsync(Token);
@@ -73,7 +71,6 @@ public sealed partial class NodeLostTests
     [MemberData(nameof(Changes))]
     public async Task Its_member_is_replaced_once_that_is_approved_and_its_pod_given_up(string change)
     {
-        LongTests.Only();
         var how = ChangeUnderWay.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(how.From, Token);
@@ -131,7 +128,6 @@ public sealed partial class NodeLostTests
     [Fact]
     public async Task Two_of_five_members_on_one_node_are_replaced_once_it_is_said_to_be_gone_for_good()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(5, Token);
         await run.StartWriterAsync(Token);

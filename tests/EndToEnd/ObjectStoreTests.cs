@@ -15,7 +15,6 @@ public sealed class ObjectStoreTests
     [InlineData(true)]
     public async Task A_backup_is_stored_and_a_cluster_begins_with_it(bool inPod)
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Version, Token, inPod: inPod);
         await run.ApplyAsync(
             """

@@ -6,7 +6,6 @@ public sealed class OrphanTests
     [Fact]
     public async Task A_cluster_that_was_never_made_leaves_nothing_behind_when_its_document_goes()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
         await run.CommitAsync(3, Binaries.Etcd(Binaries.Newer), cancellationToken, "  suspend: true");
@@ -33,7 +32,6 @@ public sealed class OrphanTests
     [Fact]
     public async Task A_cluster_without_a_document_keeps_running_untouched_and_is_taken_over_again_when_the_document_is_back()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
         await run.ResizeAsync(3, cancellationToken);

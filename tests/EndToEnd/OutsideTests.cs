@@ -20,7 +20,6 @@ public sealed class OutsideTests
     [Fact]
     public async Task A_kubeconfig_and_a_folder_are_enough_to_be_told_what_the_operator_will_do()
     {
-        LongTests.Only();
         await using var scene = await OutsideScene.StartAsync();
         var few = await scene.Commands.PlanAccountAsync(Token, "rbac.yaml");
         Write(scene, members: 1, replicas: 1);
@@ -67,7 +66,6 @@ public sealed class OutsideTests
     [Fact]
     public async Task A_pass_from_outside_does_what_the_operator_would()
     {
-        LongTests.Only();
         await using var scene = await OutsideScene.StartAsync();
         var few = await scene.Commands.PlanAccountAsync(Token, "rbac.yaml");
         Write(scene, members: 1, replicas: 1);

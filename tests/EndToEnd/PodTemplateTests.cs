@@ -8,7 +8,6 @@ public sealed class PodTemplateTests
     [Fact]
     public async Task An_image_of_another_registry_is_upgraded_with_what_the_document_adds_to_its_pods()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         var old = Binaries.Etcd(Binaries.Newer);
         var @new = Binaries.Etcd(Binaries.Newest);

@@ -6,7 +6,6 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Agents move from prometheus-operator to this operator as docs/migrating.md says, and back.</summary>
-[Trait("starts", "processes")]
 public sealed class PrometheusAgentTakeoverTests
 {
     private const string Selector = "operator.prometheus.io/name=edge";
@@ -20,7 +19,6 @@ public sealed class PrometheusAgentTakeoverTests
     [InlineData(true, 3)]
     public async Task Agents_go_over_and_back_one_after_the_other_and_the_store_misses_nothing(bool onEachNode, int count)
     {
-        LongTests.Only();
         var upstream = new UpstreamAgent(onEachNode);
         var kind = onEachNode ? "daemonset" : "statefulset";
         await using var run = await PrometheusRun.StartAsync(Token);
@@ -102,7 +100,6 @@ public sealed class PrometheusAgentTakeoverTests
     [Fact]
     public async Task Agents_of_which_only_volumes_and_files_are_left_are_made_anew_on_these()
     {
-        LongTests.Only();
         await using var run = await PrometheusRun.StartAsync(Token);
         await MakeAsync(run, new UpstreamAgent(onEachNode: false), 2);
         var claims = await run.KubectlAsync(["get", "pvc", "-o", Claims], Token);

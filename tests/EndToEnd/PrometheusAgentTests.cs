@@ -23,7 +23,6 @@ public sealed class PrometheusAgentTests
     [Fact]
     public async Task An_agent_sends_what_the_selected_monitors_find_and_loads_another_one_without_a_restart()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Store, cancellationToken);
@@ -41,7 +40,6 @@ public sealed class PrometheusAgentTests
     [Fact]
     public async Task Agents_are_restarted_in_turn_leave_with_their_shard_and_stay_as_git_says()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Store, cancellationToken);
@@ -95,7 +93,6 @@ public sealed class PrometheusAgentTests
     [Fact]
     public async Task On_each_node_an_agent_scrapes_the_pods_of_its_own_and_they_go_when_the_mode_changes()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartOnRealServerAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Store, cancellationToken);

@@ -88,7 +88,6 @@ public sealed class PrometheusCrashTests
         bool needsApproval = false
     )
     {
-        LongTests.Only();
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.CommitAsync("main.yaml", before, Token);
         await run.CommitAsync("itself.yaml", OwnMonitor, Token);

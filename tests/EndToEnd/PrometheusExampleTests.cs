@@ -1,7 +1,6 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>The example as it stands in the repository, by somebody who forgets a part of it at first.</summary>
-[Trait("starts", "processes")]
 public sealed class PrometheusExampleTests
 {
     private const string Status = "status/monitoring/prometheus-main.yaml";
@@ -9,7 +8,6 @@ public sealed class PrometheusExampleTests
     [Fact]
     public async Task The_example_works_as_it_stands_and_the_status_says_what_was_forgotten()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         var example = Path.Combine(Checkout.Root, "examples", "prometheus");
         await using var run = await PrometheusRun.StartAsync(cancellationToken);

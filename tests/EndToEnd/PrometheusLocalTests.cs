@@ -10,7 +10,6 @@ public sealed class PrometheusLocalTests
     [InlineData(Binaries.Newer)]
     public async Task It_loads_a_new_rule_by_itself_and_the_status_claims_no_confirmation(string role)
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(role), more: "  listenLocal: true"), cancellationToken);

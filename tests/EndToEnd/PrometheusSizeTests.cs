@@ -29,7 +29,6 @@ public sealed class PrometheusSizeTests
     [Fact]
     public async Task An_alert_fires_on_while_rules_come_to_need_more_ConfigMaps_and_all_of_them_are_at_work()
     {
-        LongTests.Only();
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.CommitAsync("firing.yaml", Firing, Token);
         await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(Binaries.Newest)), Token);
@@ -58,7 +57,6 @@ public sealed class PrometheusSizeTests
     [Fact]
     public async Task Monitors_of_more_than_a_MiB_are_loaded_and_one_that_changes_restarts_nothing()
     {
-        LongTests.Only();
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.CommitAsync("itself.yaml", OwnMonitor, Token);
         await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(Binaries.Newest)), Token);

@@ -3,13 +3,11 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Rules that cannot be read any more, merged while no operator runs.</summary>
-[Trait("starts", "processes")]
 public sealed class PrometheusSlipTests
 {
     [Fact]
     public async Task A_rule_with_a_slip_is_at_work_as_it_was_also_for_an_operator_that_was_started_anew()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(Binaries.Newest)), cancellationToken);

@@ -9,6 +9,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 /// Commits and faults at random, by a printed seed. Whenever the status says that a commit is at work, it is: every replica has its
 /// version, its jobs, its rules and its labels, and no others.
 /// </summary>
+[Tier(Tier.Storm)]
 public sealed class PrometheusStormTests(ITestOutputHelper output)
 {
     private const string DefaultMinutes = "10";
@@ -22,7 +23,6 @@ public sealed class PrometheusStormTests(ITestOutputHelper output)
     [Fact]
     public async Task What_is_said_to_be_at_work_is_at_work()
     {
-        LongTests.Only();
         var seed = TestSeed.Choose();
         var minutes = Number("TEST_STORM_MINUTES", DefaultMinutes);
         output.WriteLine($"TEST_STORM_MINUTES={minutes}");

@@ -5,7 +5,6 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>A Prometheus moves from prometheus-operator to this operator as docs/migrating.md says, and back.</summary>
-[Trait("starts", "processes")]
 public sealed class PrometheusTakeoverTests
 {
     private const string Selector = "prometheus=main";
@@ -14,7 +13,6 @@ public sealed class PrometheusTakeoverTests
     [Fact]
     public async Task Pods_and_history_go_over_while_one_replica_always_serves()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         var version = Binaries.Prometheus(Binaries.Newest);
@@ -72,7 +70,6 @@ public sealed class PrometheusTakeoverTests
     [Fact]
     public async Task A_Prometheus_of_which_only_volumes_are_left_goes_on_with_its_history()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         var version = Binaries.Prometheus(Binaries.Newest);
@@ -92,7 +89,6 @@ public sealed class PrometheusTakeoverTests
     [Fact]
     public async Task The_way_back_keeps_pods_volumes_and_what_was_written_since()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         var version = Binaries.Prometheus(Binaries.Newest);

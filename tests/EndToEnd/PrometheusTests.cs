@@ -15,7 +15,6 @@ public sealed class PrometheusTests
     [InlineData(Binaries.Newer)]
     public async Task Targets_are_found_by_service_discovery_and_a_rule_and_a_monitor_from_git_are_at_work_without_a_restart(string role)
     {
-        LongTests.OnlyUnless(role == Binaries.Newest);
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("orders.yaml", Etcd, cancellationToken);
@@ -63,7 +62,6 @@ public sealed class PrometheusTests
     [Fact]
     public async Task A_bad_rule_is_refused_for_that_object_alone_and_what_a_running_Prometheus_refuses_is_rolled_back()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Prometheus(Newest), cancellationToken);
@@ -111,7 +109,6 @@ public sealed class PrometheusTests
     [Fact]
     public async Task A_first_configuration_that_no_process_starts_with_is_told_and_the_mended_one_gets_to_work()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Prometheus(Newest, more: "  queryLogFile: /proc/query.log"), cancellationToken);
@@ -130,7 +127,6 @@ public sealed class PrometheusTests
     [Fact]
     public async Task While_pods_keep_the_old_file_a_reload_answers_200_and_nothing_is_called_confirmed()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken, TimeSpan.FromSeconds(30));
         await run.CommitAsync("main.yaml", Prometheus(Newest), cancellationToken);
@@ -159,7 +155,6 @@ public sealed class PrometheusTests
     [Fact]
     public async Task Two_replicas_are_restarted_one_after_the_other_for_another_version()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Prometheus(Newer, replicas: 2), cancellationToken);
@@ -194,7 +189,6 @@ public sealed class PrometheusTests
     [Fact]
     public async Task A_shorter_retention_waits_for_the_approval_of_just_that_and_then_is_in_force()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Prometheus(Newest, more: "  retention: 15d"), cancellationToken);
@@ -256,7 +250,6 @@ public sealed class PrometheusTests
     [Fact]
     public async Task A_volume_grows_under_running_pods_and_does_not_shrink()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("main.yaml", Prometheus(Newest, replicas: 2), cancellationToken);
@@ -328,7 +321,6 @@ public sealed class PrometheusTests
     [Fact]
     public async Task What_somebody_changes_by_hand_is_put_back_and_told_without_a_word_of_a_secret()
     {
-        LongTests.Only();
         const string Report = "drift/default/prometheus-main.yaml";
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);

@@ -4,13 +4,11 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>A Prometheus that was begun without volumes gets some, once its history may go.</summary>
-[Trait("starts", "processes")]
 public sealed partial class PrometheusVolumeTests
 {
     [Fact]
     public async Task Volumes_come_replica_by_replica_once_that_is_approved()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         var onVolumes = Prometheus(Binaries.Prometheus(Binaries.Newest), replicas: 2);

@@ -16,7 +16,6 @@ public sealed class PrometheusWebTlsTests
     [InlineData(Binaries.Old)]
     public async Task Replicas_go_over_one_by_one_reloads_are_confirmed_and_a_renewed_certificate_restarts_nobody(string role)
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         var version = Binaries.Prometheus(role);

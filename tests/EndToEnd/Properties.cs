@@ -1,2 +1,2 @@
 [assembly: AssemblyFixture(typeof(OperatorRights))]
-[assembly: Trait("starts", "processes")]
+[assembly: Tier(Tier.Long)]

@@ -16,7 +16,6 @@ public sealed class PullRequestTests
     [GitHubFact]
     public async Task A_size_is_reviewed_merged_carried_out_and_told_in_one_comment()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var forge = await GitHubStandIn.StartAsync();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, forge: forge);
@@ -57,7 +56,6 @@ public sealed class PullRequestTests
     [GitHubFact]
     public async Task A_change_whose_cluster_is_worse_than_reviewed_waits_until_it_is_mended_even_by_another_life_of_the_operator()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var forge = await GitHubStandIn.StartAsync();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, forge: forge);

@@ -28,7 +28,6 @@ public sealed class ReshardingTests(ITestOutputHelper output)
     [Fact]
     public async Task No_target_is_let_go_before_another_shard_has_it_and_a_shard_that_is_kept_scrapes_nothing_and_answers()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("loopback.yaml", Loopback, cancellationToken);
@@ -90,7 +89,6 @@ public sealed class ReshardingTests(ITestOutputHelper output)
     [Fact]
     public async Task A_removed_shard_answers_as_long_as_the_document_asks_for_and_comes_back_with_its_history()
     {
-        LongTests.Only();
         const string removed = "prometheus-main-shard-1-0";
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);

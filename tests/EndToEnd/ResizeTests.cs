@@ -11,7 +11,6 @@ public sealed class ResizeTests
     [InlineData(Binaries.Newest)]
     public async Task Sizes_follow_commits_and_no_acknowledged_write_is_lost(string role)
     {
-        LongTests.Only();
         int[] sizes = [3, 5, 3, 1];
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(role), cancellationToken);
@@ -45,7 +44,6 @@ public sealed class ResizeTests
     [Fact]
     public async Task A_growth_that_a_quota_refuses_says_so_and_goes_on_when_it_passes()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, RealApiServer.Assets());
         await run.ResizeAsync(1, cancellationToken);
@@ -68,7 +66,6 @@ public sealed class ResizeTests
     [Fact]
     public async Task A_lost_write_would_be_noticed()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
         await run.ResizeAsync(1, cancellationToken);

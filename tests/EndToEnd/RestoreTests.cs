@@ -43,7 +43,6 @@ public sealed partial class RestoreTests
     [Fact]
     public async Task A_cluster_without_a_majority_goes_on_with_the_member_that_is_left_and_one_without_any_data_with_its_snapshot()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.ResizeAsync(3, Token);
         await run.EtcdctlAsync(["put", "before", "the loss"], Token);
@@ -72,7 +71,6 @@ public sealed partial class RestoreTests
     [Fact]
     public async Task A_cluster_comes_back_wherever_the_operator_is_killed_and_never_empty()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.ResizeAsync(1, Token);
         await run.EtcdctlAsync(["put", "before", "the snapshot"], Token);
@@ -95,7 +93,6 @@ public sealed partial class RestoreTests
     [Fact]
     public async Task A_cluster_without_a_majority_comes_back_wherever_the_operator_is_killed()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.ResizeAsync(3, Token);
         await run.EtcdctlAsync(["put", "before", "the loss"], Token);
@@ -117,7 +114,6 @@ public sealed partial class RestoreTests
     [Fact]
     public async Task A_cluster_that_has_slept_comes_back_as_it_was()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Version, Token);
         await run.ResizeAsync(3, Token);
         await run.EtcdctlAsync(["put", "before", "the night"], Token);

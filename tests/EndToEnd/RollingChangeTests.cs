@@ -6,7 +6,6 @@ public sealed class RollingChangeTests
     [Fact]
     public async Task Version_options_labels_and_size_in_one_commit_follow_in_one_order()
     {
-        LongTests.Only();
         const string Further = """
               resources:
                 requests: {cpu: 10m}
@@ -53,7 +52,6 @@ public sealed class RollingChangeTests
     [Fact]
     public async Task A_restart_that_somebody_asks_for_reaches_each_member_once()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, listen: "127.0.0.1:8080");
         await run.ResizeAsync(3, cancellationToken);

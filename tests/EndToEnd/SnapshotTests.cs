@@ -5,7 +5,6 @@ public sealed class SnapshotTests
     [Fact]
     public async Task A_snapshot_by_hand_holds_what_was_written_and_its_pod_is_gone_again()
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, cancellationToken);

@@ -3,6 +3,7 @@ using GitOpsOperator.Sandbox.Alerts;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>What <see cref="MonitoringStormTests"/> lets pass, and what it does not.</summary>
+[Tier(Tier.Check)]
 public sealed class StormJudgeTests
 {
     /// <summary>The one alert is due at second 1000. An Alertmanager is silent for a minute from the given second.</summary>

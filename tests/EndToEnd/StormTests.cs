@@ -8,6 +8,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 /// cut off at their first start, and a slow Kubernetes. No acknowledged write is lost for that, no answer is inexplicable, and no volume is
 /// deleted of a member that a quorum of the others lists.
 /// </summary>
+[Tier(Tier.Storm)]
 public sealed class StormTests
 {
     private const string DefaultMinutes = "10";
@@ -19,7 +20,6 @@ public sealed class StormTests
     [InlineData(true)]
     public async Task Nothing_is_lost_in_a_storm(bool tls)
     {
-        LongTests.Only();
         await SandboxSupport.SkipUnlessAvailableAsync();
         var seed = TestSeed.Choose();
         var minutes = Environment.GetEnvironmentVariable("TEST_STORM_MINUTES") is { Length: > 0 } set ? set : DefaultMinutes;

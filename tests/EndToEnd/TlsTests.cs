@@ -15,7 +15,6 @@ public sealed class TlsTests
     [InlineData(Binaries.Newest)]
     public async Task A_cluster_is_encrypted_from_its_first_member_and_changes_size(string role)
     {
-        LongTests.Only();
         var version = Binaries.Etcd(role);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, Tls), 1, Token);
@@ -46,7 +45,6 @@ public sealed class TlsTests
     [Fact]
     public async Task Members_take_up_another_certificate_while_they_run()
     {
-        LongTests.Only();
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, Tls), 1, Token);
@@ -72,7 +70,6 @@ public sealed class TlsTests
     [Fact]
     public async Task An_encrypted_cluster_is_upgraded_and_repaired()
     {
-        LongTests.Only();
         var from = Binaries.Etcd(Binaries.Newer);
         var to = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(from, Token);
@@ -104,7 +101,6 @@ public sealed class TlsTests
     [InlineData("  tls: {peer: {mode: Allowed}, client: {mode: Allowed}}")]
     public async Task One_member_goes_over_in_any_mode_and_back(string tls)
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         await run.ResizeAsync(1, Token);
         await run.StartWriterAsync(Token);
@@ -120,7 +116,6 @@ public sealed class TlsTests
     [Fact]
     public async Task An_authority_of_one_s_own_signs_once_it_is_one()
     {
-        LongTests.Only();
         const string Own = "  tls: {issuer: {secret: company-ca}, overlap: 0s}";
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
@@ -153,7 +148,6 @@ public sealed class TlsTests
     [Fact]
     public async Task Certificates_may_come_from_elsewhere_and_be_replaced_there()
     {
-        LongTests.Only();
         const string Given = "  tls: {certificates: {memberSecret: company-member, clientSecret: company-client}, overlap: 0s}";
         string[] names =
         [
@@ -204,7 +198,6 @@ public sealed class TlsTests
     [Fact]
     public async Task Another_authority_takes_over_while_clients_write()
     {
-        LongTests.Only();
         const string Waits = "applications to be given their new certificate";
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
@@ -242,7 +235,6 @@ public sealed class TlsTests
     [InlineData("  tls: {issuer: {secret: company-ca}}", 1)]
     public async Task A_lost_authority_and_that_of_a_company_are_replaced_while_clients_write(string before, int size)
     {
-        LongTests.Only();
         var version = Binaries.Etcd(Binaries.Newest);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await PutAuthorityAsync(run, "company");
@@ -278,7 +270,6 @@ public sealed class TlsTests
     [InlineData(Binaries.Newer)]
     public async Task A_running_cluster_goes_over_to_it_and_back_without_losing_a_write(string role)
     {
-        LongTests.Only();
         var version = Binaries.Etcd(role);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await run.ResizeAsync(3, Token);
@@ -289,13 +280,10 @@ public sealed class TlsTests
         await run.ConvergedAsync(await run.CommitAsync(3, version, Token, Tls), 3, Token);
         Assert.All(await run.AddressesAsync(Token), address => Assert.StartsWith("https://", address, StringComparison.Ordinal));
 
-        if (LongTests.Chosen)
-        {
-            await run.ConvergedAsync(await run.CommitAsync(3, version, Token, BothForClients), 3, Token);
-            await run.ChangeWriterBackAsync(Token);
-            await run.ConvergedAsync(await run.CommitSizeAsync(3, Token), 3, Token);
-            Assert.All(await run.AddressesAsync(Token), address => Assert.StartsWith("http://", address, StringComparison.Ordinal));
-        }
+        await run.ConvergedAsync(await run.CommitAsync(3, version, Token, BothForClients), 3, Token);
+        await run.ChangeWriterBackAsync(Token);
+        await run.ConvergedAsync(await run.CommitSizeAsync(3, Token), 3, Token);
+        Assert.All(await run.AddressesAsync(Token), address => Assert.StartsWith("http://", address, StringComparison.Ordinal));
 
         var account = await run.AccountAsync(Token);
         Assert.Empty(account.History.Lost(account.Stored));

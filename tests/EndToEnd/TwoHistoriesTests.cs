@@ -15,7 +15,6 @@ public sealed partial class TwoHistoriesTests
     [Fact]
     public async Task Of_two_histories_none_is_deleted_until_a_person_has_chosen()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(3, Token);
         await run.EtcdctlAsync(["put", "kept", "by the majority"], Token);

@@ -21,7 +21,6 @@ public sealed class TwoOperatorsTests
     [Fact]
     public async Task Both_say_so_and_neither_changes_the_cluster_any_more()
     {
-        LongTests.Only();
         await SandboxSupport.SkipUnlessAvailableAsync();
         var folder = Directory.CreateTempSubdirectory("two-operators-").FullName;
         await using (

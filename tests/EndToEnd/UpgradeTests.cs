@@ -24,7 +24,6 @@ public sealed partial class UpgradeTests
         int size
     )
     {
-        LongTests.OnlyUnless(from == Binaries.Old && size == 3);
         var cancellationToken = TestContext.Current.CancellationToken;
         var old = Binaries.Etcd(from);
         var @new = Binaries.Etcd(to);
@@ -72,7 +71,7 @@ public sealed partial class UpgradeTests
 
             // On a machine that has nothing else to do.
             Assert.True(
-                !LongTests.Chosen || account.History.MaxPause() <= MaxPauseMilliseconds,
+                account.History.MaxPause() <= MaxPauseMilliseconds,
                 $"no write was acknowledged for {account.History.MaxPause()} ms"
             );
         }

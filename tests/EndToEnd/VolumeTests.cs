@@ -8,7 +8,6 @@ public sealed class VolumeTests
     [Fact]
     public async Task They_grow_in_place_and_shrink_with_new_members_while_clients_write()
     {
-        LongTests.Only();
         var version = Binaries.Etcd(Binaries.Newer);
         await using var run = await EtcdRun.StartAsync(version, Token);
         await run.ResizeAsync(3, Token);

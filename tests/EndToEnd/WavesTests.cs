@@ -19,7 +19,6 @@ public sealed class WavesTests
         int rest
     )
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(
             Version,
             Token,

@@ -13,7 +13,6 @@ public sealed class WritesRefusedTests
     [Fact]
     public async Task A_corrupt_member_a_full_quota_and_authentication_are_told_and_cured()
     {
-        LongTests.Only();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         await run.CommitAsync(3, Binaries.Etcd(Binaries.Newer), Token, "  options: {quotaBackendBytes: 16Mi}");
         await run.UntilAsync("three members", status => status is { Phase: "Converged", HealthyVoters: 3 }, Token);
@@ -60,7 +59,6 @@ public sealed class WritesRefusedTests
     [InlineData(Binaries.Newest)]
     public async Task A_member_whose_data_has_changed_on_its_disk_is_found_and_replaced(string role)
     {
-        LongTests.Only();
         const string Value = "a-value-that-one-member-will-have-otherwise";
         var version = Binaries.Etcd(role);
         var check = version.StartsWith("3.5.", StringComparison.Ordinal) ? "experimental-corrupt-check-time" : "corrupt-check-time";

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>The comment that held the plan tells what became of it.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed partial class AfterTheMergeTests
 {
     private const string File = ReviewedRepository.File;

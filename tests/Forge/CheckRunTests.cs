@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>As a GitHub App the operator says its verdict by a check run, with findings on their lines.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class CheckRunTests : IDisposable
 {
     private const string File = ReviewedRepository.File;

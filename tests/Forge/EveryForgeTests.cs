@@ -6,7 +6,7 @@ namespace GitOpsOperator.Forge.Tests;
 /// <summary>
 /// What a pull request gets is the same on forges that have little in common but that; GitHub's other tests say it for GitHub.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class EveryForgeTests
 {
     private const string File = ReviewedRepository.File;

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Forge.Tests;
 /// An hour by a turned clock: people open, move, edit, close and reopen pull requests, and the forge fails at random, also after it has
 /// carried out what was asked. At the end each open pull request has its one comment, on its last commit.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Long)]
 public sealed class ForgeSoakTests(ITestOutputHelper output)
 {
     private const int Pulls = 8;
@@ -18,7 +18,6 @@ public sealed class ForgeSoakTests(ITestOutputHelper output)
     [GitHubFact]
     public async Task No_review_is_lost_and_no_comment_is_made_twice()
     {
-        LongTests.Only();
         var random = new Random(TestSeed.Choose());
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
         await using var repository = await ReviewedRepository.StartAsync(time);

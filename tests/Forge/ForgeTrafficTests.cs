@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>What is asked of a forge, and what is not, when it or people do what one would rather not have.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ForgeTrafficTests
 {
     private const string File = ReviewedRepository.File;

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>A repository that has no other credentials than the GitHub App that reviews it.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class GitAsAppTests : IAsyncLifetime
 {
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));

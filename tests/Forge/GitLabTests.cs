@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit.Forges;
 
 namespace GitOpsOperator.Forge.Tests;
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class GitLabTests
 {
     private const string Commit = "1234567890123456789012345678901234567890";

@@ -1,11 +1,10 @@
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.TestKit.Forges;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>The other tests speak to stand-ins, which are as right as whoever wrote them; these speak to a real Gitea.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class GiteaServerTests
 {
     private const string File = ReviewedRepository.File;
@@ -41,9 +40,9 @@ public sealed class GiteaServerTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Live_state_is_shown_to_whoever_may_push_a_branch_and_closed_or_locked_ones_are_left_alone()
     {
-        LongTests.Only();
         var (gitea, repository) = await StartAsync();
         await using var _ = repository;
         repository.Propose(1, author: "mallory", fork: true, files: (File, ReviewedRepository.Document(5)));

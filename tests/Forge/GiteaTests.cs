@@ -2,7 +2,7 @@ using GitOpsOperator.TestKit.Forges;
 
 namespace GitOpsOperator.Forge.Tests;
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class GiteaTests
 {
     private const string File = ReviewedRepository.File;

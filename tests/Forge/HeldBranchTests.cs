@@ -4,7 +4,7 @@ using GitOpsOperator.TestKit.GitHub;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>The target branch changes more clusters than the limit allows, so that they all stay at an earlier revision.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed partial class HeldBranchTests
 {
     [GitHubFact]

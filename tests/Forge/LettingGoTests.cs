@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit.GitHub;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>Proposals after which clusters would be managed by nobody, or would not follow: neither "nothing to do" nor "safe".</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class LettingGoTests
 {
     private const string File = ReviewedRepository.File;

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>What waits in GitHub's merge queue is merged only once each required status is there, on the queue's own commit.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class MergeQueueTests
 {
     private const string File = ReviewedRepository.File;

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>One pull request that the forge will not have commented on is a matter of its own; the others are reviewed.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class OnePullRequestTests
 {
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>What a pull request gets: one comment and one commit status. To accept new wording: UPDATE_GOLDEN=1, and review the
 /// diff.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed partial class ReviewTests
 {
     private const string File = ReviewedRepository.File;

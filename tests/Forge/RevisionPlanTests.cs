@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit.GitHub;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>The real program, as a CI job runs it.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed partial class RevisionPlanTests
 {
     [GitHubFact]

@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit.Runs;
 namespace GitOpsOperator.Reconcile.Tests;
 
 /// <summary>What pods, their servers and tools say, as somebody wrote it who wants to keep the operator busy.</summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class HostileTextTests
 {
     private static readonly string[] Pieces =
@@ -58,5 +58,11 @@ public sealed class HostileTextTests
 
     [Theory]
     [MemberData(nameof(All))]
-    public void Every_text_is_read_in_a_time_that_its_length_explains(string reader) => HostileText.Read(Readers[reader], Pieces);
+    public void Every_text_is_read_in_a_time_that_its_length_explains(string reader) =>
+        HostileText.Read(Readers[reader], Pieces, thorough: false);
+
+    [Theory]
+    [Tier(Tier.Storm)]
+    [MemberData(nameof(All))]
+    public void Reader_scales_linearly_on_many_hostile_texts(string reader) => HostileText.Read(Readers[reader], Pieces, thorough: true);
 }

@@ -1,10 +1,9 @@
 using System.Text;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Specs.Tests;
 
 /// <summary>Random damage to valid documents: the reader never throws, stays in bounds and keeps its word about subjects.</summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class FuzzTests
 {
     private static readonly string[] Pieces =
@@ -86,23 +85,28 @@ public sealed class FuzzTests
         """;
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
-    public void Damaged_documents_never_make_the_reader_throw(int seed) =>
-        DamageAndRead(Documents.Valid + "\n---\n" + Documents.Minimal("stock"), seed);
+    [InlineData(1, 1_500)]
+    [InlineData(1, 50_000, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(2, 1_500)]
+    [InlineData(2, 50_000, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(3, 1_500)]
+    [InlineData(3, 50_000, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(4, 1_500)]
+    [InlineData(4, 50_000, Traits = [Tier.Trait, Tier.Long])]
+    public void Damaged_documents_never_make_the_reader_throw(int seed, int rounds) =>
+        DamageAndRead(Documents.Valid + "\n---\n" + Documents.Minimal("stock"), seed, rounds);
 
     [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void Damaged_documents_of_other_operators_do_not_either(int seed) => DamageAndRead(OfOthers, seed);
+    [InlineData(1, 1_500)]
+    [InlineData(1, 50_000, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(2, 1_500)]
+    [InlineData(2, 50_000, Traits = [Tier.Trait, Tier.Long])]
+    public void Damaged_documents_of_other_operators_do_not_either(int seed, int rounds) => DamageAndRead(OfOthers, seed, rounds);
 
-    private static void DamageAndRead(string text, int seed)
+    private static void DamageAndRead(string text, int seed, int rounds)
     {
         var random = new Random(seed);
         var valid = Encoding.UTF8.GetBytes(text);
-        var rounds = LongTests.Chosen ? 50_000 : 1_500;
         var taken = 0;
         var refused = 0;
         for (var round = 0; round < rounds; round++)

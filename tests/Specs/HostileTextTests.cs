@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.Runs;
 namespace GitOpsOperator.Specs.Tests;
 
 /// <summary>Documents, configurations, templates and values that somebody wrote to keep the reader busy, or to end the operator.</summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class HostileTextTests
 {
     private static readonly string[] Yaml =
@@ -73,6 +73,8 @@ public sealed class HostileTextTests
         ["a message"] = text => Assert.InRange(Shown.Shorten(text).Length, 0, 100),
     };
 
+    private static readonly string[] ValuePieces = ["1", "0", ".", "-", "m", "s", "Gi", "a", "A", ":", "##vso[", " ", "\n", "\u202e", "é"];
+
     public static TheoryData<string> OfDocuments => [.. Readers.Keys];
 
     public static TheoryData<string> OfValues => [.. ReadersOfValues.Keys];
@@ -81,10 +83,21 @@ public sealed class HostileTextTests
     [Theory]
     [MemberData(nameof(OfDocuments))]
     public void Every_text_is_read_or_refused_in_a_time_that_its_length_explains(string reader) =>
-        HostileText.Read(Readers[reader], Yaml, LongTests.Chosen ? 1_000_000 : 100_000);
+        HostileText.Read(Readers[reader], Yaml, thorough: false);
+
+    [Theory]
+    [Tier(Tier.Storm)]
+    [MemberData(nameof(OfDocuments))]
+    public void Reader_scales_linearly_on_many_hostile_texts(string reader) =>
+        HostileText.Read(Readers[reader], Yaml, thorough: true, 1_000_000);
 
     [Theory]
     [MemberData(nameof(OfValues))]
-    public void So_is_every_value(string reader) =>
-        HostileText.Read(ReadersOfValues[reader], ["1", "0", ".", "-", "m", "s", "Gi", "a", "A", ":", "##vso[", " ", "\n", "\u202e", "é"]);
+    public void So_is_every_value(string reader) => HostileText.Read(ReadersOfValues[reader], ValuePieces, thorough: false);
+
+    [Theory]
+    [Tier(Tier.Storm)]
+    [MemberData(nameof(OfValues))]
+    public void Value_reader_scales_linearly_on_many_hostile_texts(string reader) =>
+        HostileText.Read(ReadersOfValues[reader], ValuePieces, thorough: true);
 }

@@ -6,7 +6,6 @@ using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.TestKit.Git;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Sync.Tests;
 
@@ -28,9 +27,9 @@ public sealed class MemoryTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_small_delta_of_a_huge_file_is_too_large_and_the_next_fetch_works()
     {
-        LongTests.Only();
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         var good = _repository.Commit("one", ("a.yaml", "1"));
         using var mirror = GitMirror.Open(

@@ -4,7 +4,6 @@ using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.TestKit.Git;
-using GitOpsOperator.TestKit.Runs;
 using Microsoft.Extensions.Time.Testing;
 using Org.BouncyCastle.Bcpg;
 using Org.BouncyCastle.Bcpg.OpenPgp;
@@ -50,10 +49,10 @@ public sealed class OpenPgpSignatureTests : IDisposable
     }
 
     [Theory]
-    [InlineData("rsa3072"), InlineData("ed25519")]
+    [InlineData("ed25519")]
+    [InlineData("rsa3072", Traits = [Tier.Trait, Tier.Long])]
     public async Task A_commit_is_followed_where_a_primary_key_of_the_file_has_signed_it_or_a_subkey_of_one(string algorithm)
     {
-        LongTests.OnlyUnless(algorithm == "ed25519");
         var other = Generate("other", algorithm);
         var ours = Generate("ours", algorithm);
         var subkey = AddSubkey(ours, algorithm, "never");

@@ -3,4 +3,4 @@ using System.Runtime.Versioning;
 [assembly: SupportedOSPlatform("linux")]
 
 // Git over http and ssh are processes: so is nearly every test here.
-[assembly: Trait("starts", "processes")]
+[assembly: Tier(Tier.Test)]

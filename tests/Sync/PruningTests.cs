@@ -3,7 +3,6 @@ using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.TestKit.Git;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Sync.Tests;
 
@@ -24,9 +23,9 @@ public sealed class PruningTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Objects_of_closed_proposals_go_and_all_else_stays()
     {
-        LongTests.Only();
         var main = _repository.Commit("main", ("a.yaml", "1"));
         using var mirror = GitMirror.Open(_repository.Folder("mirror"), new() { Url = _repository.FileUrl }, _network);
         Expect.Is<PollResult.Advanced>(await mirror.PollAsync(Token));
@@ -56,9 +55,9 @@ public sealed class PruningTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Proposals_have_no_more_room_than_the_limit_and_the_followed_branch_still_moves()
     {
-        LongTests.Only();
         // Over http: git's local transport counts each byte twice.
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
         _repository.Commit("main", ("a.yaml", "1"));

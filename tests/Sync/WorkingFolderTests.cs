@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Sync.Tests;
 
 /// <summary>A check before the commit sees what the operator sees after it, and nothing passes it by its name.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class WorkingFolderTests : IDisposable
 {
     private readonly TestRepository _repository = new();

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Drift.Tests.Cache;
 
 /// <summary>An API server, or something on the way to it, that takes connections and requests and never answers.</summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class SilentServerTests
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(3);

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Tests.Accepted;
 /// What <c>validate</c> takes, Kubernetes takes: each object that a document leads to is shown to a real kube-apiserver, with the rights
 /// of the operator and the policies of <c>deploy/admission</c>.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<RealKubernetes>
 {
     private const int AtOnce = 8;

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.Tests.Admission;
 /// <summary>
 /// A whole operator in front of an API server: thrown, nothing is written but what reports; released, it resumes automatically.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class StopSwitchTests
 {
     private const string Name = "gitops-operator-default";

@@ -3,14 +3,13 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary><c>check</c> says what is missing, before the operator is installed and after.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class CheckCommandTests(ITestOutputHelper output)
 {
     private const string Namespace = "gitops-operator-system";
@@ -167,9 +166,9 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_team_for_which_nothing_exists_is_set_up_by_the_commands_of_one_run()
     {
-        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", Checkout.Deploy);
         var configuration = world.Write(
@@ -199,9 +198,9 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task The_account_of_a_team_is_told_each_role_that_it_lacks_in_its_namespaces()
     {
-        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-k", Checkout.Deploy);
         await KubectlAsync("create namespace shop");

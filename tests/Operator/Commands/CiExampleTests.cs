@@ -3,13 +3,12 @@ using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit.Git;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>The jobs that users copy, for pull requests with a document of each kind.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Long)]
 public sealed class CiExampleTests : IDisposable
 {
     /// <summary>By the file's name. What is selected by others follows those.</summary>
@@ -43,7 +42,6 @@ public sealed class CiExampleTests : IDisposable
     [InlineData("gitlab-ci.yaml")]
     public async Task A_good_pull_request_passes_and_a_broken_or_refused_one_does_not(string example)
     {
-        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         _git.Commit("One cluster", ("orders.yaml", world.Document));
         await StartOperatorAsync(world);

@@ -59,7 +59,7 @@ public sealed class CommandLineTests : IDisposable
         );
 
     [Fact]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task A_link_makes_it_a_plugin_of_kubectl()
     {
         var link = Path.Combine(_folder.FullName, "kubectl-gitops");

@@ -2,7 +2,6 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
@@ -11,7 +10,7 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 /// The one rule of docs/cli.md, for every command: it ends with 0 only if everything that it was asked about was read, compared and is in
 /// order, and says what was not.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutputHelper output) : IClassFixture<ExitRuleTests.Situations>
 {
     private const string Silent = "silent operator";
@@ -113,7 +112,9 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    public static TheoryData<string, string> Cases => [.. Rows.Select(row => (row.Situation, row.Command))];
+    public static IEnumerable<TheoryDataRow<string, string>> Cases =>
+        Rows.Select(row => new TheoryDataRow<string, string>(row.Situation, row.Command))
+            .LongUnless(row => row.Data is ("broken document", _));
 
     [Fact]
     public void Every_command_is_held_to_it() =>
@@ -126,7 +127,6 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
     [MemberData(nameof(Cases))]
     public async Task A_command_ends_with_0_only_if_all_was_read_and_is_in_order(string situation, string command)
     {
-        LongTests.OnlyUnless(situation is "broken document" or "refused document" or "nothing to read");
         var (_, _, code, says) = Rows.Single(row => (row.Situation, row.Command) == (situation, command));
         var arguments = await situations.ReadAsync(situation, command);
 

@@ -9,7 +9,7 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>What <c>plan</c> shows of a cluster that the running operator does not change now.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class LivePlansTests
 {
     /// <summary>Whoever asks while the window is closed wants to know what comes when it opens.</summary>

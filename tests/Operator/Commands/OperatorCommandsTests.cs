@@ -13,7 +13,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>The commands for daily use, each against an operator that runs.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -4,7 +4,6 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -12,7 +11,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>Commands of somebody who has a kubeconfig and, for a plan, a folder of documents.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class OutsideCommandsTests(ITestOutputHelper output)
 {
     private const string Encrypted = """
@@ -91,9 +90,9 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task The_operator_of_a_live_cluster_is_found_by_itself_and_so_is_its_shard()
     {
-        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         await client.CoreV1.CreateNamespaceAsync(new() { Metadata = new() { Name = OperatorOptions.Namespace } }, cancellationToken: Token);
@@ -163,9 +162,9 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task The_stop_outlasts_a_change_of_the_number_of_shards()
     {
-        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         var whole = await world.StartOperatorAsync("whole");

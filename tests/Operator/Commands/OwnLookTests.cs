@@ -1,7 +1,6 @@
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,7 +9,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>Commands that look at the clusters themselves find what the operator would have against a commit.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class OwnLookTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -51,9 +50,9 @@ public sealed class OwnLookTests
 
     /// <summary>No pod runs here, so the cluster waits for its first member.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Diff_with_a_configuration_waits_for_a_newer_document_and_not_for_a_member()
     {
-        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         var host = await StartAsync(world, clusters: 1);
         await world.StopOperatorAsync(host);

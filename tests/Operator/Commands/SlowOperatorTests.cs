@@ -13,7 +13,7 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>Commands ask an operator that is busy, or whose active replica changes.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class SlowOperatorTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary><c>status</c> says what the operator that runs says.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class StatusCommandTests(ITestOutputHelper output)
 {
     [Fact]

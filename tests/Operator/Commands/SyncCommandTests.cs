@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary><c>sync</c> ends with success only where everything that git says is so.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class SyncCommandTests
 {
     private const string Broken = "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: NAME}\nspec: {size: 0}\n";

@@ -24,7 +24,7 @@ public sealed class ValidateExpressionsTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task An_expression_that_promtool_refuses_is_an_error_of_its_document()
     {
         var (code, said) = await ValidateAsync(Promtool.Versions);

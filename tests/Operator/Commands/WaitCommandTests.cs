@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary><c>wait</c> right after a push, while what the operator knows is older.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class WaitCommandTests
 {
     /// <summary>One cluster that is as the last commit but one says.</summary>

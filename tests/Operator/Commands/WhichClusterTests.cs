@@ -2,12 +2,11 @@ using System.Text.RegularExpressions;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>A command finds its API server as kubectl does, and names it.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class WhichClusterTests
 {
     private static string Program => Path.Combine(AppContext.BaseDirectory, "gitops-operator");
@@ -16,9 +15,9 @@ public sealed class WhichClusterTests
 
     /// <summary>A CI runner is a pod of one cluster, and is given the kubeconfig of another.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task In_a_pod_the_variable_KUBECONFIG_comes_before_the_service_account()
     {
-        LongTests.Only();
         await using var production = await OperatorWorld.StartAsync();
         await using var runner = await ApiServer.StartAsync(new(), Token);
         var own = new Uri(runner.ClientConfiguration().Host);

@@ -1,11 +1,10 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
 /// <summary>The command line is built from a git URL by the commands of docs/install.md. What is not committed is no part of it.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Long)]
 public sealed partial class CommandLineFromGitTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("from-git-");
@@ -15,7 +14,6 @@ public sealed partial class CommandLineFromGitTests : IDisposable
     [Fact]
     public async Task It_is_installed_and_works_when_the_clone_is_gone()
     {
-        LongTests.Only();
         Assert.SkipUnless(Path.Exists(Checkout.File(".git")), $"{Checkout.Root} is no git repository");
         var commands = Commands()
             .Match(await File.ReadAllTextAsync(Checkout.File("docs", "install.md"), Token))

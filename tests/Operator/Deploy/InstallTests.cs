@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.Tests.Deploy;
 /// Everything is taken by the Kubernetes that KUBEBUILDER_ASSETS names, without an unknown field: <c>make test-kube KUBERNETES=1.21.2</c>
 /// is the oldest one.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class InstallTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("install-");
@@ -49,11 +49,11 @@ public sealed class InstallTests : IDisposable
 
     /// <summary>By the commands of docs/install.md, for a private repository.</summary>
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(Helm.Oldest)]
     [InlineData(Helm.Newest)]
     public async Task Helm_installs_upgrades_uninstalls_and_installs_again_and_the_credentials_stay(string helm)
     {
-        LongTests.Only();
         // The chart takes git.example.com for its own placeholder.
         const string Url = "https://git.example.org/private.git";
         await Helm.RunAsync(helm, Token, "version");

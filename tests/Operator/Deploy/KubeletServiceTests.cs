@@ -19,7 +19,7 @@ public sealed class KubeletServiceTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task Nodes_that_come_and_go_are_in_the_Service_of_the_kubelets()
     {
         await using var world = await OperatorWorld.StartAsync();

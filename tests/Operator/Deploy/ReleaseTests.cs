@@ -2,12 +2,11 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Operator.Tests.Deploy.Chart;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Operator.Tests.Deploy;
 
 /// <summary>What <c>make release</c> makes can be installed, and is what deploy/ says.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ReleaseTests : IDisposable
 {
     private const string Digest = "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
@@ -24,11 +23,10 @@ public sealed class ReleaseTests : IDisposable
     private static string[] Architectures => ["amd64", "arm64"];
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task It_names_the_image_by_its_digest_and_everything_by_its_checksum()
     {
         // It builds the program three times.
-        LongTests.Only();
-
         // Skipped where there is no helm.
         await Helm.RunAsync(Token, "version");
         var (code, text) = await ReleaseAsync(Version);

@@ -17,7 +17,7 @@ namespace GitOpsOperator.Operator.Tests.Hostile;
 /// of it reaches a cluster. The cluster that was there before stays as it was; of one that is named and cannot be read, nothing is begun.
 /// Memory is counted for the whole process, so no other test runs beside it.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 [Collection(nameof(HostileRepositoryTests))]
 [CollectionDefinition(nameof(HostileRepositoryTests), DisableParallelization = true)]
 public sealed class HostileRepositoryTests : IDisposable

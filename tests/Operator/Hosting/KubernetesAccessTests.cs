@@ -76,7 +76,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
         Assert.Contains(Path.Combine(_folder, "authority.pem"), message, StringComparison.Ordinal);
     }
 
-    [Fact, Trait("starts", "processes")]
+    [Fact, Tier(Tier.Test)]
     public async Task A_server_of_another_authority_is_not_believed_although_the_machine_trusts_that()
     {
         var cancellationToken = TestContext.Current.CancellationToken;

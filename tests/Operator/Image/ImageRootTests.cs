@@ -11,7 +11,7 @@ using GitOpsOperator.TestKit.Image;
 namespace GitOpsOperator.Operator.Tests.Image;
 
 /// <summary>What works on a developer's machine has to work with the files of the image alone.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, IDisposable
 {
     private readonly TestRepository _repository = new();

@@ -9,7 +9,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.PullRequests;
 
 /// <summary>What a pull request is said to change, for each kind of document.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ProposalTests : IDisposable
 {
     private const string Alertmanager = """

@@ -9,7 +9,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>A commit that changes more clusters than it may, from git to the clusters.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed partial class BulkChangeLimitTests : IDisposable
 {
     private const int Limit = 2;

@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>What is told of a repository whose copy on disk is damaged: the error while it lasts, and nothing of it afterwards.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class DamagedMirrorTests : IAsyncDisposable
 {
     private readonly TestRepository _repository = new();

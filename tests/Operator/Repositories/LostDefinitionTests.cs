@@ -9,7 +9,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>Documents that are gone: where that is a wish, their clusters are let go, and where it may be a slip they are kept.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class LostDefinitionTests : IDisposable
 {
     private static readonly ClusterKey Orders = new("etcd", "default", "orders");

@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>Two repositories that define the same cluster, and what may become of it.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class OwnershipTests : IDisposable
 {
     private static readonly ClusterKey Orders = new("etcd", "default", "orders");

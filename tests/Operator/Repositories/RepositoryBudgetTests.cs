@@ -5,7 +5,6 @@ using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Tests.Tenants;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 
@@ -23,10 +22,9 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     /// <summary>The sizes are those of docs/install.md. All other repositories are empty.</summary>
     [Theory]
     [InlineData(512, 50, 1_500)]
-    [InlineData(2048, 10, 10_000)]
+    [InlineData(2048, 10, 10_000, Traits = [Tier.Trait, Tier.Long])]
     public void One_repository_may_have_all_clusters_that_the_memory_is_documented_for(int mebibytes, int repositories, int clusters)
     {
-        LongTests.OnlyUnless(clusters < 10_000);
         var memory = Open(mebibytes, repositories, TimeSpan.FromHours(1));
 
         Assert.Equal(clusters, Read(memory, Clusters(clusters)).Documents.Length);

@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>Two operators that share the clusters of one repository.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ShardedRepositoryTests : IDisposable
 {
     private static readonly string[] Names = [.. Enumerable.Range(0, 8).Select(number => $"c{number}")];

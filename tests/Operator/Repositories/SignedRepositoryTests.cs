@@ -6,7 +6,7 @@ namespace GitOpsOperator.Operator.Tests.Repositories;
 public sealed class SignedRepositoryTests
 {
     [Fact]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task Nothing_is_made_of_a_commit_that_is_not_signed_and_the_error_names_it()
     {
         await using var world = await OperatorWorld.StartAsync();

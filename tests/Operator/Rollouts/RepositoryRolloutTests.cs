@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 
 /// <summary>Two Prometheus, of which one is a canary, from git to what they follow.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class RepositoryRolloutTests : IAsyncLifetime
 {
     private static readonly ClusterKey Canary = new("prometheus", "monitoring", "canary");

@@ -2,7 +2,7 @@ using k8s;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class HandOverTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -7,7 +7,7 @@ using k8s;
 namespace GitOpsOperator.Operator.Tests.Running;
 
 /// <summary>A repository whose documents can do no more than a service account of its team.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ImpersonationTests
 {
     private const string Operator = "gitops-operator-system";

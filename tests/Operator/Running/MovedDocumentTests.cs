@@ -10,7 +10,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Running;
 
 /// <summary>A document that moves to another repository, with a real API server: the live objects say at once whose they are.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class MovedDocumentTests : IDisposable
 {
     private static readonly ClusterKey Orders = new("etcd", "default", "orders");

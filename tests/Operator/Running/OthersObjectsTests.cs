@@ -2,13 +2,12 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
 /// <summary>Whoever may write ConfigMaps anywhere must not be able to take the operator down with them.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Long)]
 public sealed class OthersObjectsTests
 {
     private const int Objects = 500;
@@ -21,7 +20,6 @@ public sealed class OthersObjectsTests
     [Fact]
     public async Task A_hundred_megabytes_of_others_ConfigMaps_cost_the_operator_next_to_nothing()
     {
-        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         using var client = new Kubernetes(world.Api.ClientConfiguration());
         var text = new string('x', Size);

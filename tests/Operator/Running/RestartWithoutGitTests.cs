@@ -5,7 +5,6 @@ using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.DependencyInjection;
@@ -13,7 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace GitOpsOperator.Operator.Tests.Running;
 
 /// <summary>A whole operator is started anew, and can read no revision of its repository.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class RestartWithoutGitTests
 {
     private const string Summary = "status/README.md";
@@ -121,9 +120,9 @@ public sealed class RestartWithoutGitTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task The_status_branch_says_that_the_ref_is_missing_and_keeps_the_files_of_clusters()
     {
-        LongTests.Only();
         const string Orders = "status/default/orders.yaml";
         await using var world = await OperatorWorld.StartAsync();
         var host = await world.StartOperatorAsync("first", writeBack: true);

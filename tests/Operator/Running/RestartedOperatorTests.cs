@@ -13,7 +13,7 @@ namespace GitOpsOperator.Operator.Tests.Running;
 /// <summary>
 /// A whole operator is started anew, on a real API server: whatever has become of the documents, it writes nothing and says so.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class RestartedOperatorTests
 {
     private static readonly ClusterKey Orders = new("etcd", "default", "orders");

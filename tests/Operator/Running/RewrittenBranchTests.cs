@@ -7,7 +7,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Running;
 
 /// <summary>A branch that is rewritten while the operator does not run, and a state folder that went with its pod.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class RewrittenBranchTests : IDisposable
 {
     private readonly TestRepository _git = new();

@@ -5,7 +5,7 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Tests.Running;
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ScheduleTests
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(20);

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Running;
 
 /// <summary>A change of a whole fleet, with a slip in the document of the canary.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class WaveSlipTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>Runs of promtool and amtool are limited for the whole process, so no other test runs beside this one.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 [Collection(nameof(CheckTurnTests))]
 [CollectionDefinition(nameof(CheckTurnTests), DisableParallelization = true)]
 public sealed class CheckTurnTests : IDisposable

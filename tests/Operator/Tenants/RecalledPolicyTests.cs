@@ -5,7 +5,6 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
@@ -17,7 +16,7 @@ namespace GitOpsOperator.Operator.Tests.Tenants;
 /// The operator is restarted with a narrower <c>allow</c>. The documents in git are refused then, and those that it recalls from the
 /// cluster are the same ones.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class RecalledPolicyTests
 {
     private const string NotAllowed = "accepted-not-allowed";
@@ -111,12 +110,12 @@ public sealed class RecalledPolicyTests
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("image: other.example.com/alertmanager", "spec.image")]
     [InlineData("securityContext: {sysctls: [{name: kernel.msgmax, value: '1'}]}", "spec.securityContext")]
     [InlineData("serviceAccountName: admin", "spec.serviceAccountName")]
     public async Task An_Alertmanager_whose_pods_are_refused_now_gets_its_Service_and_no_new_pods(string setting, string field)
     {
-        LongTests.Only();
         _allow = allow => allow.Privileges = ["sysctls"];
         await using var world = await StartAsync(allow => _allow(allow), withAlertmanager: true);
         await world.GrantAsync(TeamA, "alertmanager");

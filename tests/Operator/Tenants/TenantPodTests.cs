@@ -8,14 +8,13 @@ using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
 using GitOpsOperator.TestKit.Git;
-using GitOpsOperator.TestKit.Runs;
 using Microsoft.AspNetCore.Http;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>The operator talks to pods that run. What the first team does there changes nothing for the second.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Long)]
 public sealed class TenantPodTests
 {
     /// <summary>Too large for a team's share, so that it needs the turn that all teams have in common.</summary>
@@ -29,7 +28,6 @@ public sealed class TenantPodTests
     [Fact]
     public async Task Pods_that_answer_without_end_are_left_and_the_other_teams_large_answer_is_read()
     {
-        LongTests.Only();
         const string Version = "0.99.1";
         var floods = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
         var trickles = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -73,7 +71,6 @@ public sealed class TenantPodTests
     [Fact]
     public async Task An_import_that_names_a_member_of_another_team_changes_nothing_of_how_that_is_reached()
     {
-        LongTests.Only();
         var version = Binaries.Etcd(Binaries.Newest);
         var names = new EtcdNames(new("etcd", TeamB, "single"));
         await using var etcd = new EtcdProcess(version, names.Member(0), names.PeerUrl(0));

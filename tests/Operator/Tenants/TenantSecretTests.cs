@@ -8,7 +8,7 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>The first team tries to have the second team's Secrets written into the configuration of its own Prometheus.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class TenantSecretTests
 {
     private const string PasswordOfA = "password-of-the-first-team";

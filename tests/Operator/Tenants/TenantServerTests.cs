@@ -1,5 +1,4 @@
 using System.Text.Json;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
@@ -7,7 +6,7 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>The first team's Secrets may not be read, or give the operator what it must not take as it comes.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class TenantServerTests
 {
     private const string Base = "route: {receiver: nobody}\nreceivers: [{name: nobody}]\n";
@@ -45,9 +44,9 @@ public sealed class TenantServerTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_Secret_of_an_etcd_cluster_that_is_denied_is_reported_with_the_teams_account()
     {
-        LongTests.Only();
         await using var world = await StartAsync();
 
         world.Commit(TeamA, ("taken.yaml", Importing(world.Server.Url, "own")));

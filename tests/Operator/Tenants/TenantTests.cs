@@ -6,7 +6,7 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>Two teams share an operator, and a stranger has a fork. What one of them does never reaches or stops another.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class TenantTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Toy;
 
 /// <summary>The promise of the engine: a domain of one short file gets everything, without a line changed elsewhere.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed partial class ToyDomainTests
 {
     private static readonly ClusterKey Box = new("toy", "default", "box");

@@ -4,7 +4,7 @@ using GitOpsOperator.Operator.Tests.Running;
 
 namespace GitOpsOperator.Operator.Tests.Webhooks;
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class WebhookClockTests
 {
     /// <summary>As on a machine whose clock is wrong until it has asked for the time.</summary>

@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Api.Definitions;
 using GitOpsOperator.Sandbox.Api.Fields;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 
@@ -62,15 +61,15 @@ public sealed class BadInputTests
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    public static TheoryData<string> KindNames => [.. Kinds.BuiltIn.Select(kind => kind.Kind), "Thing"];
+    public static IEnumerable<TheoryDataRow<string>> KindNames =>
+        new TheoryData<string>(Kinds.BuiltIn.Select(kind => kind.Kind).Append("Thing")).LongUnless(row => row.Data != "Pod");
 
     /// <summary>Each field of each kind in turn holds what it should not, in an object that has all fields.</summary>
     [Theory]
-    [Trait("takes", "long")]
+    [Tier(Tier.Test)]
     [MemberData(nameof(KindNames))]
     public void A_field_that_holds_anything_at_all_is_refused_or_kept(string name)
     {
-        LongTests.OnlyUnless(name != "Pod");
         var defined = DefinedKind.Read(JsonNode.Parse(Definition)!.AsObject());
         var kind = Kinds.BuiltIn.FirstOrDefault(kind => kind.Kind == name) ?? defined;
         var home = kind.Namespaced ? "default" : "";

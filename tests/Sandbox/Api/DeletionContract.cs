@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sandbox.Tests.Api;
 
 public sealed class DeletionsInProcess(InProcessApi api) : DeletionContract(api);
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class DeletionsOnRealKubernetes(RealApi api) : DeletionContract(api);
 
 public abstract class DeletionContract(ApiUnderTest api)

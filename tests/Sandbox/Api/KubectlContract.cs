@@ -1,11 +1,9 @@
-using GitOpsOperator.TestKit.Runs;
-
 namespace GitOpsOperator.Sandbox.Tests.Api;
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class KubectlInProcess(InProcessApi api) : KubectlContract(api);
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class KubectlOnRealKubernetes(RealApi api) : KubectlContract(api);
 
 /// <summary>The commands that a user of the sandbox types. Any kubectl will do: the one beside the real server's binaries, the one that
@@ -133,9 +131,9 @@ public abstract class KubectlContract(ApiUnderTest api)
 
     /// <summary>One after the other, since each leaves something for those that follow; all that end otherwise are told together.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task What_newcomers_type_ends_as_on_a_real_server()
     {
-        LongTests.Only();
         await using var kubectl = await KubectlAsync();
         await kubectl.RunAsync(KubectlCommands.Workloads, "apply", "-f", "-");
         var input = Path.Combine(kubectl.Folder, "input.yaml");

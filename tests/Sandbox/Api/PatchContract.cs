@@ -6,7 +6,7 @@ namespace GitOpsOperator.Sandbox.Tests.Api;
 
 public sealed class PatchesInProcess(InProcessApi api) : PatchContract(api);
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class PatchesOnRealKubernetes(RealApi api) : PatchContract(api);
 
 public abstract class PatchContract(ApiUnderTest api)

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Sandbox.Tests.Api;
 
 public sealed class ValidationInProcess(InProcessApi api) : ValidationContract(api);
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ValidationOnRealKubernetes(RealApi api) : ValidationContract(api);
 
 /// <summary>Objects that Kubernetes refuses for what they say, with the field that it names.</summary>

@@ -1,5 +1,4 @@
 using GitOpsOperator.Sandbox.History;
-using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.Sandbox.History.RegisterCall;
 using static GitOpsOperator.Sandbox.History.RegisterOutcome;
 
@@ -135,10 +134,9 @@ public sealed class RegisterHistoryTests
     }
 
     [Fact]
-    [Trait("takes", "long")]
+    [Tier(Tier.Long)]
     public void A_history_that_takes_too_long_to_search_is_said_to_be_undecided()
     {
-        LongTests.Only();
         var events = Enumerable
             .Range(1, 40)
             .SelectMany(number =>

@@ -3,7 +3,7 @@ using GitOpsOperator.Sandbox.History;
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>The clients that log what they are told, at a real etcd.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class HistoryWriterTests(SandboxFixture sandbox)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

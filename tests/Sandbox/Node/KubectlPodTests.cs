@@ -8,7 +8,7 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>What is asked of a pod that runs, with a real kubectl: its logs, its ports, its end.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class KubectlPodTests(SandboxFixture sandbox)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -6,7 +6,7 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>What the node does for any pod, with shells as containers.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class PodTests(SandboxFixture sandbox)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -6,7 +6,7 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>Real etcd processes in real namespaces, seen from outside as any client of a cluster would see them.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class RealEtcdTests(SandboxFixture sandbox)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

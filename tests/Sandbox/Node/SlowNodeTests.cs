@@ -7,7 +7,7 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>A node that is as slow as one of a real cluster may be.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class SlowNodeTests(SandboxFixture sandbox)
 {
     private const string Node = "sandbox-3";

@@ -6,7 +6,7 @@ using GitOpsOperator.Sandbox.Tests.Node;
 
 namespace GitOpsOperator.Sandbox.Tests.Storm;
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class OperatorClockTests
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;

@@ -12,7 +12,7 @@ public static class HostileText
     private const int Length = 100_000;
 
     private const int Mixes = 50;
-    private const int MixesOfLongRun = 4_000;
+    private const int ThoroughMixes = 4_000;
 
     /// <summary>Shorter runs say nothing of how the time grows.</summary>
     private static readonly TimeSpan Noticeable = TimeSpan.FromSeconds(2);
@@ -22,17 +22,18 @@ public static class HostileText
 
     /// <param name="read">Reads a text. It may throw only what its callers expect, and has to catch that.</param>
     /// <param name="pieces">What has a meaning to the reader, such as brackets, quotes and marks.</param>
+    /// <param name="thorough">Whether to try every pair of pieces and many mixes, instead of a sample.</param>
     /// <param name="length">Of each text, in characters.</param>
-    public static void Read(Action<string> read, string[] pieces, int length = Length)
+    public static void Read(Action<string> read, string[] pieces, bool thorough, int length = Length)
     {
         var random = new Random(TestSeed.Choose());
         var pairs = pieces.SelectMany(_ => pieces, (first, second) => (First: first, Second: second)).ToArray();
-        foreach (var (first, second) in pairs.Where(pair => LongTests.Chosen || pair.First == pair.Second || random.Next(4) == 0))
+        foreach (var (first, second) in pairs.Where(pair => thorough || pair.First == pair.Second || random.Next(4) == 0))
         {
             Read(read, $"{first.Trim()}… {second.Trim()}…", size => Repeat(first, size / 2) + Repeat(second, size / 2), length);
         }
 
-        for (var mix = LongTests.Chosen ? MixesOfLongRun : Mixes; mix > 0; mix--)
+        for (var mix = thorough ? ThoroughMixes : Mixes; mix > 0; mix--)
         {
             var seed = random.Next();
             Read(read, $"mix {seed}", size => Mix(pieces, seed, size), random.Next(1, length));

@@ -38,7 +38,7 @@ public sealed class OperatorRights : IAsyncDisposable
     public ValueTask DisposeAsync()
     {
         // Of a part of the tests nothing follows; scripts/test.sh says when it runs them all.
-        var allHaveRun = LongTests.Chosen && Environment.GetEnvironmentVariable("TEST_WHOLE") == "1";
+        var allHaveRun = Environment.GetEnvironmentVariable("TEST_WHOLE") == "1";
         if (allHaveRun && _usedOnRealServer is null)
         {
             Console.Error.WriteLine("Unused rights of deploy/ were not looked for: no test ran on a real kube-apiserver");

@@ -7,7 +7,7 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Configuration;
 
 /// <summary>Alertmanager's own amtool judges what is rendered.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class AmtoolTests
 {
     private const string All = "alertmanagerConfigSelector: {}\nversion: v";

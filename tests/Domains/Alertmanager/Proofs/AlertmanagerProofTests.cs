@@ -1,11 +1,10 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Servers.Tests.Proofs;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Proofs;
 
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class AlertmanagerProofTests(ITestOutputHelper output)
 {
     private const int TooMany = 1_000_000;
@@ -32,16 +31,14 @@ public sealed class AlertmanagerProofTests(ITestOutputHelper output)
     [InlineData("ar")]
     [InlineData("ac")]
     [InlineData("1d")]
-    [InlineData("abr")]
-    [InlineData("abc")]
-    [InlineData("ac1")]
+    [InlineData("abr", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("abc", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("ac1", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("av")]
     [InlineData("1w")]
     [InlineData("ag")]
     public async Task In_every_world_that_can_be_reached_no_silence_is_forgotten_and_each_way_ends(string desired)
     {
-        // Three wishes are many worlds, most of which two have as well.
-        LongTests.OnlyUnless(desired.Length < 3);
         var explorer = await ExploreAsync(desired, (wish, live) => wish.Decide(live));
 
         output.WriteLine($"states explored: {explorer.States}, transitions: {explorer.Transitions} (Alertmanager, wishes {desired})");

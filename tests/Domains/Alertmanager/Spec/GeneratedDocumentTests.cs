@@ -7,7 +7,6 @@ using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Tests;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.Documents;
-using GitOpsOperator.TestKit.Runs;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
@@ -15,7 +14,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
 /// <summary>What holds for every valid document, tried with documents that nobody has thought of.</summary>
 public sealed class GeneratedDocumentTests
 {
-    private static readonly int Count = LongTests.Chosen ? 5_000 : 150;
+    private const int Few = 150;
+    private const int Many = 5_000;
 
     private readonly DocumentGenerator _generator = new(
         [AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All],
@@ -29,22 +29,26 @@ public sealed class GeneratedDocumentTests
     );
 
     /// <summary>But where a long name was warned of.</summary>
-    [Fact]
-    public void Kubernetes_takes_the_StatefulSet_and_makes_its_pods() =>
+    [Theory]
+    [InlineData(Few)]
+    [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
+    public void Kubernetes_takes_the_StatefulSet_and_makes_its_pods(int count) =>
         Property.Holds(
             _generator,
-            Count,
+            count,
             document =>
                 document.State.Findings.Any(finding => finding.Rule == DocumentRules.Name.Id)
                     ? null
                     : KubernetesLimits.FaultOf(SetOf(document))
         );
 
-    [Fact]
-    public void The_order_of_fields_changes_nothing() =>
+    [Theory]
+    [InlineData(Few)]
+    [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
+    public void The_order_of_fields_changes_nothing(int count) =>
         Property.Holds(
             _generator,
-            Count,
+            count,
             document =>
             {
                 var turned = _generator.Accept(Turned(document.Root!).AsObject());
@@ -61,11 +65,13 @@ public sealed class GeneratedDocumentTests
         );
 
     /// <summary>An operator that is started while git cannot be read goes by what Kubernetes holds of the document.</summary>
-    [Fact]
-    public void What_was_followed_is_read_back_as_git_says_it() =>
+    [Theory]
+    [InlineData(Few)]
+    [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
+    public void What_was_followed_is_read_back_as_git_says_it(int count) =>
         Property.Holds(
             _generator,
-            Count,
+            count,
             document =>
             {
                 var desired = Desired((AlertmanagerDocument)document.Cluster);

@@ -4,7 +4,6 @@ using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Documents;
 using GitOpsOperator.TestKit.Pods;
-using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Starts;
@@ -13,7 +12,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests.Starts;
 /// Documents with many fields that are valid, each started as its pod would be: with the rendered arguments, files and volumes. It has to
 /// become ready with the receivers that it was given.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class StartsForRealTests
 {
     private const string Team =
@@ -38,13 +37,13 @@ public sealed class StartsForRealTests
         additionalArgs: [{name: cluster.probe-timeout, value: 1s}]
         """;
 
-    public static TheoryData<string, int> Generated => RunnableDocuments.ListCases(15, Binaries.Newest, Binaries.Old);
+    public static IEnumerable<TheoryDataRow<string, int>> Generated =>
+        RunnableDocuments.ListCases(15, Binaries.Newest, Binaries.Old).LongUnless(row => row.Data is (Binaries.Newest, 0));
 
     [Theory]
     [MemberData(nameof(Generated))]
     public async Task A_generated_document_starts_with_its_receivers(string release, int number)
     {
-        LongTests.OnlyUnless(release == Binaries.Newest && number < 3);
         var version = Binaries.Alertmanager(release);
 
         // The base and the selectors stay, so that the team's receiver has to be there.

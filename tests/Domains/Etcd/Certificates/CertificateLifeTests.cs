@@ -3,21 +3,20 @@ using System.Security.Cryptography.X509Certificates;
 using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 
 /// <summary>Certificates expire, and clusters go on.</summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class CertificateLifeTests
 {
     private static readonly TimeSpan Life = TimeSpan.FromHours(1);
     private static readonly TimeSpan Often = TimeSpan.FromMinutes(5);
 
     [Fact]
+    [Tier(Tier.Long)]
     public void A_suspended_cluster_outlives_its_certificates()
     {
-        LongTests.Only();
         using var cluster = new TrustedCluster(seed: 1, size: 3, new() { Duration = Life });
         cluster.UntilAtRest();
         cluster.Run.Commit(spec => spec with { Suspend = true });

@@ -1,6 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 
@@ -8,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 /// From each way to have certificates to each other one, with a member that joins in the middle: all who hold what they were given can
 /// speak to each other at every moment.
 /// </summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class TrustChangeTests(ITestOutputHelper output)
 {
     private const string Company = "company-ca";
@@ -56,11 +55,13 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         return cases;
     }
 
+    public static IEnumerable<TheoryDataRow<Way, Way, int>> TieredCases =>
+        Cases().LongUnless(row => row.Data is (var from, var to, 1) && Often.Contains((from, to)));
+
     [Theory]
-    [MemberData(nameof(Cases))]
+    [MemberData(nameof(TieredCases))]
     public void Nobody_is_turned_away_on_the_way_to_any_other(Way from, Way to, int size)
     {
-        LongTests.OnlyUnless(size == 1 && Often.Contains((from, to)));
         using var cluster = new TrustedCluster(seed: 1 + (int)to, size, from == Way.Off ? null : Own);
         cluster.UntilAtRest();
         var before = Begin(cluster, from);
@@ -104,9 +105,9 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public void A_member_is_replaced_while_the_issuer_is()
     {
-        LongTests.Only();
         using var cluster = new TrustedCluster(seed: 1, size: 3, Own);
         cluster.PutAuthority(Company);
         cluster.Commit(Issuer);

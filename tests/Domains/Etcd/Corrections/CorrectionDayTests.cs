@@ -1,10 +1,9 @@
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
 
 /// <summary>As <see cref="CorrectionTests"/>, with the whole operator and documents as text.</summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class CorrectionDayTests
 {
     private const string Otherwise = "version: 3.5.34";
@@ -43,11 +42,12 @@ public sealed class CorrectionDayTests
         }
     }
 
+    public static IEnumerable<TheoryDataRow<string, int, string>> RunningClusterCases => Cases.LongUnless(row => row.Data is (_, 1, ""));
+
     [Theory]
-    [MemberData(nameof(Cases))]
+    [MemberData(nameof(RunningClusterCases))]
     public void A_commit_to_a_running_cluster_is_corrected_by_the_next(string mistake, int size, string more)
     {
-        LongTests.OnlyUnless(size != 2 && more.Length == 0);
         AssertEndsWell(
             [.. Mistakes[mistake], $"commit {{size: {size}}}", "rest", $"commit {{size: {size}, {mistake}}}", "pass 90"],
             size,
@@ -55,11 +55,12 @@ public sealed class CorrectionDayTests
         );
     }
 
+    public static IEnumerable<TheoryDataRow<string, int, string>> NewClusterCases => Cases.LongUnless(row => row.Data is (_, 1, ""));
+
     [Theory]
-    [MemberData(nameof(Cases))]
+    [MemberData(nameof(NewClusterCases))]
     public void The_first_commit_of_a_new_cluster_is_corrected_by_the_next(string mistake, int size, string more)
     {
-        LongTests.OnlyUnless(size == 1 && more.Length == 0);
         AssertEndsWell([.. Mistakes[mistake], $"commit {{size: {size}, {mistake}}}", "pass 60"], size, more);
     }
 

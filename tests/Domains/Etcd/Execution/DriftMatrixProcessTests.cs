@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 /// Each managed object × each kind of change, by another field manager on the in-process API server and on a real etcd: reported with who
 /// and when exactly where managedFields has it, left in mode report, cured in mode correct.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class DriftMatrixProcessTests(DriftWorld drift)
 {
     private const string Somebody = "kubectl-edit";

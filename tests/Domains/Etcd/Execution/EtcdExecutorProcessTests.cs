@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
 /// <summary>Each step on the in-process API server and, where etcd is asked, on a real member.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class EtcdExecutorProcessTests
 {
     private static readonly EtcdNames Names = OneMemberWorld.Names;

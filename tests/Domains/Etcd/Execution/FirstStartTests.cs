@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
 /// <summary>With TLS a joining member gets its boot ConfigMap, without which etcd is not started, once DNS can have its pod.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class FirstStartTests
 {
     private static readonly EtcdNames Names = OneMemberWorld.Names;

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
 /// <summary>Observe, decide, act: the real observer, planner and executor on a real etcd and the in-process API server.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class MainPathProcessTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

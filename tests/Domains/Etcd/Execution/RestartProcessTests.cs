@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 /// What stands between the decision to restart a member and the end of its pod: the member is asked once more whether it leads, and the
 /// disruption budget whether it can be spared. The member that answers is a real one of three.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class RestartProcessTests
 {
     private static readonly EtcdStep Restart = new EtcdStep.UpdateMember(0, Version, Version, NoReturn: false);

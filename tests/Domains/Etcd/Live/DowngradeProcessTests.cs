@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 /// What real etcd answers to the calls that a downgrade takes. 3.5 has them already, though only 3.6 makes its data ready. It carries them
 /// out and never answers (https://github.com/etcd-io/etcd/issues/15878).
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class DowngradeProcessTests
 {
     private const string NoneOfIt = "GITOPS_ETCD_RELEASES names no such release";
@@ -58,6 +58,7 @@ public sealed class DowngradeProcessTests
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(6)]
     [InlineData(7)]
     public async Task Later_releases_answer_and_say_what_they_go_back_to(int minor)

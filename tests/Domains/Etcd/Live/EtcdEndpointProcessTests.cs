@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.Etcd;
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 /// <summary>What real etcd answers, on an old release and on the newest.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class EtcdEndpointProcessTests
 {
     public static readonly TheoryData<string> Releases = [Binaries.Old, Binaries.Newest];

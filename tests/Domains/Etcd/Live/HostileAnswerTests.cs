@@ -5,19 +5,24 @@ using GitOpsOperator.TestKit.Runs;
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 /// <summary>What members answer, and what stands in the record, as anybody could write it who may run a pod or edit a ConfigMap.</summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class HostileAnswerTests
 {
-    [Fact]
-    public void Metrics_are_read_in_a_time_that_their_length_explains() =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = [Tier.Trait, Tier.Storm])]
+    public void Metrics_are_read_in_a_time_that_their_length_explains(bool thorough) =>
         HostileText.Read(
             text => ActivePeers.Parse(text),
             ["etcd_network_active_peers{", "Remote=\"", "f0", "\"", "}", "} 1", "{", ",", " ", "\n", "1", "ffffffffffffffffff"],
-            LongTests.Chosen ? 1_000_000 : 100_000
+            thorough,
+            thorough ? 1_000_000 : 100_000
         );
 
-    [Fact]
-    public void A_record_is_read_or_refused_in_a_time_that_its_length_explains() =>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = [Tier.Trait, Tier.Storm])]
+    public void A_record_is_read_or_refused_in_a_time_that_its_length_explains(bool thorough) =>
         HostileText.Read(
             text =>
             {
@@ -31,6 +36,7 @@ public sealed class HostileAnswerTests
                 Assert.True(record is null != fault is null);
             },
             ["{", "}", "[", "]", "\"import\":", "\"members\":", "\"accepted\":", "\"", "\\u0000", ",", "1", "1e999", "null", " "],
-            LongTests.Chosen ? 1_000_000 : 100_000
+            thorough,
+            thorough ? 1_000_000 : 100_000
         );
 }

@@ -11,7 +11,7 @@ using Grpc.Net.Client;
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 /// <summary>What is asked of an etcd that serves a copy of a snapshot.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ServedSnapshotProcessTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
@@ -7,16 +6,16 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 /// One thing goes wrong at a time between etcd 3.5 and 3.6, of which the newer can go back to the older: also that somebody enables or
 /// cancels a downgrade by hand.
 /// </summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class DowngradeProofTests(ITestOutputHelper output)
 {
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(2, false)]
-    [InlineData(2, true)]
-    [InlineData(3, false)]
+    [InlineData(2, true, Traits = [Tier.Trait, Tier.Storm])]
+    [InlineData(3, false, Traits = [Tier.Trait, Tier.Storm])]
     public void In_every_world_on_the_way_back_each_step_is_safe_and_each_way_ends(int largest, bool resizing)
     {
-        LongTests.Only();
         var scope = new Scope(largest, Versions: 2, resizing, First: 1);
         var explorer = Exploration.Run(Scene.Next, scope);
 
@@ -27,10 +26,9 @@ public sealed class DowngradeProofTests(ITestOutputHelper output)
     /// <summary>A property that nothing can break proves nothing.</summary>
     [Theory]
     [InlineData(nameof(Mutants.TakesDataForReady), "no-release-is-started-on-newer-data")]
-    [InlineData(nameof(Mutants.NeverCancels), "none-joins-during-a-downgrade")]
+    [InlineData(nameof(Mutants.NeverCancels), "none-joins-during-a-downgrade", Traits = [Tier.Trait, Tier.Long])]
     public void A_planner_that_goes_back_wrongly_is_caught(string mutant, string property)
     {
-        LongTests.OnlyUnless(mutant == nameof(Mutants.TakesDataForReady));
         var explorer = Exploration.Run(Mutants.ByName[mutant], new(2, 2, true, First: 1), until: property);
 
         Assert.Contains(property, explorer.Broken.Keys);

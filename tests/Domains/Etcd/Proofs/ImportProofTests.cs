@@ -1,20 +1,18 @@
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>A cluster of somebody else's is taken over, and one thing goes wrong at a time, on either side.</summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class ImportProofTests(ITestOutputHelper output)
 {
     [Theory]
     [InlineData(1, 1)]
     [InlineData(2, 1)]
-    [InlineData(1, 3)]
-    [InlineData(3, 3)]
+    [InlineData(1, 3, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(3, 3, Traits = [Tier.Trait, Tier.Storm])]
     public void In_every_world_that_can_be_reached_each_step_is_safe_and_each_way_ends(int foreign, int size)
     {
-        LongTests.OnlyUnless(foreign + size <= 3);
         var scope = new Scope(size, Versions: 1, Resizing: false, Foreign: foreign);
         Exploration.AssertSafe(Exploration.Run(Scene.Next, scope), scope, output, "Blocked import-unreachable", "Blocked voters-answer");
     }

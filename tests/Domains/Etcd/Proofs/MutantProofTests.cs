@@ -1,8 +1,6 @@
-using GitOpsOperator.TestKit.Runs;
-
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
-[Trait("takes", "long")]
+[Tier(Tier.Storm)]
 public sealed class MutantProofTests(ITestOutputHelper output)
 {
     /// <summary>A property that nothing can break proves nothing: each planner here is wrong in one way and is caught by name.</summary>
@@ -38,7 +36,6 @@ public sealed class MutantProofTests(ITestOutputHelper output)
     [InlineData(nameof(Mutants.NeverRestores), "waits-end")]
     public void A_wrong_planner_is_caught(string mutant, string property)
     {
-        LongTests.Only();
         var explorer = Exploration.Run(
             Mutants.ByName[mutant],
             mutant == nameof(Mutants.AcceptsAnyVersion) ? new(2, 3, true) : new(3, 2, true),

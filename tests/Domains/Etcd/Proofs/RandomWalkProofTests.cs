@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 /// Seven members, or a cluster of somebody else's with sizes that change and two things wrong at once, have too many worlds to be in all of
 /// them. What a walk finds is stored in <c>Proofs/ways/found</c> and walked again by <see cref="StoredWayTests"/>.
 /// </summary>
-[Trait("takes", "long")]
+[Tier(Tier.Storm)]
 public sealed class RandomWalkProofTests(ITestOutputHelper output)
 {
     private const int Turns = 200_000;
@@ -45,7 +45,6 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
     [Fact]
     public void On_random_ways_of_seven_members_each_step_is_safe()
     {
-        LongTests.Only();
         AssertSafe(new(7, 3, true, Faults: 2), walks: 50, mostVoters: 7);
     }
 
@@ -57,7 +56,6 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
     [InlineData(5)]
     public void On_random_ways_of_taking_over_each_step_is_safe(int foreign)
     {
-        LongTests.Only();
         AssertSafe(new(5, 2, true, Faults: 2, Foreign: foreign), walks: 5, mostVoters: 1);
     }
 
@@ -66,7 +64,6 @@ public sealed class RandomWalkProofTests(ITestOutputHelper output)
     [MemberData(nameof(WrongPlanners))]
     public void A_wrong_planner_is_caught_on_a_random_way(string mutant, string property)
     {
-        LongTests.Only();
         var isImport = ImportMutants.ByName.ContainsKey(mutant);
         var scope = isImport ? new Scope(1, 1, false, Foreign: 3) : new Scope(3, 3, true, Faults: 2);
         for (var seed = 1; seed <= 200; seed++)

@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
@@ -11,17 +10,18 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 /// the approval with them, the restore fails, and steps are carried out late. Whatever the order: two lives of the cluster never run at the
 /// same time, none starts without its data, and no volume of the old one goes.
 /// </summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class SuccessionProofTests(ITestOutputHelper output)
 {
     private const int Moves = 150;
 
     public delegate Decision<EtcdStep> Planner(EtcdDesired desired, EtcdLive live);
 
-    [Fact]
-    public void One_life_follows_the_other_in_any_order_of_events()
+    [Theory]
+    [InlineData(500)]
+    [InlineData(200_000, Traits = [Tier.Trait, Tier.Storm])]
+    public void One_life_follows_the_other_in_any_order_of_events(int runs)
     {
-        var runs = LongTests.Chosen ? 200_000 : 500;
         var arrived = 0;
         for (var seed = 0; seed < runs; seed++)
         {

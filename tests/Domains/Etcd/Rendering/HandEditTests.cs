@@ -5,7 +5,6 @@ using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.TestKit.Drift;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 
@@ -40,11 +39,10 @@ public sealed class HandEditTests
     }
 
     [Theory]
-    [InlineData("3.5.16")]
+    [InlineData("3.5.16", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("3.5.30")]
     public async Task Of_a_member_every_change_is_reverted_or_named_also_while_a_commit_waits_for_its_turn(string version)
     {
-        LongTests.OnlyUnless(version == "3.5.30");
         await using var edits = await HandEdits.StartAsync(Owner, Token);
 
         await edits.AssertSeenAsync(
@@ -57,9 +55,9 @@ public sealed class HandEditTests
 
     /// <summary>In mode <c>report</c> members are restarted for it.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Of_a_member_every_change_is_kept_where_another_authority_is_to_be_trusted()
     {
-        LongTests.Only();
         await using var edits = await HandEdits.StartAsync(Owner, Token);
 
         await edits.AssertKeptAsync(

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// <summary>
 /// Whatever is committed, slips, is taken back or happens to a cluster, it ends as git says, and what is said of it is true.
 /// </summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class DayTests(ITestOutputHelper output)
 {
     private static readonly string Folder = Checkout.File("tests", "Domains", "Etcd", "Simulation", "days");

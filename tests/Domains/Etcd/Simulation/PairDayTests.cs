@@ -1,13 +1,12 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>
 /// Any two features can be combined: while one is under way the other is asked for, beside it or in its place. Each works by itself.
 /// </summary>
-[Trait("takes", "long")]
+[Tier(Tier.Long)]
 public sealed class PairDayTests
 {
     /// <summary>Seconds after which the second commit comes.</summary>
@@ -69,8 +68,8 @@ public sealed class PairDayTests
     [MemberData(nameof(Pairs))]
     public void Two_features_can_be_combined(string name, string usual, string under, string asked)
     {
-        LongTests.OnlyUnless(name == "certificates, then hibernate");
-        foreach (var moment in LongTests.Chosen ? Moments : Moments[..1])
+        TestContext.Current.TestOutputHelper?.WriteLine(name);
+        foreach (var moment in Moments)
         {
             AssertEndsWell(usual, moment, With(usual, under), With(With(usual, under), asked));
             AssertEndsWell(usual, moment, With(usual, under), With(usual, asked));

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// Looks for days that end otherwise than git says. What it finds is made short, and kept in the folder <c>days</c> once its cause is
 /// known.
 /// </summary>
-[Trait("takes", "long")]
+[Tier(Tier.Storm)]
 public sealed class RandomDayTests(ITestOutputHelper output)
 {
     private const int Runs = 300;
@@ -16,7 +16,6 @@ public sealed class RandomDayTests(ITestOutputHelper output)
     [Fact]
     public void Whatever_is_committed_can_be_taken_back()
     {
-        LongTests.Only();
         var first = TestSeed.Choose();
         var documents = EtcdDocuments.Generator();
         var broken = new Dictionary<string, string>(StringComparer.Ordinal);

@@ -6,17 +6,18 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// The operator itself among members with logs, clients and a Kubernetes that tell it late, partly and in contradiction what is so. Every
 /// write that was acknowledged is there in the end, whatever went wrong.
 /// </summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class SimulationTests(ITestOutputHelper output)
 {
     private const int Disturbed = 200;
     private const int Settling = 900;
 
-    [Fact]
-    public void No_acknowledged_write_is_lost_whatever_the_operator_is_told()
+    [Theory]
+    [InlineData(2)]
+    [InlineData(2000, Traits = [Tier.Trait, Tier.Storm])]
+    public void No_acknowledged_write_is_lost_whatever_the_operator_is_told(int runs)
     {
         var seed = TestSeed.Choose();
-        var runs = LongTests.Chosen ? 2000 : 2;
         output.WriteLine($"runs: {runs}");
         var writes = 0L;
         var steps = 0L;
@@ -43,11 +44,12 @@ public sealed class SimulationTests(ITestOutputHelper output)
     /// Commits go back and on between etcd 3.5, 3.6 and 3.7 all the time, people enable and cancel downgrades by hand, and members are lost
     /// in between: none is ever started with a release that its data is too new for.
     /// </summary>
-    [Fact]
-    public void Clusters_go_back_a_release_and_on_again_whatever_goes_wrong()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(500, Traits = [Tier.Trait, Tier.Storm])]
+    public void Clusters_go_back_a_release_and_on_again_whatever_goes_wrong(int runs)
     {
         var seed = TestSeed.Choose();
-        var runs = LongTests.Chosen ? 500 : 1;
         var run = 0;
         var downgrades = 0;
 
@@ -74,10 +76,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
 
     /// <summary>An operator that is wrong in one way is caught, and by what is broken.</summary>
     [Theory]
+    [Tier(Tier.Storm)]
     [MemberData(nameof(Names))]
     public void A_flaw_is_caught(string flaw)
     {
-        LongTests.Only();
         const int Runs = 150;
         for (var run = 1; run <= Runs; run++)
         {

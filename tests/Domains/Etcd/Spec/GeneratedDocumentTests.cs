@@ -10,7 +10,6 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.TestKit.Documents;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 
@@ -19,18 +18,21 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 /// <summary>What holds for every valid document, tried with documents that nobody has thought of.</summary>
 public sealed partial class GeneratedDocumentTests
 {
-    private static readonly int Count = LongTests.Chosen ? 4_000 : 150;
+    private const int Few = 150;
+    private const int Many = 4_000;
 
     /// <summary>Shared, since making a document takes longer than any of these properties.</summary>
     private static readonly DocumentGenerator Generator = EtcdDocuments.Generator();
 
     private static readonly KeyPair Authority = CertificateAuthority.Create("orders", DateTimeOffset.UnixEpoch);
 
-    [Fact]
-    public void What_is_written_to_the_record_is_read_back_equal() =>
+    [Theory]
+    [InlineData(Few)]
+    [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
+    public void What_is_written_to_the_record_is_read_back_equal(int count) =>
         Property.Holds(
             Generator,
-            Count,
+            count,
             document =>
             {
                 var accepted = Desired(document).Source;
@@ -39,11 +41,13 @@ public sealed partial class GeneratedDocumentTests
         );
 
     /// <summary>Otherwise members would be restarted, or objects written, for ever.</summary>
-    [Fact]
-    public void From_the_record_the_same_objects_are_rendered_as_from_git() =>
+    [Theory]
+    [InlineData(Few)]
+    [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
+    public void From_the_record_the_same_objects_are_rendered_as_from_git(int count) =>
         Property.Holds(
             Generator,
-            Count,
+            count,
             document =>
             {
                 var desired = Desired(document);
@@ -52,11 +56,13 @@ public sealed partial class GeneratedDocumentTests
         );
 
     /// <summary>Of the objects, only the hash may tell. No member is restarted for it.</summary>
-    [Fact]
-    public void The_order_of_fields_says_nothing() =>
+    [Theory]
+    [InlineData(Few)]
+    [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
+    public void The_order_of_fields_says_nothing(int count) =>
         Property.Holds(
             Generator,
-            Count,
+            count,
             document =>
             {
                 if (document.Root is not { } root)
@@ -81,11 +87,13 @@ public sealed partial class GeneratedDocumentTests
         );
 
     /// <summary>A certificate that says anything else is issued again in each pass.</summary>
-    [Fact]
-    public void A_certificate_has_the_names_that_were_asked_for() =>
+    [Theory]
+    [InlineData(Few)]
+    [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
+    public void A_certificate_has_the_names_that_were_asked_for(int count) =>
         Property.Holds(
             Generator,
-            Count,
+            count,
             document =>
             {
                 var wanted = EtcdRendering.MemberCertificate(Desired(document), EtcdRecordJson.MaxIndex);
@@ -98,11 +106,13 @@ public sealed partial class GeneratedDocumentTests
             }
         );
 
-    [Fact]
-    public void A_valid_document_can_be_carried_out() =>
+    [Theory]
+    [InlineData(Few)]
+    [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
+    public void A_valid_document_can_be_carried_out(int count) =>
         Property.Holds(
             Generator,
-            Count / 4,
+            count / 4,
             document =>
             {
                 var desired = Desired(document);
@@ -111,11 +121,13 @@ public sealed partial class GeneratedDocumentTests
             }
         );
 
-    [Fact]
-    public void Kubernetes_takes_the_names_of_all_objects_and_their_labels() =>
+    [Theory]
+    [InlineData(Few)]
+    [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
+    public void Kubernetes_takes_the_names_of_all_objects_and_their_labels(int count) =>
         Property.Holds(
             Generator,
-            Count,
+            count,
             document =>
                 Objects(Desired(document))
                     .SelectMany(one =>
@@ -128,13 +140,15 @@ public sealed partial class GeneratedDocumentTests
         );
 
     /// <summary>Also where one is called as an object of the other.</summary>
-    [Fact]
-    public void Two_clusters_have_no_object_in_common()
+    [Theory]
+    [InlineData(Few)]
+    [InlineData(Many, Traits = [Tier.Trait, Tier.Long])]
+    public void Two_clusters_have_no_object_in_common(int count)
     {
         var owners = new Dictionary<string, string>(StringComparer.Ordinal);
         Property.Holds(
             Generator,
-            Count / 4,
+            count / 4,
             document =>
             {
                 var desired = Desired(document);

@@ -1,12 +1,11 @@
 using System.Diagnostics;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Stores;
 
 /// <summary>What etcd's own tools notice of a damaged snapshot: all that the operator relies on for a file on a claim.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class DamagedSnapshotProcessTests(ITestOutputHelper output) : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("damaged-").FullName;
@@ -16,9 +15,11 @@ public sealed class DamagedSnapshotProcessTests(ITestOutputHelper output) : IDis
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Theory]
-    [InlineData(Binaries.Old)]
-    [InlineData(Binaries.Newest)]
-    public async Task A_changed_byte_or_a_missing_end_is_noticed_wherever_it_is(string role)
+    [InlineData(Binaries.Old, 5)]
+    [InlineData(Binaries.Old, 200, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(Binaries.Newest, 5)]
+    [InlineData(Binaries.Newest, 200, Traits = [Tier.Trait, Tier.Long])]
+    public async Task A_changed_byte_or_a_missing_end_is_noticed_wherever_it_is(string role, int places)
     {
         var version = Binaries.Etcd(role);
         var snapshot = Path.Combine(_folder, "snapshot.db");
@@ -31,7 +32,6 @@ public sealed class DamagedSnapshotProcessTests(ITestOutputHelper output) : IDis
         Assert.Equal(0, await RestoreAsync(version, snapshot));
         var sound = await File.ReadAllBytesAsync(snapshot, Token);
         var random = new Random(1);
-        var places = LongTests.Chosen ? 200 : 5;
         for (var place = 0; place < places; place++)
         {
             var at = random.Next(sound.Length);

@@ -6,7 +6,6 @@ using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Stores;
 using GitOpsOperator.Sandbox.Objects;
-using GitOpsOperator.TestKit.Runs;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 
@@ -265,9 +264,9 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
 
     /// <summary>A pod that takes a backup is made for the data of a small cluster as well as for that of a large one.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_gigabyte_takes_no_more_memory_than_a_part_of_it()
     {
-        LongTests.Only();
         var path = Path.Combine(_root, "large.db");
         await using (var file = File.Create(path))
         {

@@ -11,7 +11,7 @@ using Grpc.Net.Client;
 namespace GitOpsOperator.Domains.Etcd.Tests.Stores;
 
 /// <summary>A snapshot says of which release it is, wherever it comes from.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class SnapshotVersionProcessTests : IDisposable
 {
     private readonly string _file = Path.GetTempFileName();

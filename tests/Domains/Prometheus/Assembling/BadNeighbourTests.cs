@@ -6,12 +6,11 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
 /// <summary>Whoever may write a monitor or a rule decides on nothing but that.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class BadNeighbourTests
 {
     /// <summary>Newer than any promtool here, and it has settings that they do not know.</summary>
@@ -219,9 +218,9 @@ public sealed class BadNeighbourTests
 
     /// <summary>200,000 parentheses keep promtool for minutes.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_rule_that_takes_for_ever_to_read_is_left_out_alone()
     {
-        LongTests.Only();
         var deep = $"{new string('(', 200_000)}1{new string(')', 200_000)}";
         var rendered = await RenderAsync("v3.5.3", Rule("monitoring", "deep", deep) + Rule("monitoring", "pay", "vector(1)"));
 

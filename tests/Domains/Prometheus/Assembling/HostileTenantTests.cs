@@ -6,12 +6,11 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
 /// <summary>Monitors of somebody who tries everything, beside those of a good team that are enough to be read in parts.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class HostileTenantTests(ITestOutputHelper output)
 {
     private const int Good = 600;
@@ -43,10 +42,9 @@ public sealed class HostileTenantTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData(12, 20261221)]
-    [InlineData(200, 20261222)]
+    [InlineData(200, 20261222, Traits = [Tier.Trait, Tier.Long])]
     public async Task The_good_team_s_jobs_stay_as_they_are(int monitors, int seed)
     {
-        LongTests.OnlyUnless(monitors == 12);
         var random = new Random(seed);
         var tried = Enumerable.Range(0, monitors).Select(_ => Tricks[random.Next(Tricks.Length)]).ToArray();
         var good = string.Concat(Enumerable.Range(0, Good).Select(index => Monitor("good", $"m{index}", "interval: 30s")));

@@ -6,12 +6,11 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
 /// <summary>What real processes of each release say of themselves, and how it is read.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class PrometheusEndpointProcessTests
 {
     private const string Digest = "0123456789abcdef";
@@ -187,10 +186,10 @@ public sealed class PrometheusEndpointProcessTests
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [MemberData(nameof(Versions))]
     public async Task It_says_how_old_its_history_is_and_how_large_its_blocks_are(string version)
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         var folder = Directory.CreateTempSubdirectory("prometheus-test-").FullName;
         var data = Directory.CreateDirectory(Path.Combine(folder, "data")).FullName;

@@ -11,7 +11,7 @@ using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
 /// <summary>Real processes of each release that serve over HTTPS with the file that is rendered for them.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class WebTlsProcessTests
 {
     private static readonly MountedEntry Certificate = new(IsSecret: true, "shop-tls", "tls.crt");

@@ -2,11 +2,10 @@ using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Servers.Tests.Proofs;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Proofs;
 
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class PrometheusProofTests(ITestOutputHelper output)
 {
     private const int TooMany = 1_000_000;
@@ -39,25 +38,23 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
     };
 
     [Theory]
-    [InlineData("ar")]
-    [InlineData("abr")]
-    [InlineData("aro")]
-    [InlineData("roa")]
+    [InlineData("ar", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("abr", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("aro", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("roa", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("ace")]
     [InlineData("ac1")]
-    [InlineData("12")]
-    [InlineData("12i")]
-    [InlineData("12s")]
-    [InlineData("1x")]
-    [InlineData("ap")]
-    [InlineData("aq")]
+    [InlineData("12", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("12i", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("12s", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("1x", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("ap", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("aq", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("AB")]
-    [InlineData("ABC")]
-    [InlineData("ABR")]
+    [InlineData("ABC", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("ABR", Traits = [Tier.Trait, Tier.Long])]
     public async Task In_every_world_that_can_be_reached_each_step_is_safe_and_each_way_ends(string desired)
     {
-        // The others are nine tenths of all worlds, and take minutes.
-        LongTests.OnlyUnless(desired is "ace" or "ac1" or "AB");
         var explorer = await ExploreAsync(desired, (wish, live) => wish.Decide(live));
 
         output.WriteLine($"states explored: {explorer.States}, transitions: {explorer.Transitions} (Prometheus, wishes {desired})");

@@ -10,7 +10,6 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
@@ -18,7 +17,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 /// No field of the table is read and forgotten: of each, wherever it stands, two values that differ make something differ that is rendered,
 /// or the document gets a finding that says that the field does nothing here. Documents are made from the table itself.
 /// </summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class FieldsInEffectTests
 {
     /// <summary>What this test cannot see the effect of.</summary>
@@ -44,16 +43,15 @@ public sealed class FieldsInEffectTests
     ]);
 
     [Theory]
-    [InlineData("Prometheus")]
-    [InlineData("PrometheusAgent")]
+    [InlineData("Prometheus", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("PrometheusAgent", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("ServiceMonitor")]
     [InlineData("PodMonitor")]
     [InlineData("Probe")]
     [InlineData("PrometheusRule")]
-    [InlineData("ScrapeConfig")]
+    [InlineData("ScrapeConfig", Traits = [Tier.Trait, Tier.Long])]
     public async Task Every_field_changes_what_is_rendered_or_is_told_of(string kind)
     {
-        LongTests.OnlyUnless(kind is not ("Prometheus" or "PrometheusAgent" or "ScrapeConfig"));
         var silent = new List<string>();
         var count = 0;
         foreach (

@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit.Runs;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
 /// <summary>Expressions of rules, as somebody writes them who wants to keep the operator busy.</summary>
-[Trait("takes", "long")]
+[Tier(Tier.Test)]
 public sealed class HostileExpressionTests
 {
     private static readonly string[] Pieces =
@@ -35,11 +35,15 @@ public sealed class HostileExpressionTests
         "é",
     ];
 
-    [Fact]
-    public void An_expression_is_scoped_in_a_time_that_its_length_explains() =>
-        HostileText.Read(text => ScopedExpression.Rewrite(text, "namespace", "shop"), Pieces, LongTests.Chosen ? 1_000_000 : 100_000);
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = [Tier.Trait, Tier.Storm])]
+    public void An_expression_is_scoped_in_a_time_that_its_length_explains(bool thorough) =>
+        HostileText.Read(text => ScopedExpression.Rewrite(text, "namespace", "shop"), Pieces, thorough, thorough ? 1_000_000 : 100_000);
 
-    [Fact]
-    public void So_is_a_duration() =>
-        HostileText.Read(text => _ = PrometheusDuration.TryParse(text, out _), ["1", "0", "m", "s", "ms", "y", "é", " "]);
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true, Traits = [Tier.Trait, Tier.Long])]
+    public void So_is_a_duration(bool thorough) =>
+        HostileText.Read(text => _ = PrometheusDuration.TryParse(text, out _), ["1", "0", "m", "s", "ms", "y", "é", " "], thorough);
 }

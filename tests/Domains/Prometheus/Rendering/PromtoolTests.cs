@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
 /// <summary>Every configuration that we render is checked by the promtool that matches its version best.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed partial class PromtoolTests(ITestOutputHelper output)
 {
     /// <summary>

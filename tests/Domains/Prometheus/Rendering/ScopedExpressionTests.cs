@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;
 
 /// <summary>Where <c>enforcedNamespaceLabel</c> is given, rules read the series of their namespace alone.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ScopedExpressionTests
 {
     /// <summary>Prometheus' own parser puts the matcher in as we do.</summary>

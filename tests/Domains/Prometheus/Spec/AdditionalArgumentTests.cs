@@ -210,7 +210,7 @@ public sealed class AdditionalArgumentTests
     [InlineData("2.42.0", "storage.tsdb.no-lockfile")]
     [InlineData("2.53.3", "storage.tsdb.no-lockfile")]
     [InlineData("3.5.3", "web.enable-otlp-receiver")]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task The_table_of_flags_is_what_Prometheus_itself_says(string version, string except)
     {
         var release = PrometheusVersion.Parse(version);

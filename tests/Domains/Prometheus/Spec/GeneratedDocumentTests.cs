@@ -8,7 +8,6 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Tests;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.Documents;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
@@ -16,7 +15,8 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 /// <summary>What holds for every valid document, tried with documents that nobody has thought of.</summary>
 public sealed class GeneratedDocumentTests
 {
-    private static readonly int Count = LongTests.Chosen ? 3_000 : 100;
+    private const int Few = 100;
+    private const int Many = 3_000;
 
     private const string Server = """
         apiVersion: monitoring.coreos.com/v1
@@ -32,25 +32,26 @@ public sealed class GeneratedDocumentTests
         spec: {version: v3.5.3, remoteWrite: [{url: "https://store.example/api/v1/write"}]}
         """;
 
-    public static TheoryData<string> Kinds => ["Prometheus", "PrometheusAgent"];
+    public static IEnumerable<TheoryDataRow<string, int>> KindsAndCounts =>
+        new MatrixTheoryData<string, int>(["Prometheus", "PrometheusAgent"], [Few, Many]).LongUnless(row => row.Data is (_, Few));
 
     [Theory]
-    [MemberData(nameof(Kinds))]
-    public void Kubernetes_takes_every_object_and_makes_its_pods(string kind) =>
+    [MemberData(nameof(KindsAndCounts))]
+    public void Kubernetes_takes_every_object_and_makes_its_pods(string kind, int count) =>
         Property.Holds(
             Generator(kind),
-            Count,
+            count,
             document => Objects(Desired(document)).Select(FaultOf).FirstOrDefault(fault => fault is not null)
         );
 
     [Theory]
-    [MemberData(nameof(Kinds))]
-    public void The_order_of_fields_changes_nothing(string kind)
+    [MemberData(nameof(KindsAndCounts))]
+    public void The_order_of_fields_changes_nothing(string kind, int count)
     {
         var generator = Generator(kind);
         Property.Holds(
             generator,
-            Count,
+            count,
             document =>
             {
                 var turned = generator.Accept(Turned(document.Root!).AsObject());
@@ -69,11 +70,11 @@ public sealed class GeneratedDocumentTests
 
     /// <summary>An operator that is started while git cannot be read goes by what Kubernetes holds of the document.</summary>
     [Theory]
-    [MemberData(nameof(Kinds))]
-    public void What_was_followed_is_read_back_as_git_says_it(string kind) =>
+    [MemberData(nameof(KindsAndCounts))]
+    public void What_was_followed_is_read_back_as_git_says_it(string kind, int count) =>
         Property.Holds(
             Generator(kind),
-            Count / 3,
+            count / 3,
             document =>
             {
                 var desired = Desired(document);

@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 
 /// <summary>What promtool has against a rule is reported at the line that its author wrote.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class RulePlacesTests
 {
     private const string Documents = """

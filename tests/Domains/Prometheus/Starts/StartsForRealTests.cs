@@ -6,7 +6,6 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Documents;
 using GitOpsOperator.TestKit.Pods;
-using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Starts;
@@ -15,7 +14,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Starts;
 /// Documents with many fields that are valid, each started as its pod would be: with the rendered arguments, files and volumes. It has to
 /// become ready, to scrape itself and to evaluate a rule on what it scraped.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class StartsForRealTests
 {
     private const string Parts = """
@@ -90,13 +89,13 @@ public sealed class StartsForRealTests
         }
     }
 
-    public static TheoryData<string, int> Generated => RunnableDocuments.ListCases(10, Binaries.Newest, Binaries.Newer, Binaries.Old);
+    public static IEnumerable<TheoryDataRow<string, int>> Generated =>
+        RunnableDocuments.ListCases(10, Binaries.Newest, Binaries.Newer, Binaries.Old).LongUnless(row => row.Data is (Binaries.Newest, 0));
 
     [Theory]
     [MemberData(nameof(Generated))]
     public async Task A_generated_document_starts_and_records_a_sample(string release, int number)
     {
-        LongTests.OnlyUnless(release == Binaries.Newest && number < 2);
         var version = Binaries.Prometheus(release);
 
         // Debian's builds have no receiver for OTLP, and the oldest no discovery of Kubernetes, by which Alertmanagers are found.
@@ -125,11 +124,12 @@ public sealed class StartsForRealTests
         await StartAsync(Of(("clusters/main.yaml", document.Yaml), ("clusters/rule.yaml", Rule)), version, promtool);
     }
 
+    public static IEnumerable<TheoryDataRow<string, string>> TieredCases => Cases.LongUnless(row => row.Data is (Binaries.Newest, _));
+
     [Theory]
-    [MemberData(nameof(Cases))]
+    [MemberData(nameof(TieredCases))]
     public async Task A_valid_document_starts_scrapes_and_evaluates(string release, string name)
     {
-        LongTests.OnlyUnless(release == Binaries.Newest);
         var version = Binaries.Prometheus(release);
         var desired = Of(
             (

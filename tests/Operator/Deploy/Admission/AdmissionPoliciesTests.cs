@@ -51,7 +51,7 @@ public sealed class AdmissionPoliciesTests
     }
 
     [Fact]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task What_an_operator_writes_to_begin_a_cluster_is_allowed()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -6,7 +6,7 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
 /// <summary>The chart installs what kustomize does, object by object; rendered by both.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed partial class ChartTests : IDisposable
 {
     private const string Namespace = "gitops-operator-system";

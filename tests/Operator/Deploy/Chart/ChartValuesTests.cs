@@ -1,12 +1,11 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
 /// <summary>What the chart gives the program is what the program asks for, whatever the values.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ChartValuesTests : IDisposable
 {
     private const string Release = "release-space";
@@ -153,9 +152,9 @@ public sealed class ChartValuesTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Every_value_does_something()
     {
-        LongTests.Only();
         var values = Manifests.Parse(await File.ReadAllTextAsync(Checkout.File("deploy", "chart", "values.yaml"), Token))!.AsObject();
         values.Remove("config");
         Assert.Equal(Others.Keys.Order(StringComparer.Ordinal), Leaves(values, "").Order(StringComparer.Ordinal));

@@ -12,7 +12,7 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Tests.Outputs.CustomResources;
 
 /// <summary>Clusters as objects of Kubernetes: a running operator, and deploy/'s own definition.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class CustomResourceTests
 {
     private const string Cluster = "etcdcluster/orders";

@@ -23,7 +23,7 @@ public sealed class BusyPortTests
 
     [Theory]
     [InlineData(120), InlineData(500)]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task Idle_connections_to_the_page_leave_the_probes_answered(int count)
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -54,7 +54,7 @@ public sealed class BusyPortTests
     }
 
     [Fact]
-    [Trait("takes", "long")]
+    [Tier(Tier.Test)]
     public async Task Whoever_says_nothing_or_sends_its_headers_slowly_is_dropped_from_either_port()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -36,7 +36,7 @@ public sealed partial class HttpEndpointTests
     }
 
     [Fact]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task Ready_means_that_every_repository_was_looked_at_or_that_another_replica_acts()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -90,7 +90,7 @@ public sealed partial class HttpEndpointTests
     }
 
     [Fact]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task Every_metric_is_documented_and_every_documented_one_is_there()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -13,7 +13,7 @@ public sealed class PageTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task It_shows_clusters_with_their_steps_and_each_has_a_page_of_its_own()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -54,7 +54,7 @@ public sealed class PageTests
     }
 
     [Fact]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task What_a_document_says_is_text_and_the_browser_is_told_to_run_nothing_else()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -87,7 +87,7 @@ public sealed class PageTests
     }
 
     [Fact]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task A_replica_that_stands_by_shows_the_page_of_the_one_that_acts()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -113,7 +113,7 @@ public sealed class PageTests
 
     /// <summary>It knows no cluster itself, and the other lets nobody in without.</summary>
     [Fact]
-    [Trait("starts", "processes")]
+    [Tier(Tier.Test)]
     public async Task A_replica_that_stands_by_passes_on_the_token_by_which_it_was_asked()
     {
         await using var world = await OperatorWorld.StartAsync();

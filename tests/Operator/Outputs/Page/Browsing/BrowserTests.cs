@@ -1,11 +1,10 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Operator.Tests.Outputs.Page.Browsing;
 
 /// <summary>The page as people have it before them. With <c>UPDATE_DOCS=1</c> the pictures of docs/ are taken anew.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class BrowserTests
 {
     private const int Desktop = 1360;
@@ -14,9 +13,9 @@ public sealed class BrowserTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Everybody_can_read_it()
     {
-        LongTests.Only();
         await using var browser = await Browser.StartAsync();
         var sample = new PageSample(healthy: 70).WithTroubles();
         await using var page = await ServedPage.StartAsync(sample);
@@ -90,9 +89,9 @@ public sealed class BrowserTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Pictures_of_the_documentation_are_taken()
     {
-        Assert.SkipUnless(Environment.GetEnvironmentVariable("UPDATE_DOCS") == "1", "UPDATE_DOCS=1 takes them");
         await using var browser = await Browser.StartAsync();
         var sample = new PageSample(healthy: 70).WithTroubles();
         sample.Add("platform", sample.Grown(0));
@@ -104,6 +103,8 @@ public sealed class BrowserTests
         }
 
         sample.Add("platform", sample.Grown(240));
+        var folder = Checkout.File(Environment.GetEnvironmentVariable("UPDATE_DOCS") == "1" ? "docs" : "out");
+        Directory.CreateDirectory(folder);
         await TakeAsync("/", Desktop, dark: false, "page.png");
         await TakeAsync("/clusters/etcd/default/orders", Desktop, dark: true, "page-cluster.png");
         await TakeAsync("/?phase=Progressing", Phone, dark: false, "page-phone.png");
@@ -111,7 +112,9 @@ public sealed class BrowserTests
         async Task TakeAsync(string path, int width, bool dark, string picture)
         {
             await browser.ShowAsync(new(page.Address, path), width, 800, dark);
-            await browser.ScreenshotAsync(Checkout.File("docs", picture));
+            var file = Path.Combine(folder, picture);
+            await browser.ScreenshotAsync(file);
+            Assert.Equal("PNG"u8, File.ReadAllBytes(file).AsSpan(1, 3));
         }
     }
 }

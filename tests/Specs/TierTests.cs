@@ -1,0 +1,56 @@
+namespace GitOpsOperator.Specs.Tests;
+
+/// <summary>Guards the rules that put every test case of every project into exactly one tier and one shard.</summary>
+public sealed class TierTests
+{
+    [Fact]
+    public void Test_without_a_tier_is_in_the_check_tier() => Assert.Equal([Tier.Check], TestContext.Current.TestCase!.Traits[Tier.Trait]);
+
+    [Fact]
+    public void Method_inherits_the_tier_of_its_class() => Assert.Equal(Tier.Long, Resolve(nameof(Sample.Inherits), []));
+
+    [Fact]
+    public void Method_overrides_the_tier_of_its_class() => Assert.Equal(Tier.Test, Resolve(nameof(Sample.Overrides), []));
+
+    [Theory]
+    [Tier(Tier.Storm)]
+    [InlineData(Tier.Check, Traits = [Tier.Trait, Tier.Check])]
+    public void Row_overrides_the_tier_of_its_method(string tier) => Assert.Equal([tier], TestContext.Current.TestCase!.Traits[Tier.Trait]);
+
+    [Theory]
+    [InlineData("invalid tier", Tier.Trait, Tier.Test, Tier.Long)]
+    [InlineData("invalid tier", Tier.Trait, "nightly")]
+    [InlineData("unknown trait", "speed", "slow")]
+    public void Trait_that_no_command_selects_is_rejected(string error, string trait, params string[] values)
+    {
+        var thrown = Assert.Throws<InvalidOperationException>(() => Resolve(nameof(Sample.Inherits), new() { [trait] = [.. values] }));
+        Assert.StartsWith(error, thrown.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(7)]
+    public void Test_case_is_in_exactly_one_shard(int count)
+    {
+        var shards = Enumerable.Range(1, count).Select(number => TestShard.Parse($"{number}/{count}")).ToArray();
+        Assert.All(Enumerable.Range(0, 100), test => Assert.Single(shards, shard => shard.Contains($"Class.Method{test}", test % 3)));
+    }
+
+    [Theory]
+    [InlineData("0/4")]
+    [InlineData("5/4")]
+    [InlineData("2")]
+    public void Invalid_shard_is_rejected(string text) => Assert.Throws<FormatException>(() => TestShard.Parse(text));
+
+    private static string Resolve(string method, Dictionary<string, HashSet<string>> traits) =>
+        TieredTestFramework.ResolveTier(typeof(Sample), typeof(Sample).GetMethod(method)!, traits);
+
+    [Tier(Tier.Long)]
+    private static class Sample
+    {
+        public static void Inherits() { }
+
+        [Tier(Tier.Test)]
+        public static void Overrides() { }
+    }
+}

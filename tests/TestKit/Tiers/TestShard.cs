@@ -1,0 +1,38 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace GitOpsOperator.TestKit.Tiers;
+
+/// <summary>One of <paramref name="Count"/> disjoint subsets of a project's test cases. The first has the number 1.</summary>
+public sealed record TestShard(int Number, int Count)
+{
+    /// <summary>Parses <c>NUMBER/COUNT</c>. An empty text selects all test cases.</summary>
+    public static TestShard Parse(string? text)
+    {
+        if (string.IsNullOrEmpty(text))
+        {
+            return new(1, 1);
+        }
+
+        if (text.Split('/') is [var left, var right] && int.TryParse(left, out var number) && int.TryParse(right, out var count))
+        {
+            if (number >= 1 && number <= count)
+            {
+                return new(number, count);
+            }
+        }
+
+        throw new FormatException($"invalid TEST_SHARD \"{text}\": use NUMBER/COUNT, for example 2/8");
+    }
+
+    /// <summary>
+    /// A hash of the method's name selects the shard of its first row, so adding a test moves no other test. Further rows go to the
+    /// following shards, which spreads a slow theory evenly.
+    /// </summary>
+    public bool Contains(string method, int row)
+    {
+        var hash = BinaryPrimitives.ReadUInt16BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(method)));
+        return (hash + row) % Count == Number - 1;
+    }
+}
