@@ -7,27 +7,14 @@ using Xunit.v3;
 namespace GitOpsOperator.Tests;
 
 /// <summary>
-/// The classes that take longest begin first, so that none is left to run alone at the end. Then come those that start processes: they
-/// mostly wait, and others compute meanwhile.
+/// Starts the classes that declare a tier first. They are the slowest and mostly wait for processes, so the in-process tests can use the
+/// CPU in the meantime, and no slow class runs alone at the end.
 /// </summary>
 internal sealed class WaitingTestsFirst : ITestCollectionOrderer
 {
-    /// <summary>Classes with a test of more than a minute.</summary>
-    private static readonly string[] Longest = ["DemoTests", "AlertmanagerTests", "ExitRuleTests", "DayTests", "SimulationTests"];
-
     public IReadOnlyCollection<TCollection> OrderTestCollections<TCollection>(IReadOnlyCollection<TCollection> testCollections)
-        where TCollection : ITestCollection => [.. testCollections.OrderBy(collection => Place(ClassOf(collection)))];
-
-    private static int Place(Type? testClass)
-    {
-        if (Array.IndexOf(Longest, testClass?.Name) is >= 0 and var place)
-        {
-            return place;
-        }
-
-        var startsProcesses = testClass?.GetCustomAttribute<TierAttribute>() is not null;
-        return startsProcesses ? Longest.Length : Longest.Length + 1;
-    }
+        where TCollection : ITestCollection =>
+        [.. testCollections.OrderBy(collection => ClassOf(collection)?.GetCustomAttribute<TierAttribute>() is null)];
 
     /// <summary>The collection of one class is called by it: <c>Test collection for NAMESPACE.CLASS (id: …)</c>.</summary>
     private static Type? ClassOf<TCollection>(TCollection collection)

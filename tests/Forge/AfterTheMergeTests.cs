@@ -10,12 +10,13 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>The comment that held the plan tells what became of it.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed partial class AfterTheMergeTests
 {
     private const string File = ReviewedRepository.File;
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task The_comment_turns_into_progress_and_then_into_the_result_and_is_left_alone_after_that()
     {
         await using var repository = await ReviewedAsync();
@@ -50,6 +51,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_merge_that_has_no_room_is_not_called_done_and_is_followed_later()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));

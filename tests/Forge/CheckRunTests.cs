@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>As a GitHub App the operator says its verdict by a check run, with findings on their lines.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class CheckRunTests : IDisposable
 {
     private const string File = ReviewedRepository.File;
@@ -21,6 +21,7 @@ public sealed class CheckRunTests : IDisposable
     public void Dispose() => _key.Dispose();
 
     [GitHubTheory]
+    [Tier(Tier.Test)]
     [InlineData(5, 0, "completed", "success")]
     [InlineData(0, 0, "completed", "failure")]
     [InlineData(1, 0, "completed", "neutral")]

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Forge.Tests;
 /// <summary>
 /// What a pull request gets is the same on forges that have little in common but that; GitHub's other tests say it for GitHub.
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class EveryForgeTests
 {
     private const string File = ReviewedRepository.File;
@@ -14,6 +14,7 @@ public sealed class EveryForgeTests
     public static TheoryData<string> Forges => ["gitea", "gitlab"];
 
     [Theory]
+    [Tier(Tier.Test)]
     [MemberData(nameof(Forges))]
     public async Task One_comment_follows_the_branch_and_what_is_unchanged_is_not_written(string kind)
     {

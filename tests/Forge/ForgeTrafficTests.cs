@@ -6,12 +6,13 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>What is asked of a forge, and what is not, when it or people do what one would rather not have.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class ForgeTrafficTests
 {
     private const string File = ReviewedRepository.File;
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task An_unchanged_plan_costs_conditional_requests_alone_that_are_not_counted()
     {
         await using var repository = await GrownAsync();
@@ -27,6 +28,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_plan_that_live_state_changes_changes_the_comment_in_place()
     {
         await using var repository = await GrownAsync();
@@ -42,6 +44,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task After_a_restart_the_comment_is_known_again_and_not_written()
     {
         await using var repository = await GrownAsync();
@@ -240,6 +243,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_redirect_to_another_host_is_not_followed()
     {
         await using var repository = await ReviewedRepository.StartAsync();

@@ -94,6 +94,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
     }
 
     [GitHubFact]
+    [Tier(Tier.Long)]
     public async Task A_key_that_is_not_the_Apps_is_told_and_the_git_server_is_not_asked()
     {
         using var mirror = Open(await StartAsync());
@@ -111,6 +112,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
         Assert.Null(Read("url: https://mirror.example/a.git", "https://api.github.com/", useForGit: false).OpenRemote(_time).Tokens);
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("url: 'git@github.com:acme/clusters.git', sshKeyFile: /dev/null, knownHostsFile: /dev/null", "over https alone")]
     [InlineData("url: 'http://git.example/acme/clusters.git'", "over https alone")]
     [InlineData("url: 'https://github.com/acme/clusters.git', tokenFile: /dev/null", "has a tokenFile as well")]
@@ -122,6 +124,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public void An_older_client_id_is_taken() =>
         Assert.NotNull(Read("url: https://github.com/a/b", "https://api.github.com/", useForGit: true, "Iv1.8a61f9b3a7aba766"));
 

@@ -46,6 +46,7 @@ public sealed class GitHubAppTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Long)]
     public async Task A_token_that_was_taken_back_is_replaced()
     {
         using var key = RSA.Create(2048);
@@ -62,6 +63,7 @@ public sealed class GitHubAppTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Long)]
     public async Task A_key_that_is_not_the_Apps_says_nothing()
     {
         using var key = RSA.Create(2048);

@@ -51,6 +51,7 @@ public sealed class GiteaTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task One_pull_request_without_a_head_does_not_hide_the_others()
     {
         var forge = await GiteaStandIn.StartAsync();

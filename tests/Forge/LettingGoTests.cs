@@ -62,6 +62,7 @@ public sealed class LettingGoTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Long)]
     public async Task In_waves_any_number_may_change_and_the_comment_says_in_which_order()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -85,6 +86,7 @@ public sealed class LettingGoTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Long)]
     public async Task While_an_operator_of_another_Kubernetes_cluster_speaks_in_the_same_name_nothing_is_said()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -101,6 +103,7 @@ public sealed class LettingGoTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Long)]
     public async Task A_cluster_of_another_repository_is_not_planned()
     {
         await using var repository = await ReviewedRepository.StartAsync();

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>What waits in GitHub's merge queue is merged only once each required status is there, on the queue's own commit.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class MergeQueueTests
 {
     private const string File = ReviewedRepository.File;
@@ -13,6 +13,7 @@ public sealed class MergeQueueTests
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_merge_in_the_queue_gets_the_status_of_its_pull_request_once()
     {
         await using var repository = await ReviewedRepository.StartAsync(_time);
@@ -29,6 +30,7 @@ public sealed class MergeQueueTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task Two_that_are_fine_alone_and_broken_together_are_refused()
     {
         await using var repository = await ReviewedRepository.StartAsync(_time);

@@ -6,12 +6,13 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>One pull request that the forge will not have commented on is a matter of its own; the others are reviewed.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class OnePullRequestTests
 {
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_locked_conversation_leaves_the_status_and_is_spoken_in_once_it_is_open_again()
     {
         await using var repository = await TwoAsync();
@@ -59,6 +60,7 @@ public sealed class OnePullRequestTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_refusal_after_the_merge_is_one_of_that_pull_request_too()
     {
         await using var repository = await TwoAsync();

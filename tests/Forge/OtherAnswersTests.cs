@@ -5,7 +5,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>What servers and the proxies before them answer instead of what was asked for, on forges other than GitHub.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class OtherAnswersTests
 {
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));

@@ -9,12 +9,13 @@ namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>What a pull request gets: one comment and one commit status. To accept new wording: UPDATE_GOLDEN=1, and review the
 /// diff.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed partial class ReviewTests
 {
     private const string File = ReviewedRepository.File;
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_pull_request_that_grows_a_cluster_gets_one_comment_with_the_plan_and_a_green_status()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -275,6 +276,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_fork_gets_validation_and_the_document_diff_and_no_look_at_live_state()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -288,6 +290,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task An_author_whom_the_configuration_does_not_name_sees_no_live_state_and_one_whom_it_names_does()
     {
         await using var repository = await ReviewedRepository.StartAsync(trusted: "alice");

@@ -6,10 +6,11 @@ using GitOpsOperator.TestKit.GitHub;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>The real program, as a CI job runs it.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed partial class RevisionPlanTests
 {
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task The_command_prints_what_the_comment_of_an_untrusted_head_says_and_needs_no_cluster()
     {
         await using var repository = await ReviewedRepository.StartAsync();

@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit.Runs;
 namespace GitOpsOperator.Reconcile.Tests;
 
 /// <summary>What pods, their servers and tools say, as somebody wrote it who wants to keep the operator busy.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class HostileTextTests
 {
     private static readonly string[] Pieces =

@@ -97,10 +97,11 @@ public sealed class FuzzTests
         DamageAndRead(Documents.Valid + "\n---\n" + Documents.Minimal("stock"), seed, rounds);
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(1, 1_500)]
-    [InlineData(1, 50_000, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(1, 50_000)]
     [InlineData(2, 1_500)]
-    [InlineData(2, 50_000, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(2, 50_000)]
     public void Damaged_documents_of_other_operators_do_not_either(int seed, int rounds) => DamageAndRead(OfOthers, seed, rounds);
 
     private static void DamageAndRead(string text, int seed, int rounds)

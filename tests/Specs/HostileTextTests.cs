@@ -81,6 +81,7 @@ public sealed class HostileTextTests
 
     /// <summary>A megabyte is the most that a file may have; some readers find each of its places.</summary>
     [Theory]
+    [Tier(Tier.Long)]
     [MemberData(nameof(OfDocuments))]
     public void Every_text_is_read_or_refused_in_a_time_that_its_length_explains(string reader) =>
         HostileText.Read(Readers[reader], Yaml, thorough: false);

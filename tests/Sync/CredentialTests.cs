@@ -128,6 +128,7 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task The_token_is_in_no_message_argument_environment_or_file()
     {
         await File.WriteAllTextAsync(TokenFile, Canary, Token);
@@ -204,6 +205,7 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_private_CA_is_trusted_when_it_is_named_and_only_then()
     {
         using var certificate = SelfSignedCertificate.Create();
@@ -225,6 +227,7 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_renewed_authority_is_read_without_a_restart()
     {
         using var former = SelfSignedCertificate.Create();
@@ -242,6 +245,7 @@ public sealed class CredentialTests : IDisposable
 
     /// <summary>Servers lock accounts and addresses after some failures.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_refused_token_is_sent_once_until_its_file_or_minutes_have_changed()
     {
         var time = new FakeTimeProvider();
@@ -274,6 +278,7 @@ public sealed class CredentialTests : IDisposable
 
     /// <summary>Whoever is on the way can read what is sent over plain http.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_redirect_to_https_on_the_same_host_is_followed_and_only_that_gets_the_token()
     {
         using var certificate = SelfSignedCertificate.Create();
@@ -315,6 +320,7 @@ public sealed class CredentialTests : IDisposable
 
     /// <summary>A limit on calls holds for whoever calls, and a server that names no time wants a minute.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_limit_on_calls_is_kept_by_all_repositories_with_the_same_token()
     {
         var time = new FakeTimeProvider();

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Sync.Tests;
 
 /// <summary>A mirror is only a copy: whatever happens to its files is put right by itself, and what was accepted still counts.</summary>
+[Tier(Tier.Long)]
 public sealed class DamagedCopyTests : IDisposable
 {
     private readonly TestRepository _repository = new();
@@ -84,6 +85,7 @@ public sealed class DamagedCopyTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("everything but ours")]
     [InlineData("packs truncated")]
     [InlineData("refs gone")]

@@ -8,6 +8,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
+[Tier(Tier.Long)]
 public sealed class GitHttpServerTests : IDisposable
 {
     private readonly TestRepository _repository = new();
@@ -17,6 +18,7 @@ public sealed class GitHttpServerTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task The_real_git_clones_pushes_and_compresses()
     {
         _repository.Commit("one", ("a.yaml", "1"));

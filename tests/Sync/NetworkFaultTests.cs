@@ -10,6 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Sync.Tests;
 
+[Tier(Tier.Long)]
 public sealed class NetworkFaultTests : IDisposable
 {
     private readonly TestRepository _repository = new();
@@ -20,6 +21,7 @@ public sealed class NetworkFaultTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_server_that_never_answers_is_left_at_the_deadline_and_the_child_is_gone(bool trickles)
@@ -37,6 +39,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_poll_that_is_cancelled_ends_its_child()
     {
         await using var server = new StubServer(StubServer.StaySilentAsync);
@@ -139,6 +142,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("")]
     [InlineData("Connection: close\r\n")]
     [InlineData("Content-Type: text/plain\r\n")]
@@ -193,6 +197,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_redirect_to_another_host_is_not_followed()
     {
         await using var elsewhere = new StubServer(StubServer.Answer("HTTP/1.1 404 No\r\nContent-Length: 0\r\n\r\n"));
@@ -211,6 +216,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_repository_that_the_server_does_not_have_is_not_found()
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
@@ -246,6 +252,7 @@ public sealed class NetworkFaultTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_machine_without_git_is_told_to_install_it()
     {
         using var network = new GitNetwork(TimeProvider.System, "git-that-nobody-has");

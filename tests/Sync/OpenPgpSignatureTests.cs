@@ -11,6 +11,7 @@ using Org.BouncyCastle.Bcpg.OpenPgp;
 namespace GitOpsOperator.Sync.Tests;
 
 /// <summary>As <see cref="SignatureTests"/>, where GnuPG signs.</summary>
+[Tier(Tier.Long)]
 public sealed class OpenPgpSignatureTests : IDisposable
 {
     private readonly TestRepository _repository = new();
@@ -49,6 +50,7 @@ public sealed class OpenPgpSignatureTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("ed25519")]
     [InlineData("rsa3072", Traits = [Tier.Trait, Tier.Long])]
     public async Task A_commit_is_followed_where_a_primary_key_of_the_file_has_signed_it_or_a_subkey_of_one(string algorithm)

@@ -8,6 +8,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
+[Tier(Tier.Long)]
 public sealed class PollTests : IDisposable
 {
     private readonly TestRepository _repository = new();
@@ -18,6 +19,7 @@ public sealed class PollTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_commit_is_one_advance_and_no_commit_is_none(bool http)
@@ -45,6 +47,7 @@ public sealed class PollTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("main"), InlineData("v1")]
     public async Task A_folder_in_which_nothing_has_changed_starts_no_process(string name)
     {

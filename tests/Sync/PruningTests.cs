@@ -7,6 +7,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Sync.Tests;
 
 /// <summary>What a mirror takes on disk is what is followed and proposed now, whatever was proposed before.</summary>
+[Tier(Tier.Long)]
 public sealed class PruningTests : IDisposable
 {
     private const int Megabyte = 1024 * 1024;
@@ -23,7 +24,6 @@ public sealed class PruningTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task Objects_of_closed_proposals_go_and_all_else_stays()
     {
         var main = _repository.Commit("main", ("a.yaml", "1"));
@@ -55,7 +55,6 @@ public sealed class PruningTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task Proposals_have_no_more_room_than_the_limit_and_the_followed_branch_still_moves()
     {
         // Over http: git's local transport counts each byte twice.

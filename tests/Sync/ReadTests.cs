@@ -157,6 +157,7 @@ public sealed class ReadTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_tree_of_ten_billion_files_is_told_from_a_large_one()
     {
         using (var bare = new Repository(_repository.Bare))
@@ -176,6 +177,7 @@ public sealed class ReadTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_tree_nested_without_end_is_refused()
     {
         using (var bare = new Repository(_repository.Bare))
@@ -194,6 +196,7 @@ public sealed class ReadTests : IDisposable
 
     /// <summary>Few are looked up one by one; of many, commits are compared as wholes.</summary>
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(6)]
     [InlineData(24)]
     public async Task The_commit_that_last_changed_a_file_is_what_git_log_says(int files)
@@ -227,6 +230,7 @@ public sealed class ReadTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_long_history_is_not_walked_beyond_its_limit()
     {
         _repository.Commit("one", ("a.yaml", "a"));

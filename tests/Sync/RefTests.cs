@@ -7,6 +7,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Sync.Tests;
 
+[Tier(Tier.Long)]
 public sealed class RefTests : IDisposable
 {
     private readonly TestRepository _repository = new();
@@ -17,6 +18,7 @@ public sealed class RefTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_branch_a_tag_and_a_commit_are_followed_by_any_of_their_names()
     {
         var first = _repository.Commit("one", ("a.yaml", "1"));
@@ -40,6 +42,7 @@ public sealed class RefTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("release")]
     [InlineData("cccccccccccccccccccccccccccccccccccccccc")]
     public async Task A_ref_that_is_missing_is_said_and_found_once_it_is_there(string name)
@@ -127,6 +130,7 @@ public sealed class RefTests : IDisposable
 
     /// <summary>As in a new pod: Kubernetes knows the revision, and the folder is empty.</summary>
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_commit_that_was_accepted_elsewhere_is_fetched()
     {
         var revision = _repository.Commit("one", ("a.yaml", "a: 1\n"));
@@ -168,6 +172,7 @@ public sealed class RefTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("https://user:hush@example.org/x.git")]
     [InlineData("https://example.org/x.git?token=hush")]
     [InlineData("ssh://example.org/x.git")]

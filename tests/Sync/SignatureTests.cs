@@ -9,6 +9,7 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Tests;
 
 /// <summary>What is followed where commits have to be signed; git and ssh sign.</summary>
+[Tier(Tier.Long)]
 public sealed class SignatureTests : IDisposable
 {
     private readonly TestRepository _repository = new();
@@ -21,6 +22,7 @@ public sealed class SignatureTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Only_a_tip_that_a_named_key_has_signed_is_followed()
     {
         await SignAsync("ours", isNamed: true);
@@ -42,6 +44,7 @@ public sealed class SignatureTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_signature_that_was_made_for_another_commit_is_bad()
     {
         await SignAsync("ours", isNamed: true);
@@ -88,6 +91,7 @@ public sealed class SignatureTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_signed_tag_vouches_for_the_commit_that_it_names()
     {
         await SignAsync("ours", isNamed: true);

@@ -56,6 +56,7 @@ public sealed class SignedStatusTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("missing"), InlineData("no key"), InlineData("public"), InlineData("passphrase")]
     public async Task A_key_that_cannot_sign_is_named_and_nothing_is_pushed_until_it_can(string kind)
     {

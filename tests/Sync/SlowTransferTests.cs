@@ -8,6 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Sync.Tests;
 
 /// <summary>The option <c>timeout</c> is for a server that says nothing, and not for one that has much to say.</summary>
+[Tier(Tier.Long)]
 public sealed class SlowTransferTests : IDisposable
 {
     private readonly TestRepository _repository = new();
@@ -31,6 +32,7 @@ public sealed class SlowTransferTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_transfer_goes_on_while_something_arrives()
     {
         var (result, took) = await PollAsync(server => new(server) { Pause = TimeSpan.FromMilliseconds(2) }, TimeSpan.FromSeconds(14));

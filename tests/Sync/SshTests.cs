@@ -9,6 +9,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Sync.Tests;
 
 /// <summary>git over ssh, with a real sshd.</summary>
+[Tier(Tier.Long)]
 public sealed class SshTests : IDisposable
 {
     private readonly TestRepository _repository = new();
@@ -19,6 +20,7 @@ public sealed class SshTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task It_is_read_and_the_status_is_pushed_with_the_key()
     {
         await using var server = await StartAsync();
@@ -119,6 +121,7 @@ public sealed class SshTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_machine_without_ssh_is_told_to_install_it()
     {
         var file = _repository.Folder("key");
@@ -178,6 +181,7 @@ public sealed class SshTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("git@host:~/repos/x.git", "'~/repos/x.git'")]
     [InlineData("ssh://git@host/~ana/x.git", "'~ana/x.git'")]
     [InlineData("git@host:team/x.git", "'/team/x.git'")]

@@ -8,6 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Sync.Tests;
 
+[Tier(Tier.Long)]
 public sealed class StatusBranchTests : IDisposable
 {
     private const string Branch = "gitops-status/default";
@@ -22,6 +23,7 @@ public sealed class StatusBranchTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task A_status_is_one_commit_and_the_same_status_is_none(bool http)
@@ -61,6 +63,7 @@ public sealed class StatusBranchTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task The_same_status_is_compared_with_the_branch_once()
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root }, Token);
@@ -79,6 +82,7 @@ public sealed class StatusBranchTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task What_was_written_is_read_by_another_life_and_nothing_where_there_is_no_branch()
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
@@ -142,6 +146,7 @@ public sealed class StatusBranchTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task The_same_inputs_give_the_same_commit_id()
     {
         _repository.Commit("one", ("a.yaml", "a: 1\n"));
@@ -274,6 +279,7 @@ public sealed class StatusBranchTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("a/b")]
     [InlineData("a b")]
     [InlineData("..")]
@@ -284,12 +290,14 @@ public sealed class StatusBranchTests : IDisposable
         );
 
     [Fact]
+    [Tier(Tier.Test)]
     public void The_watched_branch_is_never_the_one_written_to() =>
         Assert.Throws<ArgumentException>(() =>
             StatusBranch.Open(_repository.Folder("status"), new() { Url = _repository.FileUrl, Ref = Branch }, _network, "default")
         );
 
     [Fact]
+    [Tier(Tier.Test)]
     public void A_subject_is_one_line()
     {
         using var repository = new LibGit2Sharp.Repository(_repository.Bare);
@@ -330,6 +338,7 @@ public sealed class StatusBranchTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public void Of_a_status_that_follows_a_known_one_only_what_differs_is_written()
     {
         using var repository = new LibGit2Sharp.Repository(_repository.Bare);

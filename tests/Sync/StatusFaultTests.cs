@@ -7,6 +7,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Sync.Tests;
 
 /// <summary>Whatever happens to the status branch or its copy, the status is written in the end; only results tell of it.</summary>
+[Tier(Tier.Long)]
 public sealed class StatusFaultTests : IDisposable
 {
     private const string Branch = "gitops-status/default";
@@ -23,6 +24,7 @@ public sealed class StatusFaultTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("..", "")]
     [InlineData(".", "")]
     [InlineData(".git", "")]

@@ -70,6 +70,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [MemberData(nameof(Kinds))]
     public async Task What_generated_documents_lead_to_is_accepted(string kind)
     {

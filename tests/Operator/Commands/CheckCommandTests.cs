@@ -9,7 +9,7 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary><c>check</c> says what is missing, before the operator is installed and after.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class CheckCommandTests(ITestOutputHelper output)
 {
     private const string Namespace = "gitops-operator-system";
@@ -17,6 +17,7 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Before_it_is_installed_it_says_what_to_apply()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -166,7 +167,6 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task A_team_for_which_nothing_exists_is_set_up_by_the_commands_of_one_run()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -198,7 +198,6 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task The_account_of_a_team_is_told_each_role_that_it_lacks_in_its_namespaces()
     {
         await using var world = await OperatorWorld.StartAsync();

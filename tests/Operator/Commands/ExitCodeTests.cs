@@ -75,7 +75,7 @@ public sealed partial class ExitCodeTests : IDisposable
     }
 
     [Theory]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     [InlineData(3, 0), InlineData(0, 4)]
     public async Task Validation_ends_with_what_a_plan_of_the_same_documents_would_end_with(int size, int expected)
     {

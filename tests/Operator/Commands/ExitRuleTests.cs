@@ -112,9 +112,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    public static IEnumerable<TheoryDataRow<string, string>> Cases =>
-        Rows.Select(row => new TheoryDataRow<string, string>(row.Situation, row.Command))
-            .LongUnless(row => row.Data is ("broken document", _));
+    public static TheoryData<string, string> Cases => [.. Rows.Select(row => (row.Situation, row.Command))];
 
     [Fact]
     public void Every_command_is_held_to_it() =>
@@ -124,6 +122,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         );
 
     [Theory]
+    [Tier(Tier.Long)]
     [MemberData(nameof(Cases))]
     public async Task A_command_ends_with_0_only_if_all_was_read_and_is_in_order(string situation, string command)
     {

@@ -13,12 +13,13 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>The commands for daily use, each against an operator that runs.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Suspend_stops_all_and_resume_has_it_go_on()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -125,6 +126,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Requests_that_are_written_at_the_same_time_are_all_kept()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>Commands of somebody who has a kubeconfig and, for a plan, a folder of documents.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class OutsideCommandsTests(ITestOutputHelper output)
 {
     private const string Encrypted = """
@@ -70,6 +70,7 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Where_no_operator_runs_the_settings_are_assumed_and_said()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -90,7 +91,6 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task The_operator_of_a_live_cluster_is_found_by_itself_and_so_is_its_shard()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -162,7 +162,6 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task The_stop_outlasts_a_change_of_the_number_of_shards()
     {
         await using var world = await OperatorWorld.StartAsync();

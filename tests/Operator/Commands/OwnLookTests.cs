@@ -9,7 +9,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>Commands that look at the clusters themselves find what the operator would have against a commit.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class OwnLookTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -33,6 +33,7 @@ public sealed class OwnLookTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Plan_of_a_folder_refuses_a_cluster_of_another_repository()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -50,7 +51,6 @@ public sealed class OwnLookTests
 
     /// <summary>No pod runs here, so the cluster waits for its first member.</summary>
     [Fact]
-    [Tier(Tier.Long)]
     public async Task Diff_with_a_configuration_waits_for_a_newer_document_and_not_for_a_member()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -13,12 +13,13 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>Commands ask an operator that is busy, or whose active replica changes.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class SlowOperatorTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("status")]
     [InlineData("events")]
     public async Task An_answer_is_waited_for_as_long_as_the_flag_says(string command)

@@ -37,6 +37,7 @@ public sealed class StatusCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Where_no_operator_is_it_says_what_is_known_of_it()
     {
         await using var world = await OperatorWorld.StartAsync();

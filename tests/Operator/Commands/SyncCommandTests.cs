@@ -20,6 +20,7 @@ public sealed class SyncCommandTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Of_a_cluster_that_has_not_come_to_rest_it_says_so()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -53,7 +53,7 @@ public sealed class AccessTests
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task An_operator_that_is_kept_to_namespaces_begins_a_cluster_and_asks_for_nothing_beyond_them()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -130,7 +130,7 @@ public sealed class AccessTests
 
     /// <summary>By the command that the manual gives, with the options for etcd that deploy/ has.</summary>
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task An_operator_that_is_kept_to_namespaces_starts_as_the_manual_installs_it()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -57,7 +57,7 @@ public sealed partial class DeployTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Its_pods_satisfy_the_restricted_security_standard_and_stay_within_their_limits()
     {
         var deployment = await RenderedAsync<V1Deployment>();
@@ -85,7 +85,7 @@ public sealed partial class DeployTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Its_configuration_is_one_and_fits_its_other_objects()
     {
         var configuration = ConfigurationReader.Read(Checkout.File("deploy", "config.yaml"), _ => null, _ => { });
@@ -155,7 +155,7 @@ public sealed partial class DeployTests : IDisposable
 
     /// <summary>It was not always part of the whole.</summary>
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task An_overlay_that_names_the_TLS_component_renders_the_same()
     {
         var deploy = await DeployCopy.WithAsync(_folder.FullName, [], Token);
@@ -167,7 +167,7 @@ public sealed partial class DeployTests : IDisposable
 
     /// <summary>Programs of others run there.</summary>
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Only_the_operators_own_container_gets_the_token_of_its_account()
     {
         var text = await RenderWithAsync("prometheus", "alertmanager");
@@ -187,7 +187,7 @@ public sealed partial class DeployTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task With_the_monitoring_component_it_renders_too()
     {
         var text = await RenderWithAsync("monitoring");
@@ -197,7 +197,7 @@ public sealed partial class DeployTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task With_the_Prometheus_component_there_is_a_promtool_of_each_major_version_where_the_operator_looks_for_it()
     {
         var text = await RenderWithAsync("prometheus");
@@ -221,7 +221,7 @@ public sealed partial class DeployTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task With_the_Alertmanager_component_there_is_an_amtool_where_the_operator_looks_for_it()
     {
         var text = await RenderWithAsync("prometheus", "alertmanager");
@@ -236,7 +236,7 @@ public sealed partial class DeployTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task With_the_namespaced_component_nothing_is_granted_at_the_scope_of_the_cluster()
     {
         var objects = KubernetesYaml.LoadAllFromString(await RenderWithAsync("prometheus", "alertmanager", "namespaced"));
@@ -335,7 +335,7 @@ public sealed partial class DeployTests : IDisposable
     }
 
     [Theory]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     [InlineData("operator")]
     [InlineData("etcd")]
     public async Task Its_alert_rules_fire_when_they_should(string name)
@@ -359,7 +359,8 @@ public sealed partial class DeployTests : IDisposable
     }
 
     /// <summary>Policies look at the port of the pods behind a Service, which is 5353 on OpenShift.</summary>
-    [Fact, Tier(Tier.Test)]
+    [Fact]
+    [Tier(Tier.Long)]
     public async Task Its_network_policy_lets_it_resolve_names()
     {
         var ports = (await RenderedAsync<V1NetworkPolicy>()).Spec.Egress.SelectMany(rule => rule.Ports ?? []);

@@ -98,6 +98,7 @@ public sealed class ReleaseTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Chart_and_manifests_name_promtool_and_amtool_by_the_digests_that_a_release_is_given()
     {
         var deploy = await DeployCopy.WithAsync(_folder.FullName, ["prometheus", "alertmanager"], Token);

@@ -80,6 +80,7 @@ public sealed class HostileRepositoryTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Theory, MemberData(nameof(Attacks))]
+    [Tier(Tier.Long)]
     public async Task It_is_told_and_nothing_of_it_reaches_a_cluster(string name)
     {
         var attack = Table[name];

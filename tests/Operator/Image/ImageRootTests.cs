@@ -11,7 +11,7 @@ using GitOpsOperator.TestKit.Image;
 namespace GitOpsOperator.Operator.Tests.Image;
 
 /// <summary>What works on a developer's machine has to work with the files of the image alone.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, IDisposable
 {
     private readonly TestRepository _repository = new();
@@ -21,6 +21,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
     public void Dispose() => _repository.Dispose();
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Documents_and_maintenance_windows_may_name_a_time_zone()
     {
         var document = (await File.ReadAllTextAsync(Checkout.File("examples", "repo", "clusters", "orders.yaml"), Token)).TrimEnd();

@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.GitHub;
 namespace GitOpsOperator.Operator.Tests.PullRequests;
 
 /// <summary>A whole operator with a real promtool reviews rules that are valid YAML, and that Prometheus refuses.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class LeftOutRuleTests : IDisposable
 {
     private const string Prometheus = """

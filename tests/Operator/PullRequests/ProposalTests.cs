@@ -9,7 +9,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.PullRequests;
 
 /// <summary>What a pull request is said to change, for each kind of document.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class ProposalTests : IDisposable
 {
     private const string Alertmanager = """
@@ -74,6 +74,7 @@ public sealed class ProposalTests : IDisposable
 
     /// <summary>Whether a namespace has the labels that are asked for is known in Kubernetes alone.</summary>
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData(Alertmanager, Receiver, "name: on-call, key: url", "name: nobody, key: url", "AlertmanagerConfig orders/orders")]
     [InlineData(WithBase, Receiver, "name: on-call, key: url", "name: nobody, key: url", "AlertmanagerConfig orders/orders")]
     [InlineData(Prometheus, Rule, "== 0", "== 1", "PrometheusRule orders/orders")]
@@ -202,6 +203,7 @@ public sealed class ProposalTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_change_of_one_monitor_does_not_keep_the_memory_of_all_that_its_Prometheus_selects()
     {
         const string Selecting = """

@@ -9,7 +9,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>A commit that changes more clusters than it may, from git to the clusters.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed partial class BulkChangeLimitTests : IDisposable
 {
     private const int Limit = 2;
@@ -21,6 +21,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     public void Dispose() => _repository.Dispose();
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task As_many_as_allowed_follow_and_new_ones_do_not_count()
     {
         await using var world = Open(new());
@@ -41,6 +42,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task More_are_held_together_until_just_they_are_approved()
     {
         await using var world = Open(new());
@@ -73,6 +75,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_restart_is_no_way_around_it_where_the_domain_remembers()
     {
         Commit(("a", 5, ""), ("b", 5, ""), ("c", 5, ""), ("d", 5, ""));

@@ -9,7 +9,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>Documents that are gone: where that is a wish, their clusters are let go, and where it may be a slip they are kept.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class LostDefinitionTests : IDisposable
 {
     private static readonly ClusterKey Orders = new("etcd", "default", "orders");
@@ -49,6 +49,7 @@ public sealed class LostDefinitionTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_folder_that_is_followed_no_longer_keeps_its_clusters_until_the_files_go()
     {
         Define("prod/orders.yaml", "staging/stock.yaml");
@@ -68,6 +69,7 @@ public sealed class LostDefinitionTests : IDisposable
 
     /// <summary>After a restart the record is all there is, so the status has to say what is not in force.</summary>
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("spec: {size: 3}\n", "document-unusable", "spec.version")]
     [InlineData("spec: {size: 3, version: 3.5.16, storage: {size: 1Gi}, sise: 5}\n", "document-unusable", "sise")]
     [InlineData("", "document-unusable", "orders.yaml")]

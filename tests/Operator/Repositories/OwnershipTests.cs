@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>Two repositories that define the same cluster, and what may become of it.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class OwnershipTests : IDisposable
 {
     private static readonly ClusterKey Orders = new("etcd", "default", "orders");
@@ -22,6 +22,7 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData(true)]
     [InlineData(false)]
     public async Task It_belongs_to_the_one_that_made_it_whichever_is_read_first(bool aFirst)
@@ -64,6 +65,7 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task One_that_cannot_be_read_keeps_what_it_has()
     {
         Define(_b, size: 3);
@@ -79,6 +81,7 @@ public sealed class OwnershipTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_document_that_moves_takes_its_cluster_with_it()
     {
         Define(_a, size: 1);

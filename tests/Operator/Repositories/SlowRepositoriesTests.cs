@@ -7,7 +7,7 @@ using GitOpsOperator.Operator.Tests.Running;
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>What a repository takes of time is its own.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class SlowRepositoriesTests
 {
     private const int Others = 5;

@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Rollouts;
 
 /// <summary>Two Prometheus, of which one is a canary, from git to what they follow.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class RepositoryRolloutTests : IAsyncLifetime
 {
     private static readonly ClusterKey Canary = new("prometheus", "monitoring", "canary");
@@ -59,6 +59,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_rule_that_both_select_reaches_the_canary_first()
     {
         _git.Commit("Another threshold", ("rules.yaml", Rule("common", "up == 1")));
@@ -72,6 +73,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Waves_that_were_taken_out_leave_no_revision_to_go_back_to()
     {
         Assert.NotEmpty((await _records.Open().ReadAsync("platform.rollout", TestContext.Current.CancellationToken))!);
@@ -84,6 +86,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_slip_in_the_label_of_the_canary_keeps_the_others_waiting()
     {
         _git.Commit(
@@ -203,6 +206,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     /// <summary>It takes all that is not in git away from a Prometheus.</summary>
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Where_rules_are_taken_from_waits_for_its_wave_and_an_approval_does_not()
     {
         const string Annotations = "annotations: {gitops-operator.dev/objects-from: Git, gitops-operator.dev/approve: d1}, labels";

@@ -12,7 +12,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace GitOpsOperator.Operator.Tests.Running;
 
 /// <summary>A whole operator is started anew, and can read no revision of its repository.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class RestartWithoutGitTests
 {
     private const string Summary = "status/README.md";
@@ -48,6 +48,7 @@ public sealed class RestartWithoutGitTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Prometheus_and_Alertmanager_are_looked_after_and_keep_their_rules_and_receivers()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -120,7 +121,6 @@ public sealed class RestartWithoutGitTests
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task The_status_branch_says_that_the_ref_is_missing_and_keeps_the_files_of_clusters()
     {
         const string Orders = "status/default/orders.yaml";

@@ -33,6 +33,7 @@ public sealed class RestartedOperatorTests
         };
 
     [Theory]
+    [Tier(Tier.Long)]
     [MemberData(nameof(Restarts))]
     public async Task A_restart_changes_nothing(string cluster, string document, string told)
     {

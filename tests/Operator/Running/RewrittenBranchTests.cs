@@ -41,6 +41,7 @@ public sealed class RewrittenBranchTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task It_is_held_by_every_start_and_command_until_a_commit_says_that_it_is_meant()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -16,7 +16,7 @@ namespace GitOpsOperator.Operator.Tests.Tenants;
 /// The operator is restarted with a narrower <c>allow</c>. The documents in git are refused then, and those that it recalls from the
 /// cluster are the same ones.
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class RecalledPolicyTests
 {
     private const string NotAllowed = "accepted-not-allowed";
@@ -53,6 +53,7 @@ public sealed class RecalledPolicyTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_Service_that_is_refused_now_is_not_opened_again_and_members_are_still_repaired()
     {
         await using var world = await StartAsync(allow => _allow(allow));
@@ -110,7 +111,6 @@ public sealed class RecalledPolicyTests
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData("image: other.example.com/alertmanager", "spec.image")]
     [InlineData("securityContext: {sysctls: [{name: kernel.msgmax, value: '1'}]}", "spec.securityContext")]
     [InlineData("serviceAccountName: admin", "spec.serviceAccountName")]

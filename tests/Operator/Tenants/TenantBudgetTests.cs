@@ -7,7 +7,7 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>The first team and a stranger ask for more disk and memory than there is. They are refused, and nobody else notices.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class TenantBudgetTests
 {
     private const string Disk = "limits.diskBytes";

@@ -8,13 +8,14 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>The first team tries to have the second team's Secrets written into the configuration of its own Prometheus.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class TenantSecretTests
 {
     private const string PasswordOfA = "password-of-the-first-team";
     private const string PasswordOfB = "password-of-the-second-team";
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_Prometheus_that_selects_everything_gets_nothing_of_another_team()
     {
         await using var world = await StartAsync(withPrometheus: true);

@@ -6,7 +6,7 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>The first team's Secrets may not be read, or give the operator what it must not take as it comes.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class TenantServerTests
 {
     private const string Base = "route: {receiver: nobody}\nreceivers: [{name: nobody}]\n";
@@ -14,6 +14,7 @@ public sealed class TenantServerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_team_whose_account_may_not_read_Secrets_is_told_the_right_and_the_account()
     {
         await using var world = await StartAsync(withAlertmanager: true);
@@ -44,7 +45,6 @@ public sealed class TenantServerTests
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task A_Secret_of_an_etcd_cluster_that_is_denied_is_reported_with_the_teams_account()
     {
         await using var world = await StartAsync();

@@ -6,12 +6,13 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>Two teams share an operator, and a stranger has a fork. What one of them does never reaches or stops another.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class TenantTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_team_defines_clusters_in_its_own_namespace_alone()
     {
         await using var world = await StartAsync();

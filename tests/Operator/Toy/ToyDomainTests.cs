@@ -23,6 +23,7 @@ public sealed partial class ToyDomainTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_domain_in_one_file_gets_loop_status_drift_approval_plan_comment_page_metrics_and_commands()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -76,7 +76,7 @@ public sealed class WebhookPollTests
 
     /// <summary>As a pass over many pull requests, or of a server that answers slowly.</summary>
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task A_call_during_a_long_pass_leads_to_another_one_right_after_it()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -215,7 +215,7 @@ public sealed class WebhookPollTests
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task A_body_that_comes_slowly_is_not_waited_for()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -29,6 +29,7 @@ public sealed class HistoryWriterTests(SandboxFixture sandbox)
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_writer_whose_keys_vanish_ends_with_an_error()
     {
         var ns = await StartEtcdAsync("history-deleted");

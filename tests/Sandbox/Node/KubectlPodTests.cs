@@ -8,12 +8,13 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>What is asked of a pod that runs, with a real kubectl: its logs, its ports, its end.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class KubectlPodTests(SandboxFixture sandbox)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Logs_are_those_of_the_run_that_is_asked_for()
     {
         await using var kubectl = await KubectlAsync("kubectl-logs");

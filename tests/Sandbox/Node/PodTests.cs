@@ -6,12 +6,13 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>What the node does for any pod, with shells as containers.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class PodTests(SandboxFixture sandbox)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task The_node_has_an_object_that_is_ready()
     {
         var node = await sandbox.Client.CoreV1.ReadNodeAsync("sandbox-1", cancellationToken: Cancelled);
@@ -21,6 +22,7 @@ public sealed class PodTests(SandboxFixture sandbox)
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_container_without_its_port_is_not_ready_and_one_that_listens_is()
     {
         var ns = await sandbox.NamespaceAsync("pod-tcp", Cancelled);
@@ -45,6 +47,7 @@ public sealed class PodTests(SandboxFixture sandbox)
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_container_that_is_not_alive_is_killed_and_started_again()
     {
         var ns = await sandbox.NamespaceAsync("pod-liveness", Cancelled);
@@ -72,6 +75,7 @@ public sealed class PodTests(SandboxFixture sandbox)
 
     /// <summary>The operator's own pods have tools there.</summary>
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_volume_may_be_mounted_among_the_system_s_folders()
     {
         var ns = await sandbox.NamespaceAsync("pod-below-usr", Cancelled);
@@ -292,6 +296,7 @@ public sealed class PodTests(SandboxFixture sandbox)
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_second_sandbox_in_the_same_folder_is_refused()
     {
         Assert.NotNull(sandbox.Client);

@@ -6,12 +6,13 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>Real etcd processes in real namespaces, seen from outside as any client of a cluster would see them.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class RealEtcdTests(SandboxFixture sandbox)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_set_with_one_etcd_becomes_ready_and_answers_under_its_name()
     {
         var ns = await StartEtcdAsync("etcd-ready");

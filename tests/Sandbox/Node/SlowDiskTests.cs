@@ -4,7 +4,7 @@ using k8s;
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>A real etcd on a disk that takes a second and a half for what is written through; a write takes one such call.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class SlowDiskTests(SandboxFixture sandbox)
 {
     private const string Slow = "1.5";

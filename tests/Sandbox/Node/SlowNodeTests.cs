@@ -7,7 +7,7 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>A node that is as slow as one of a real cluster may be.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class SlowNodeTests(SandboxFixture sandbox)
 {
     private const string Node = "sandbox-3";
@@ -16,6 +16,7 @@ public sealed class SlowNodeTests(SandboxFixture sandbox)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_pod_that_starts_slowly_has_a_node_and_no_address_meanwhile()
     {
         var ns = await sandbox.NamespaceAsync("slow-start", Cancelled);

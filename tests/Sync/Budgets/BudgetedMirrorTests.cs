@@ -7,6 +7,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Sync.Tests.Budgets;
 
 /// <summary>Two mirrors on one disk, in one container.</summary>
+[Tier(Tier.Long)]
 public sealed class BudgetedMirrorTests : IDisposable
 {
     private const int Mebibyte = 1024 * 1024;
@@ -31,6 +32,7 @@ public sealed class BudgetedMirrorTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task One_borrows_the_pool_and_the_other_has_its_share_and_no_more()
     {
         using var first = Open("first", _first);

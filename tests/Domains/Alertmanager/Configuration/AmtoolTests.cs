@@ -156,6 +156,7 @@ public sealed class AmtoolTests
 
     /// <summary>A slip that only amtool finds, or a Secret with another value, takes nobody's receivers away.</summary>
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("receiver: web", "receiver: web\n  matchers: [{name: a, matchType: \"=~\", value: \"*x\"}]")]
     [InlineData("key: url", "key: text")]
     [InlineData("webhookConfigs: [{urlSecret: {name: s, key: url}}]", "msteamsConfigs: [{webhookUrl: {name: s, key: url}}]")]

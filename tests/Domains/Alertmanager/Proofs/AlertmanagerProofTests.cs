@@ -28,9 +28,9 @@ public sealed class AlertmanagerProofTests(ITestOutputHelper output)
     };
 
     [Theory]
-    [InlineData("ar")]
+    [InlineData("ar", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("ac")]
-    [InlineData("1d")]
+    [InlineData("1d", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("abr", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("abc", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("ac1", Traits = [Tier.Trait, Tier.Long])]

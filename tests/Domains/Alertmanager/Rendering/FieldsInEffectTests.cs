@@ -18,7 +18,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests.Rendering;
 /// No field of the table is read and forgotten: of each, wherever it stands, two values that differ make something differ that is rendered,
 /// or the document gets a finding. Documents are made from the table itself.
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class FieldsInEffectTests
 {
     /// <summary>What this test cannot see the effect of.</summary>
@@ -40,8 +40,8 @@ public sealed class FieldsInEffectTests
     ];
 
     [Theory]
-    [InlineData("Alertmanager", "v1", "AlertmanagerSpec", Traits = [Tier.Trait, Tier.Long])]
-    [InlineData("AlertmanagerConfig", "v1alpha1", "AlertmanagerConfigSpec", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("Alertmanager", "v1", "AlertmanagerSpec")]
+    [InlineData("AlertmanagerConfig", "v1alpha1", "AlertmanagerConfigSpec")]
     [InlineData("AlertmanagerConfig", "v1beta1", "AlertmanagerConfigSpecV1beta1")]
     public async Task Every_field_changes_what_is_rendered_or_is_told_of(string kind, string version, string type)
     {

@@ -84,6 +84,7 @@ public sealed class StartsForRealTests
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(Binaries.Newest)]
     [InlineData(Binaries.Old)]
     public async Task A_valid_document_starts_with_its_receivers(string release)

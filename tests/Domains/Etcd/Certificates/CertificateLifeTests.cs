@@ -33,6 +33,7 @@ public sealed class CertificateLifeTests
 
     /// <summary>Nobody looks after it but for its certificates.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public void A_cluster_without_a_document_outlives_its_certificates()
     {
         using var day = new SimulatedDay(seed: 1);

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 /// From each way to have certificates to each other one, with a member that joins in the middle: all who hold what they were given can
 /// speak to each other at every moment.
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class TrustChangeTests(ITestOutputHelper output)
 {
     private const string Company = "company-ca";
@@ -59,6 +59,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
         Cases().LongUnless(row => row.Data is (var from, var to, 1) && Often.Contains((from, to)));
 
     [Theory]
+    [Tier(Tier.Test)]
     [MemberData(nameof(TieredCases))]
     public void Nobody_is_turned_away_on_the_way_to_any_other(Way from, Way to, int size)
     {
@@ -78,6 +79,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
 
     /// <summary>An application may have a certificate that a company's authority has signed itself.</summary>
     [Fact]
+    [Tier(Tier.Test)]
     public void A_former_issuer_is_trusted_until_its_overlap_ends()
     {
         using var cluster = new TrustedCluster(seed: 1, size: 1, Own);
@@ -105,7 +107,6 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public void A_member_is_replaced_while_the_issuer_is()
     {
         using var cluster = new TrustedCluster(seed: 1, size: 3, Own);

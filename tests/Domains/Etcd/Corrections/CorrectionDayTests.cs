@@ -42,10 +42,9 @@ public sealed class CorrectionDayTests
         }
     }
 
-    public static IEnumerable<TheoryDataRow<string, int, string>> RunningClusterCases => Cases.LongUnless(row => row.Data is (_, 1, ""));
-
     [Theory]
-    [MemberData(nameof(RunningClusterCases))]
+    [Tier(Tier.Long)]
+    [MemberData(nameof(Cases))]
     public void A_commit_to_a_running_cluster_is_corrected_by_the_next(string mistake, int size, string more)
     {
         AssertEndsWell(

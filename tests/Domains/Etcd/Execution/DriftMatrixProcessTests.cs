@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 /// Each managed object × each kind of change, by another field manager on the in-process API server and on a real etcd: reported with who
 /// and when exactly where managedFields has it, left in mode report, cured in mode correct.
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class DriftMatrixProcessTests(DriftWorld drift)
 {
     private const string Somebody = "kubectl-edit";
@@ -232,6 +232,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData(Peers)]
     [InlineData(Clients)]
     [InlineData(Boot)]
@@ -254,6 +255,7 @@ public sealed class DriftMatrixProcessTests(DriftWorld drift)
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData(
         Set,
         """{"spec":{"template":{"spec":{"containers":[{"name":"sidecar","image":"s:1"}]}}}}""",

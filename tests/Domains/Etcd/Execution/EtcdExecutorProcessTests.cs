@@ -103,6 +103,7 @@ public sealed class EtcdExecutorProcessTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Without_the_lease_nothing_is_sent()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
@@ -128,6 +129,7 @@ public sealed class EtcdExecutorProcessTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_lease_that_is_lost_in_the_middle_of_a_step_stops_it_before_the_next_change()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
@@ -198,6 +200,7 @@ public sealed class EtcdExecutorProcessTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task The_voter_label_is_given_and_taken_on_template_and_pod()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
@@ -213,6 +216,7 @@ public sealed class EtcdExecutorProcessTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_StatefulSet_is_deleted_only_under_the_uid_that_was_seen()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
@@ -225,6 +229,7 @@ public sealed class EtcdExecutorProcessTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Restoring_puts_back_a_sealed_boot_and_leaves_a_StatefulSet_that_is_there()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();

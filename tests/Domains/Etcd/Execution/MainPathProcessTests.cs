@@ -18,7 +18,9 @@ public sealed class MainPathProcessTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(Binaries.Old), InlineData(Binaries.Newest)]
+    [Theory]
+    [InlineData(Binaries.Newest)]
+    [InlineData(Binaries.Old, Traits = [Tier.Trait, Tier.Long])]
     public async Task From_nothing_to_a_sealed_voter_then_rest_then_a_learner(string release)
     {
         await using var world = await OneMemberWorld.StartAsync(release);

@@ -37,6 +37,7 @@ public sealed class RestartProcessTests
 
     /// <summary>A drain has taken another one meanwhile: the API server decides, at the very moment of the eviction.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public Task A_follower_goes_only_where_the_budget_can_spare_it() =>
         HoldsAsync(
             async (world, _, follower) =>

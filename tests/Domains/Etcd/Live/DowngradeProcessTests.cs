@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 /// What real etcd answers to the calls that a downgrade takes. 3.5 has them already, though only 3.6 makes its data ready. It carries them
 /// out and never answers (https://github.com/etcd-io/etcd/issues/15878).
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class DowngradeProcessTests
 {
     private const string NoneOfIt = "GITOPS_ETCD_RELEASES names no such release";
@@ -17,6 +17,7 @@ public sealed class DowngradeProcessTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_downgrade_is_enabled_once_and_to_the_minor_before_whether_or_not_that_is_answered()
     {
         await using var member = (await EtcdProcess.StartClusterAsync(Release(5), 1, Token))[0];
@@ -58,7 +59,6 @@ public sealed class DowngradeProcessTests
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData(6)]
     [InlineData(7)]
     public async Task Later_releases_answer_and_say_what_they_go_back_to(int minor)

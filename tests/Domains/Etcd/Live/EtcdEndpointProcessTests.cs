@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.Etcd;
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 /// <summary>What real etcd answers, on an old release and on the newest.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class EtcdEndpointProcessTests
 {
     public static readonly TheoryData<string> Releases = [Binaries.Old, Binaries.Newest];
@@ -79,6 +79,7 @@ public sealed class EtcdEndpointProcessTests
     }
 
     [Theory, MemberData(nameof(Releases))]
+    [Tier(Tier.Test)]
     public async Task Status_tells_who_leads_how_far_the_log_is_and_which_alarms_are_raised(string release)
     {
         var members = await EtcdProcess.StartClusterAsync(Binaries.Etcd(release), 1, Token);

@@ -6,11 +6,10 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 /// One thing goes wrong at a time between etcd 3.5 and 3.6, of which the newer can go back to the older: also that somebody enables or
 /// cancels a downgrade by hand.
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class DowngradeProofTests(ITestOutputHelper output)
 {
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData(2, false)]
     [InlineData(2, true, Traits = [Tier.Trait, Tier.Storm])]
     [InlineData(3, false, Traits = [Tier.Trait, Tier.Storm])]
@@ -26,7 +25,7 @@ public sealed class DowngradeProofTests(ITestOutputHelper output)
     /// <summary>A property that nothing can break proves nothing.</summary>
     [Theory]
     [InlineData(nameof(Mutants.TakesDataForReady), "no-release-is-started-on-newer-data")]
-    [InlineData(nameof(Mutants.NeverCancels), "none-joins-during-a-downgrade", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(nameof(Mutants.NeverCancels), "none-joins-during-a-downgrade")]
     public void A_planner_that_goes_back_wrongly_is_caught(string mutant, string property)
     {
         var explorer = Exploration.Run(Mutants.ByName[mutant], new(2, 2, true, First: 1), until: property);

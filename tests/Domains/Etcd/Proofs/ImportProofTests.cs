@@ -18,6 +18,7 @@ public sealed class ImportProofTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(nameof(ImportMutants.CountsOwnVotersAlone), "quorum-is-kept")]
     [InlineData(nameof(ImportMutants.RemovesTheLeader), "leadership-leaves-before-the-member")]
     [InlineData(nameof(ImportMutants.SendsOthersAwayFirst), "others-leave-last-and-the-dead-first")]

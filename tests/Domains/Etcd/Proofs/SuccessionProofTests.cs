@@ -18,6 +18,7 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
     public delegate Decision<EtcdStep> Planner(EtcdDesired desired, EtcdLive live);
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(500)]
     [InlineData(200_000, Traits = [Tier.Trait, Tier.Storm])]
     public void One_life_follows_the_other_in_any_order_of_events(int runs)

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 /// Two things go wrong at once. A majority of three may be gone then, which is nobody's doing here; that no step of ours makes it worse,
 /// and that what is waited for is said, holds as before.
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class TwoFaultsProofTests(ITestOutputHelper output)
 {
     [Theory]

@@ -13,14 +13,28 @@ public sealed class DayTests(ITestOutputHelper output)
     /// <summary>Days that still end otherwise, each with the reason. One that has come to end well is to be taken from here.</summary>
     private static readonly Dictionary<string, string> Unmended = new(StringComparer.Ordinal) { };
 
+    /// <summary>One day for each mechanism. The other days belong to the long tier.</summary>
+    private static readonly string[] TestTierDays =
+    [
+        "grown-half-way-and-restarted",
+        "majority-gone-for-good",
+        "member-without-its-data",
+        "node-gone-for-good",
+        "record-lost",
+        "rotated-twice",
+        "snapshot-restored",
+        "users-and-rights",
+        "version-and-back",
+    ];
+
     /// <summary>All days, or those that TEST_DAY names by a pattern such as <c>majority-*</c>.</summary>
-    public static TheoryData<string> Names() =>
-        [
-            .. Directory
-                .EnumerateFiles(Folder, $"{Environment.GetEnvironmentVariable("TEST_DAY") ?? "*"}.txt")
-                .Select(file => Path.GetFileNameWithoutExtension(file))
-                .Order(),
-        ];
+    public static IEnumerable<TheoryDataRow<string>> Names() =>
+        Directory
+            .EnumerateFiles(Folder, $"{Environment.GetEnvironmentVariable("TEST_DAY") ?? "*"}.txt")
+            .Select(file => Path.GetFileNameWithoutExtension(file))
+            .Order()
+            .Select(name => new TheoryDataRow<string>(name))
+            .LongUnless(row => TestTierDays.Contains(row.Data));
 
     [Theory]
     [MemberData(nameof(Names))]

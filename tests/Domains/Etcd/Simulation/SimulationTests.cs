@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// The operator itself among members with logs, clients and a Kubernetes that tell it late, partly and in contradiction what is so. Every
 /// write that was acknowledged is there in the end, whatever went wrong.
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class SimulationTests(ITestOutputHelper output)
 {
     private const int Disturbed = 200;
@@ -45,6 +45,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     /// in between: none is ever started with a release that its data is too new for.
     /// </summary>
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData(1)]
     [InlineData(500, Traits = [Tier.Trait, Tier.Storm])]
     public void Clusters_go_back_a_release_and_on_again_whatever_goes_wrong(int runs)

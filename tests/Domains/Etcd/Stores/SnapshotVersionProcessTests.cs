@@ -22,6 +22,7 @@ public sealed class SnapshotVersionProcessTests : IDisposable
 
     /// <summary>With many keys, so that the pages lead to each other.</summary>
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(Binaries.Old)]
     [InlineData(Binaries.Newest)]
     public async Task An_older_release_is_not_given_a_snapshot_of_a_newer_one(string role)

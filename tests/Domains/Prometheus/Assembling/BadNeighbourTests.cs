@@ -10,13 +10,14 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
 /// <summary>Whoever may write a monitor or a rule decides on nothing but that.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class BadNeighbourTests
 {
     /// <summary>Newer than any promtool here, and it has settings that they do not know.</summary>
     private const string Newer = "v3.17.0";
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("relabelings: [{sourceLabels: [a], regex: \"*a\", action: keep}]", "missing argument to repetition operator")]
     [InlineData("relabelings: [{sourceLabels: [a], action: labeldrop, regex: b}]", "labeldrop")]
     [InlineData("scrapeTimeout: 5m", "timeout")]
@@ -65,6 +66,7 @@ public sealed class BadNeighbourTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_rule_that_outgrows_a_ConfigMap_stays_as_it_was_last_at_work()
     {
         var before = await RenderAsync("v3.5.3", Rule("monitoring", "pay", "vector(1)"));
@@ -80,6 +82,7 @@ public sealed class BadNeighbourTests
 
     /// <summary>Where the memory of its container is used up, it has judged nothing.</summary>
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_promtool_that_was_killed_has_refused_nothing()
     {
         var token = TestContext.Current.CancellationToken;
@@ -129,6 +132,7 @@ public sealed class BadNeighbourTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task An_older_promtool_refuses_nothing_that_it_does_not_know_and_says_so_once()
     {
         var rendered = await RenderAsync(
@@ -157,6 +161,7 @@ public sealed class BadNeighbourTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Rules_whose_names_come_to_the_same_are_both_there()
     {
         var rendered = await RenderAsync("v3.5.3", Rule("monitoring", "a-b", "vector(1)") + Rule("monitoring-a", "b", "vector(2)"));
@@ -218,7 +223,6 @@ public sealed class BadNeighbourTests
 
     /// <summary>200,000 parentheses keep promtool for minutes.</summary>
     [Fact]
-    [Tier(Tier.Long)]
     public async Task A_rule_that_takes_for_ever_to_read_is_left_out_alone()
     {
         var deep = $"{new string('(', 200_000)}1{new string(')', 200_000)}";

@@ -10,7 +10,7 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
 /// <summary>Monitors of somebody who tries everything, beside those of a good team that are enough to be read in parts.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class HostileTenantTests(ITestOutputHelper output)
 {
     private const int Good = 600;
@@ -42,7 +42,7 @@ public sealed class HostileTenantTests(ITestOutputHelper output)
 
     [Theory]
     [InlineData(12, 20261221)]
-    [InlineData(200, 20261222, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(200, 20261222)]
     public async Task The_good_team_s_jobs_stay_as_they_are(int monitors, int seed)
     {
         var random = new Random(seed);

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 /// Monitors of prometheus-operator's own tests, each by itself: one that it leaves out is left out here, and one that it takes is taken.
 /// The folder belongs to no repository; it is found by SELECT_DIR, or as <c>shared/select-0.93</c> beside or above the checkout.
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class UpstreamVerdictTests(ITestOutputHelper output)
 {
     private const string Refuses =

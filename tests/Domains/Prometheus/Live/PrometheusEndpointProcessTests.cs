@@ -10,7 +10,7 @@ using GitOpsOperator.TestKit.Etcd;
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
 /// <summary>What real processes of each release say of themselves, and how it is read.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class PrometheusEndpointProcessTests
 {
     private const string Digest = "0123456789abcdef";
@@ -23,8 +23,12 @@ public sealed class PrometheusEndpointProcessTests
 
     internal static string Folder => Path.Combine(EtcdBinaries.Folder, "..", "prometheus");
 
+    public static IEnumerable<TheoryDataRow<string>> TieredVersions =>
+        Versions.LongUnless(row => row.Data == Binaries.Prometheus(Binaries.Newest));
+
     [Theory]
-    [MemberData(nameof(Versions))]
+    [Tier(Tier.Test)]
+    [MemberData(nameof(TieredVersions))]
     public async Task It_says_what_it_runs_what_it_scrapes_and_why_it_refuses_a_file(string version)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
@@ -186,7 +190,6 @@ public sealed class PrometheusEndpointProcessTests
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [MemberData(nameof(Versions))]
     public async Task It_says_how_old_its_history_is_and_how_large_its_blocks_are(string version)
     {

@@ -42,8 +42,8 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
     [InlineData("abr", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("aro", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("roa", Traits = [Tier.Trait, Tier.Long])]
-    [InlineData("ace")]
-    [InlineData("ac1")]
+    [InlineData("ace", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("ac1", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("12", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("12i", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("12s", Traits = [Tier.Trait, Tier.Long])]
@@ -69,6 +69,7 @@ public sealed class PrometheusProofTests(ITestOutputHelper output)
 
     /// <summary>A property that nothing can break proves nothing: each planner here is wrong in one way and is caught by name.</summary>
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(nameof(ServerMutants.RestartsWithoutWaiting), "ac", "one-restart-at-a-time")]
     [InlineData(nameof(ServerMutants.RestartsWithoutWaiting), "ac", "no-work-is-let-go")]
     [InlineData(nameof(ReloadsWithoutWaiting), "12", "no-work-is-let-go")]

@@ -166,7 +166,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
 
     /// <summary>A real process, which finds the files, then does not find them: that is no error to it, and does not pass unseen.</summary>
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task What_a_process_has_read_of_them_is_told_and_so_is_that_it_has_found_none()
     {
         var cancellationToken = TestContext.Current.CancellationToken;

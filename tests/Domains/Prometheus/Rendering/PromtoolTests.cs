@@ -36,6 +36,7 @@ public sealed partial class PromtoolTests(ITestOutputHelper output)
     public Task Promtool_accepts_our_own_cases() => AcceptsAsync([.. OwnCase.Names.Select(name => (name, OwnCase.Read(name)))]);
 
     [Fact]
+    [Tier(Tier.Long)]
     public Task Promtool_accepts_what_we_render_for_the_documents_of_upstream()
     {
         Assert.SkipWhen(

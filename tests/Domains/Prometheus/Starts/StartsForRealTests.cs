@@ -124,10 +124,9 @@ public sealed class StartsForRealTests
         await StartAsync(Of(("clusters/main.yaml", document.Yaml), ("clusters/rule.yaml", Rule)), version, promtool);
     }
 
-    public static IEnumerable<TheoryDataRow<string, string>> TieredCases => Cases.LongUnless(row => row.Data is (Binaries.Newest, _));
-
     [Theory]
-    [MemberData(nameof(TieredCases))]
+    [Tier(Tier.Long)]
+    [MemberData(nameof(Cases))]
     public async Task A_valid_document_starts_scrapes_and_evaluates(string release, string name)
     {
         var version = Binaries.Prometheus(release);

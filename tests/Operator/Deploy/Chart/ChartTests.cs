@@ -87,6 +87,7 @@ public sealed partial class ChartTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("config.repositories[0].urll=https://git.example.com/a.git", "urll")]
     [InlineData("config.timing.grace=soon", "grace")]
     [InlineData("imagee.tag=1", "imagee")]
@@ -117,12 +118,14 @@ public sealed partial class ChartTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(Helm.Oldest)]
     [InlineData(Helm.Newest)]
     public async Task Helm_finds_nothing_wrong_with_it(string helm) =>
         await Helm.RunAsync(helm, Token, "lint", "--strict", "--kube-version=1.21.0", Chart);
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Rights_on_the_Service_of_kubelets_are_given_where_it_is()
     {
         var without = Manifests.Read(await RenderAsync([]));
@@ -144,6 +147,7 @@ public sealed partial class ChartTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Another_release_in_the_cluster_has_names_of_its_own()
     {
         string[] settings = ["config.prometheus.enabled=true", "config.etcd.tls=true", "monitoring.enabled=true", "crds.enabled=false"];

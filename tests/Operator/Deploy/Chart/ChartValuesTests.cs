@@ -5,7 +5,7 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
 /// <summary>What the chart gives the program is what the program asks for, whatever the values.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class ChartValuesTests : IDisposable
 {
     private const string Release = "release-space";
@@ -53,6 +53,7 @@ public sealed class ChartValuesTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("{}")]
     [InlineData("{operatorId: team-a}")]
     [InlineData("{leaderElection: {name: ops}}")]
@@ -152,7 +153,6 @@ public sealed class ChartValuesTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task Every_value_does_something()
     {
         var values = Manifests.Parse(await File.ReadAllTextAsync(Checkout.File("deploy", "chart", "values.yaml"), Token))!.AsObject();

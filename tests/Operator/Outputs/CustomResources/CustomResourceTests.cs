@@ -12,7 +12,7 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Tests.Outputs.CustomResources;
 
 /// <summary>Clusters as objects of Kubernetes: a running operator, and deploy/'s own definition.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class CustomResourceTests
 {
     private const string Cluster = "etcdcluster/orders";
@@ -20,6 +20,7 @@ public sealed class CustomResourceTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_cluster_is_shown_with_what_git_says_and_what_has_become_of_it()
     {
         await using var world = await DefinedAsync();

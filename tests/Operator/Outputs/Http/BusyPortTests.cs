@@ -22,8 +22,8 @@ public sealed class BusyPortTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(120), InlineData(500)]
     [Tier(Tier.Test)]
+    [InlineData(120), InlineData(500)]
     public async Task Idle_connections_to_the_page_leave_the_probes_answered(int count)
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -54,7 +54,7 @@ public sealed class BusyPortTests
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Whoever_says_nothing_or_sends_its_headers_slowly_is_dropped_from_either_port()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -14,7 +14,7 @@ using Branch = GitOpsOperator.Sync.Git.Status.StatusBranch;
 namespace GitOpsOperator.Operator.Tests.Outputs.StatusBranch;
 
 /// <summary>From what is known of many clusters to commits of a real repository.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class StatusBranchWriterTests : IDisposable
 {
     private const int Many = 40;
@@ -73,6 +73,7 @@ public sealed class StatusBranchWriterTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task An_operator_of_another_Kubernetes_cluster_is_refused_and_says_so()
     {
         await _writer.WriteAsync(Token);
@@ -110,6 +111,7 @@ public sealed class StatusBranchWriterTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task While_as_many_are_written_as_may_be_the_next_waits()
     {
         await _slots.WaitAsync(Token);
@@ -124,6 +126,7 @@ public sealed class StatusBranchWriterTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task News_of_one_cluster_renders_one_of_many_and_the_commit_has_all()
     {
         await _writer.WriteAsync(Token);
@@ -195,6 +198,7 @@ public sealed class StatusBranchWriterTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task The_same_said_anew_is_no_commit()
     {
         await _writer.WriteAsync(Token);

@@ -4,7 +4,7 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Operator.Tests.Outputs.Page.Browsing;
 
 /// <summary>The page as people have it before them. With <c>UPDATE_DOCS=1</c> the pictures of docs/ are taken anew.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class BrowserTests
 {
     private const int Desktop = 1360;
@@ -13,7 +13,6 @@ public sealed class BrowserTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task Everybody_can_read_it()
     {
         await using var browser = await Browser.StartAsync();
@@ -51,6 +50,7 @@ public sealed class BrowserTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task News_come_in_and_focus_place_filter_and_what_is_open_stay()
     {
         await using var browser = await Browser.StartAsync();
@@ -89,7 +89,6 @@ public sealed class BrowserTests
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task Pictures_of_the_documentation_are_taken()
     {
         await using var browser = await Browser.StartAsync();
