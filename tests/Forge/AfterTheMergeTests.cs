@@ -91,6 +91,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task Live_state_that_is_worse_than_what_was_reviewed_is_said_with_the_reason()
     {
         await using var repository = await ReviewedAsync();

@@ -29,6 +29,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_document_with_an_error_is_red_and_the_comment_names_file_and_line()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -42,6 +43,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_smaller_cluster_needs_no_approval_and_may_be_merged_under_a_required_check()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -55,6 +57,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task An_outage_is_not_called_safe_and_the_verdict_names_the_step()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -69,6 +72,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_step_that_cannot_be_undone_is_not_called_safe_and_the_verdict_names_it()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -88,6 +92,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task Drift_that_is_there_already_is_told_with_who_made_it_and_nothing_of_it_takes_effect()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -176,6 +181,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task What_cannot_be_done_now_waits()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -192,6 +198,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task What_a_rule_forbids_is_red_and_says_the_way_out()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -207,6 +214,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_version_and_a_size_at_once_are_one_ordered_plan()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -221,6 +229,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_document_that_goes_leaves_its_cluster_running_and_the_comment_says_so()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -232,6 +241,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task A_conflict_is_said_with_its_files_and_is_red()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -305,6 +315,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task Nothing_that_a_document_says_takes_effect_in_the_comment()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -347,6 +358,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task Clusters_to_which_the_same_happens_are_one_row()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -388,6 +400,7 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task What_the_document_has_to_approve_is_called_so_and_shows_what_would_follow()
     {
         await using var repository = await ReviewedRepository.StartAsync();
