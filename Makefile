@@ -5,7 +5,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT := 1
 export DOTNET_NOLOGO := 1
 VERSION_HERE = $(shell sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
 
-.PHONY: help build tools binaries github-api browser demo demo-in-cluster check test test-long bench test-kube kube lint format image sandbox-image release clean
+.PHONY: help build tools binaries github-api browser demo demo-in-cluster check test test-long test-storm bench test-kube kube lint format image sandbox-image release clean
 
 help: ## list these commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -33,23 +33,24 @@ demo: build tools binaries ## git commits in, real etcd follows, status comes ba
 demo-in-cluster: build tools binaries ## the operator as deploy/ deploys it: two pods, a leader killed, removed, deployed again (KUBECONFIG=FILE IMAGE=NAME, SANDBOX_IMAGE=NAME: on a cluster of yours)
 	out/tools/gitops-demo in-cluster $(if $(filter command,$(origin KUBECONFIG)),--kubeconfig $(KUBECONFIG) --image $(or $(IMAGE),$(error IMAGE=the operator's image as that cluster pulls it: make image builds it)) $(if $(SANDBOX_IMAGE),--sandbox-image $(SANDBOX_IMAGE)))
 
-check: ## what each commit needs: format, rules, shell scripts, and every quick test that starts no process; under two minutes once it was built
-	scripts/test.sh --check
+check: ## run the linters and the in-process tests; use it before each commit
+	@scripts/test.sh --tier check
 
-test: ## the tests of each mechanism at its smallest; make test-long has the rest
-	scripts/test.sh --fetch
+test: ## run make check's tests, one case of each mechanism with real programs, and the end-to-end stories
+	@scripts/test.sh
 
-test-long: ## the tests, and those that take longer
-	TEST_LONG=1 TEST_TIME_LIMIT=10000 TEST_PROJECT_LIMIT=14400 TEST_LIMIT=43200 scripts/test.sh --fetch
+test-long: ## run the long tier in shards, resuming an earlier run (AREA=EndToEnd, SHARD=3, RESUME=none)
+	@scripts/test-shards.sh long
+
+test-storm: ## run the storms and the largest model checks, with the options of test-long
+	@scripts/test-shards.sh storm
 
 kube: ## fetch a real kube-apiserver from conda-forge, cached; KUBERNETES=1.21.2 is another version
 	scripts/kube.sh
 
-test-kube: binaries kube ## the API contract tests and the end-to-end tests on the real kube-apiserver (KUBEBUILDER_ASSETS names another)
-	TEST_KUBERNETES=real KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(scripts/kube.sh)} scripts/test.sh \
-		tests/Sandbox/Sandbox.Tests.csproj \
-		tests/Operator/Operator.Tests.csproj=GitOpsOperator.Operator.Tests.Deploy.InstallTests \
-		tests/EndToEnd/EndToEnd.Tests.csproj
+test-kube: binaries kube ## the API contract tests and the end-to-end tests on the real kube-apiserver (KUBEBUILDER_ASSETS names another; TIER=long)
+	@TEST_KUBERNETES=real KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(scripts/kube.sh)} scripts/test.sh \
+		--tier "$${TIER:-check,test}" EndToEnd Sandbox Operator/InstallTests
 
 bench: binaries ## measure, each figure beside a baseline of the same run where there is one; see docs/performance.md
 	dotnet run --project bench/Bench.csproj -c Release

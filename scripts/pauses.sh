@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Stops all that a process has started for two seconds, every ten or so, as happens on a machine that others use as well, until the process
-# ends. scripts/test.sh runs it where TEST_PAUSES=1.
+# ends. scripts/test-runner.sh runs it if TEST_PAUSES=1.
 # Usage: pauses.sh PID
 set -uo pipefail
 

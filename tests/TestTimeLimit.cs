@@ -9,7 +9,7 @@ namespace GitOpsOperator.Tests;
 
 /// <summary>
 /// A test that hangs is cancelled, so that it fails by itself, with the place where it waits, and the others go on. It has to hear of the
-/// token of its context, as all do that wait; scripts/test.sh ends a project in which one does not. TEST_TIME_LIMIT gives the seconds.
+/// token of its context, as all do that wait; the runner ends a project in which one does not. TEST_TIME_LIMIT gives the seconds.
 /// </summary>
 [AttributeUsage(AttributeTargets.Assembly)]
 internal sealed class TestTimeLimitAttribute : BeforeAfterTestAttribute

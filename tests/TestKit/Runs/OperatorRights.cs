@@ -4,8 +4,8 @@ using GitOpsOperator.Demo.Environments;
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>
-/// Every run is made with the rights of deploy/ and no others, so a right that is missing fails it. At the end of all of them: a right that
-/// none has needed is one too many.
+/// Every run has only the permissions of deploy/, so a missing permission fails it. This fixture records which permissions the runs of one
+/// shard needed. scripts/unused-permissions.sh combines the records of all shards and reports the permissions that no run needed.
 /// </summary>
 public sealed class OperatorRights : IAsyncDisposable
 {
@@ -35,22 +35,15 @@ public sealed class OperatorRights : IAsyncDisposable
         }
     }
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
-        // Of a part of the tests nothing follows; scripts/test.sh says when it runs them all.
-        var allHaveRun = Environment.GetEnvironmentVariable("TEST_WHOLE") == "1";
-        if (allHaveRun && _usedOnRealServer is null)
+        if (Environment.GetEnvironmentVariable("TEST_PERMISSIONS_FILE") is not { Length: > 0 } file)
         {
-            Console.Error.WriteLine("Unused rights of deploy/ were not looked for: no test ran on a real kube-apiserver");
+            return;
         }
 
-        if (allHaveRun && _usedOnRealServer is { } used && _unused?.Except(used) is { Count: > 0 } unused)
-        {
-            throw new InvalidOperationException(
-                $"deploy/ grants what no end-to-end test needs: {string.Join("; ", unused.Order(StringComparer.Ordinal))}"
-            );
-        }
-
-        return ValueTask.CompletedTask;
+        string[] sandbox = _unused is null ? [] : ["sandbox", .. _unused.Select(rule => $"unused {rule}")];
+        string[] real = _usedOnRealServer is null ? [] : ["real", .. _usedOnRealServer.Select(rule => $"used {rule}")];
+        await File.WriteAllLinesAsync(file, [.. sandbox, .. real]);
     }
 }

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Proofs;
 
 /// <summary>
 /// What random walks have found is walked again in each run, so that a commit fails for what it changes and not for where chance leads it.
-/// <c>make test-long</c> looks for new ways.
+/// <c>make test-storm</c> looks for new ways.
 /// </summary>
 public sealed class StoredWayTests
 {

@@ -1,0 +1,90 @@
+# Summarizes the logs that test-runner.sh writes, and exits with 1 if a test failed.
+#   mode=result    one line for each log
+#   mode=summary   the failures, the reasons for skips, and the totals
+# A log holds the console output of xunit, or of a linter, and ends with "Exit code: N".
+
+BEGIN { MAX_DETAIL_LINES = 40; RECENT_LINES = 15 }
+
+FNR == 1 { in_failure = in_skip = has_totals = passed = failed = skipped = 0; seconds = "" }
+
+{ recent[FNR % RECENT_LINES] = $0 }
+
+in_skip { in_skip = 0; sub(/^ +/, ""); skips[$0]++; next }
+
+in_failure && /^(      |$)/ {
+  if (++detail_lines <= MAX_DETAIL_LINES) detail(substr($0, 5, 400))
+  if (match($0, /TEST_SEED=[0-9]+/) && seed == "") seed = substr($0, RSTART, RLENGTH) " "
+  next
+}
+
+in_failure { end_failure() }
+
+/ \[SKIP\]$/ { in_skip = 1 }
+
+/^skipped: / { skips[substr($0, 10)]++; skipped++ }
+
+/ \[FAIL\]$/ || /^    \[(FATAL ERROR|.*Cleanup Failure)/ {
+  in_failure = 1; detail_lines = 0; seed = ""
+  test = substr($0, 5); sub(/ \[FAIL\]$/, "", test)
+  detail("\nFAILED " test)
+}
+
+/^   GitOpsOperator\.[A-Za-z.]+ +Total: / {
+  has_totals = 1
+  skipped = count("Skipped")
+  passed = count("Total") - count("Failed") - skipped - count("Not Run")
+  failed = count("Failed") + count("Errors")
+  seconds = " (" count("Time") " s)"
+}
+
+/^Exit code: [0-9]+$/ {
+  if (!failed && $3 != 0) explain_exit($3)
+  name = FILENAME; sub(/.*\//, "", name); sub(/\.log$/, "", name)
+  if (mode == "result" && has_totals) printf "%-22s %d passed, %d failed, %d skipped%s\n", name, passed, failed, skipped, seconds
+  if (mode == "result" && !has_totals) printf "%-22s %s\n", name, failed ? "failed" : "passed"
+  all_passed += passed; all_failed += failed; all_skipped += skipped
+}
+
+END {
+  if (mode == "summary") {
+    if (all_passed + all_failed + all_skipped == 0) { print "No test matches the selection."; all_failed = 1 }
+    if (all_failed) print ""
+    for (reason in skips) printf "%d skipped: %s\n", skips[reason], reason
+    printf "%d passed, %d failed, %d skipped\n", all_passed, all_failed, all_skipped
+  }
+  exit all_failed > 0
+}
+
+function detail(text) { if (mode == "summary") print text }
+
+function count(label) { return match($0, label ": [0-9]+") ? substr($0, RSTART + length(label) + 2, RLENGTH - length(label) - 2) + 0 : 0 }
+
+function end_failure(    method, parts, n) {
+  in_failure = 0
+  if (detail_lines > MAX_DETAIL_LINES) detail("  (" detail_lines - MAX_DETAIL_LINES " more lines)")
+  detail("  Log:    " FILENAME)
+  method = test; sub(/\(.*/, "", method); sub(/^GitOpsOperator\.(Domains\.)?/, "", method)
+  n = split(method, parts, ".")
+  detail("  Repeat: " (test ~ /^\[/ ? repeat_log() : settings() seed "scripts/test.sh --tier " tiers " " parts[1] "/" parts[n - 1] "." parts[n]))
+}
+
+# A linter failed, or a test program crashed or reached its time limit.
+function explain_exit(code,    line) {
+  failed = 1
+  detail("\nFAILED " (code == 124 ? "by exceeding the time limit (TEST_PROJECT_LIMIT)" : "with exit code " code) ". The log ends with:")
+  for (line = FNR - RECENT_LINES + 1; line < FNR; line++) if (line > 0 && recent[line % RECENT_LINES] != "") detail("  " substr(recent[line % RECENT_LINES], 1, 400))
+  detail("  Log:    " FILENAME)
+  detail("  Repeat: " repeat_log())
+}
+
+# A log is named after its selection: AREA, AREA.CLASS[.METHOD] or AREA-NUMBERofCOUNT.
+function repeat_log(    name, parts) {
+  name = FILENAME; sub(/.*\//, "", name); sub(/\.log$/, "", name)
+  if (name == "lint") return "make lint"
+  if (name == "permissions") return "make test-long AREA=EndToEnd"
+  if (split(name, parts, "-") == 2) return settings() "make test-" tiers " AREA=" parts[1] " SHARD=" (parts[2] + 0)
+  sub(/\./, "/", name)
+  return settings() "scripts/test.sh --tier " tiers " " name
+}
+
+function settings() { return (ENVIRON["TEST_KUBERNETES"] == "" ? "" : "TEST_KUBERNETES=real ") (ENVIRON["TEST_PAUSES"] == "" ? "" : "TEST_PAUSES=1 ") }

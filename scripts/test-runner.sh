@@ -1,0 +1,95 @@
+# Builds and runs test programs and prints their results. Sourced by test.sh and test-shards.sh, in the root of the repository.
+# An area is the folder name of a test project, such as Operator or Etcd.
+# shellcheck shell=bash
+
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+
+list_areas() {
+  local project
+  for project in tests/*/*.Tests.csproj tests/Domains/*/*.Tests.csproj; do basename "${project%/*}"; done
+}
+
+find_project() { compgen -G "tests/$1/*.Tests.csproj" || compgen -G "tests/Domains/$1/*.Tests.csproj"; }
+
+# abort MESSAGE [LOG]: fails before any test has run.
+abort() {
+  wait
+  [ -z "${2:-}" ] || tail -n 40 "$2"
+  echo "$1${2:+ Log: $2}"
+  echo "0 passed, 1 failed, 0 skipped"
+  exit 1
+}
+
+# Only the programs of binaries.sh are required. Tests that need another tool are skipped if it cannot be fetched.
+fetch_tools() {
+  scripts/binaries.sh || return
+  scripts/github-api.sh
+  scripts/browser.sh
+  scripts/gitea.sh
+  [ -n "${KUBEBUILDER_ASSETS:-}" ] || scripts/kube.sh >"$1/kube-assets"
+  return 0
+}
+
+# prepare RESULTS TIERS [PROJECT...]: builds the projects (default: the solution) and meanwhile fetches the tools that the tiers need.
+prepare() {
+  local results=$1 tiers=$2 project fetching=
+  shift 2
+  if [ "$tiers" = check ]; then
+    echo "Building"
+  else
+    echo "Building, and fetching missing tools (log: $results/fetch.log)"
+    fetch_tools "$results" >"$results/fetch.log" 2>&1 &
+    fetching=$!
+  fi
+  for project in "${@:-GitOpsOperator.sln}"; do
+    dotnet build "$project" -c Release --nologo -v quiet >"$results/build.log" 2>&1 || abort "The build failed." "$results/build.log"
+  done
+  [ -n "$fetching" ] || return 0
+  wait "$fetching" || abort "Cannot fetch the programs that the tests start." "$results/fetch.log"
+  [ -n "${KUBEBUILDER_ASSETS:-}" ] || KUBEBUILDER_ASSETS=$(tail -n 1 "$results/kube-assets")
+  export KUBEBUILDER_ASSETS
+  (($# > 0)) || scripts/compile-ahead.sh >>"$results/build.log" 2>&1
+}
+
+# run_tests LOG TIERS AREA [XUNIT_FILTER...]: runs one test program. The last line of LOG records its exit code.
+run_tests() {
+  local log=$1 tiers=$2 area=$3 project tier test_limit program_limit threads=4 tests pauses=
+  shift 3
+  project=$(find_project "$area")
+  for tier in ${tiers//,/ }; do set -- "$@" -trait "tier=$tier"; done
+
+  # Limits in seconds. tests/TestTimeLimit.cs cancels a hanging test. The program's limit stops a test that ignores the cancellation.
+  case $tiers in
+    check) test_limit=120 program_limit=1200 ;;
+    *storm*) test_limit=10000 program_limit=14400 threads=2 ;;
+    *long*) test_limit=900 program_limit=14400 ;;
+    *) test_limit=600 program_limit=1800 ;;
+  esac
+
+  # Most programs that tests start live for less than a minute, so recompiling their code costs more CPU time than it saves (25%), and so
+  # does mapping code twice (7% of each start). The domain tests compute, and save a third by optimizing hot code at once.
+  local settings=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=7FFF DOTNET_EnableWriteXorExecute=0)
+  [[ $project != tests/Domains/* ]] || settings+=(DOTNET_TC_CallCountThreshold=400 DOTNET_TC_CallCountingDelayMs=0)
+  [ "$tiers" != check ] || settings+=(TEST_NO_PROCESSES=1)
+
+  env "${settings[@]}" TEST_TIME_LIMIT="${TEST_TIME_LIMIT:-$test_limit}" timeout --kill-after=30 "${TEST_PROJECT_LIMIT:-$program_limit}" \
+    dotnet "${project%/*}/bin/Release/net10.0/GitOpsOperator.$(basename "$project" .csproj).dll" "$@" \
+    -noLogo -noColor -noAutoReporters -maxThreads "$threads" -longRunning 120 -result-trx "${log%.log}.trx" </dev/null >"$log" 2>&1 &
+  tests=$!
+  [ -z "${TEST_PAUSES:-}" ] || { scripts/pauses.sh "$tests" & pauses=$!; }
+
+  # timeout has its own process group, which Ctrl-C does not reach.
+  trap 'kill $pauses "$tests"; wait; exit 130' INT TERM HUP
+  wait "$tests"
+  printf '\nExit code: %s\n' $? >>"$log"
+  trap - INT TERM HUP
+  [ -z "$pauses" ] || { kill "$pauses"; wait "$pauses"; } 2>/dev/null
+  report result "$log"
+}
+
+# report result|summary LOG...: see test-report.awk. The summary repeats failures with the tiers in $tiers.
+report() {
+  local mode=$1
+  shift
+  awk -v mode="$mode" -v tiers="$tiers" -f scripts/test-report.awk "$@"
+}

@@ -1,0 +1,28 @@
+#!/usr/bin/env bash
+# Fails if deploy/ grants a permission that no end-to-end test needs.
+# Usage: unused-permissions.sh FILE...   one file for each shard, as tests/TestKit/Runs/OperatorRights.cs writes it:
+#   sandbox         the shard ran tests on the sandbox's API server
+#   unused RULE     none of those tests needed the rule
+#   real            the shard ran tests on a real kube-apiserver
+#   used RULE       one of those tests needed the rule
+set -euo pipefail
+
+awk '
+  $1 == "sandbox" { sandboxes++ }
+  $1 == "real" { real++ }
+  $1 == "unused" { unused[substr($0, 8)]++ }
+  $1 == "used" { used[substr($0, 6)] }
+  END {
+    if (!real) {
+      print "skipped: kube-apiserver is missing, so unused permissions cannot be detected"
+      exit 0
+    }
+    for (rule in unused) {
+      if (unused[rule] == sandboxes && !(rule in used)) {
+        print "deploy/ grants a permission that no end-to-end test needs: " rule
+        found = 1
+      }
+    }
+    exit found
+  }
+' "$@" </dev/null
