@@ -7,7 +7,7 @@
 # GITOPS_SANDBOX_BINARIES  another cache folder (default: binaries/ in the project's cache, see debian-packages.sh)
 # GITOPS_ETCD_RELEASES     a folder of official releases, one subfolder a version with etcd, etcdctl and etcdutl in it. Tests, storms and the demo take
 #                          them instead of Debian's: <cache>/releases is <cache> with these in the place of etcd/
-# Arguments: what to fetch, of etcd, prometheus, alertmanager, tools, helm, shellcheck (default: all but the last, which scripts/lint.sh asks for).
+# Arguments: what to fetch, of etcd, prometheus, alertmanager, tools, helm, shellcheck, actionlint (default: all but the last two, which scripts/lint.sh asks for).
 set -euo pipefail
 
 project=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -226,7 +226,8 @@ for product in "$@"; do
       helm_program helm3 3.14.4
       ;;
     shellcheck) tool shellcheck bookworm shellcheck ;;
-    *) fail "unknown product $product; known: etcd, prometheus, alertmanager, tools, helm, shellcheck" ;;
+    actionlint) [ -x "$cache/tools/actionlint" ] || fetch_conda "$cache/tools" actionlint=1.7.12 actionlint ;;
+    *) fail "unknown product $product; known: etcd, prometheus, alertmanager, tools, helm, shellcheck, actionlint" ;;
   esac
 done
 

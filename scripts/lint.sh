@@ -3,6 +3,8 @@
 #   formatted            dotnet csharpier check
 #   shell scripts        shellcheck: the machine's own, else Debian's, unpacked into .cache/
 #                        SHELLCHECK=PROGRAM names another; SHELLCHECK=none leaves it out
+#   workflows            actionlint: the machine's own, else conda-forge's, unpacked into .cache/
+#                        ACTIONLINT=PROGRAM names another; ACTIONLINT=none leaves it out
 #   lines of *.cs        at most max_line_length of .editorconfig
 #   CONTRIBUTING.md      names files that are there
 #   names in *.cs        a parameter of type CancellationToken is called cancellationToken; no ConfigureAwait(true or false)
@@ -44,10 +46,22 @@ if [ "${SHELLCHECK:-}" != none ]; then
   shellcheck=${SHELLCHECK:-$(command -v shellcheck || echo "$cached")}
   [ "$shellcheck" != "$cached" ] || [ -x "$cached" ] || scripts/binaries.sh shellcheck >&2
   if [ -x "$shellcheck" ]; then
-    "$shellcheck" -x scripts/*.sh .ci/run >&2 || wrong=1
+    "$shellcheck" -x scripts/*.sh .ci/* >&2 || wrong=1
   else
     echo "lint: there is no shellcheck: install it, or name one in SHELLCHECK; SHELLCHECK=none leaves it out" >&2
     wrong=1
+  fi
+fi
+
+if [ "${ACTIONLINT:-}" != none ]; then
+  cached=${GITOPS_SANDBOX_BINARIES:-${PROJECT_CACHE:-.cache}/binaries}/tools/actionlint
+  actionlint=${ACTIONLINT:-$(command -v actionlint || echo "$cached")}
+  [ "$actionlint" != "$cached" ] || [ -x "$cached" ] || scripts/binaries.sh actionlint >&2
+  if [ "$actionlint" != "$cached" ] || [ -x "$cached" ]; then
+    "$actionlint" -shellcheck "${shellcheck:-}" .github/workflows/*.yaml >&2 || wrong=1
+  else
+    # Like every tool from conda-forge, actionlint is optional.
+    echo "skipped: actionlint is missing: install it or micromamba, or name the program in ACTIONLINT" >&2
   fi
 fi
 
