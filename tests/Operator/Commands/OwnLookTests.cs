@@ -1,7 +1,6 @@
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,7 +9,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>Commands that look at the clusters themselves find what the operator would have against a commit.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Long)]
 public sealed class OwnLookTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -34,6 +33,7 @@ public sealed class OwnLookTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Plan_of_a_folder_refuses_a_cluster_of_another_repository()
     {
         await using var world = await OperatorWorld.StartAsync();
@@ -53,7 +53,6 @@ public sealed class OwnLookTests
     [Fact]
     public async Task Diff_with_a_configuration_waits_for_a_newer_document_and_not_for_a_member()
     {
-        LongTests.Only();
         await using var world = await OperatorWorld.StartAsync();
         var host = await StartAsync(world, clusters: 1);
         await world.StopOperatorAsync(host);

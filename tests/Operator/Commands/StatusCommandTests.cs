@@ -7,7 +7,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary><c>status</c> says what the operator that runs says.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class StatusCommandTests(ITestOutputHelper output)
 {
     [Fact]
@@ -37,6 +37,7 @@ public sealed class StatusCommandTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Where_no_operator_is_it_says_what_is_known_of_it()
     {
         await using var world = await OperatorWorld.StartAsync();

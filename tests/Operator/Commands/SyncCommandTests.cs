@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary><c>sync</c> ends with success only where everything that git says is so.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class SyncCommandTests
 {
     private const string Broken = "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: NAME}\nspec: {size: 0}\n";
@@ -20,6 +20,7 @@ public sealed class SyncCommandTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Of_a_cluster_that_has_not_come_to_rest_it_says_so()
     {
         await using var world = await OperatorWorld.StartAsync();

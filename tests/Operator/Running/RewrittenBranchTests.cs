@@ -7,7 +7,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Running;
 
 /// <summary>A branch that is rewritten while the operator does not run, and a state folder that went with its pod.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class RewrittenBranchTests : IDisposable
 {
     private readonly TestRepository _git = new();
@@ -41,6 +41,7 @@ public sealed class RewrittenBranchTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task It_is_held_by_every_start_and_command_until_a_commit_says_that_it_is_meant()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -5,7 +5,6 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
@@ -17,7 +16,7 @@ namespace GitOpsOperator.Operator.Tests.Tenants;
 /// The operator is restarted with a narrower <c>allow</c>. The documents in git are refused then, and those that it recalls from the
 /// cluster are the same ones.
 /// </summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Long)]
 public sealed class RecalledPolicyTests
 {
     private const string NotAllowed = "accepted-not-allowed";
@@ -54,6 +53,7 @@ public sealed class RecalledPolicyTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_Service_that_is_refused_now_is_not_opened_again_and_members_are_still_repaired()
     {
         await using var world = await StartAsync(allow => _allow(allow));
@@ -116,7 +116,6 @@ public sealed class RecalledPolicyTests
     [InlineData("serviceAccountName: admin", "spec.serviceAccountName")]
     public async Task An_Alertmanager_whose_pods_are_refused_now_gets_its_Service_and_no_new_pods(string setting, string field)
     {
-        LongTests.Only();
         _allow = allow => allow.Privileges = ["sysctls"];
         await using var world = await StartAsync(allow => _allow(allow), withAlertmanager: true);
         await world.GrantAsync(TeamA, "alertmanager");

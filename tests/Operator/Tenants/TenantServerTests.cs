@@ -1,5 +1,4 @@
 using System.Text.Json;
-using GitOpsOperator.TestKit.Runs;
 using k8s;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
@@ -7,7 +6,7 @@ using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>The first team's Secrets may not be read, or give the operator what it must not take as it comes.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Long)]
 public sealed class TenantServerTests
 {
     private const string Base = "route: {receiver: nobody}\nreceivers: [{name: nobody}]\n";
@@ -15,6 +14,7 @@ public sealed class TenantServerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_team_whose_account_may_not_read_Secrets_is_told_the_right_and_the_account()
     {
         await using var world = await StartAsync(withAlertmanager: true);
@@ -47,7 +47,6 @@ public sealed class TenantServerTests
     [Fact]
     public async Task A_Secret_of_an_etcd_cluster_that_is_denied_is_reported_with_the_teams_account()
     {
-        LongTests.Only();
         await using var world = await StartAsync();
 
         world.Commit(TeamA, ("taken.yaml", Importing(world.Server.Url, "own")));

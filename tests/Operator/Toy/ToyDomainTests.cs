@@ -13,7 +13,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Toy;
 
 /// <summary>The promise of the engine: a domain of one short file gets everything, without a line changed elsewhere.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed partial class ToyDomainTests
 {
     private static readonly ClusterKey Box = new("toy", "default", "box");
@@ -23,6 +23,7 @@ public sealed partial class ToyDomainTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_domain_in_one_file_gets_loop_status_drift_approval_plan_comment_page_metrics_and_commands()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -3,7 +3,7 @@ using GitOpsOperator.Sandbox.History;
 namespace GitOpsOperator.Sandbox.Tests.Node;
 
 /// <summary>The clients that log what they are told, at a real etcd.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class HistoryWriterTests(SandboxFixture sandbox)
 {
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
@@ -29,6 +29,7 @@ public sealed class HistoryWriterTests(SandboxFixture sandbox)
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task A_writer_whose_keys_vanish_ends_with_an_error()
     {
         var ns = await StartEtcdAsync("history-deleted");

@@ -13,12 +13,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
 /// <summary>Observe, decide, act: the real observer, planner and executor on a real etcd and the in-process API server.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class MainPathProcessTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory, InlineData(Binaries.Old), InlineData(Binaries.Newest)]
+    [Theory]
+    [InlineData(Binaries.Newest)]
+    [InlineData(Binaries.Old, Traits = [Tier.Trait, Tier.Long])]
     public async Task From_nothing_to_a_sealed_voter_then_rest_then_a_learner(string release)
     {
         await using var world = await OneMemberWorld.StartAsync(release);

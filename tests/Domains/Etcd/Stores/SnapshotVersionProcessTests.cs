@@ -11,7 +11,7 @@ using Grpc.Net.Client;
 namespace GitOpsOperator.Domains.Etcd.Tests.Stores;
 
 /// <summary>A snapshot says of which release it is, wherever it comes from.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class SnapshotVersionProcessTests : IDisposable
 {
     private readonly string _file = Path.GetTempFileName();
@@ -22,6 +22,7 @@ public sealed class SnapshotVersionProcessTests : IDisposable
 
     /// <summary>With many keys, so that the pages lead to each other.</summary>
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(Binaries.Old)]
     [InlineData(Binaries.Newest)]
     public async Task An_older_release_is_not_given_a_snapshot_of_a_newer_one(string role)

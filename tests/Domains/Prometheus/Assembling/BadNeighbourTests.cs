@@ -6,18 +6,18 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
 /// <summary>Whoever may write a monitor or a rule decides on nothing but that.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Long)]
 public sealed class BadNeighbourTests
 {
     /// <summary>Newer than any promtool here, and it has settings that they do not know.</summary>
     private const string Newer = "v3.17.0";
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("relabelings: [{sourceLabels: [a], regex: \"*a\", action: keep}]", "missing argument to repetition operator")]
     [InlineData("relabelings: [{sourceLabels: [a], action: labeldrop, regex: b}]", "labeldrop")]
     [InlineData("scrapeTimeout: 5m", "timeout")]
@@ -66,6 +66,7 @@ public sealed class BadNeighbourTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_rule_that_outgrows_a_ConfigMap_stays_as_it_was_last_at_work()
     {
         var before = await RenderAsync("v3.5.3", Rule("monitoring", "pay", "vector(1)"));
@@ -81,6 +82,7 @@ public sealed class BadNeighbourTests
 
     /// <summary>Where the memory of its container is used up, it has judged nothing.</summary>
     [Fact]
+    [Tier(Tier.Test)]
     public async Task A_promtool_that_was_killed_has_refused_nothing()
     {
         var token = TestContext.Current.CancellationToken;
@@ -130,6 +132,7 @@ public sealed class BadNeighbourTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task An_older_promtool_refuses_nothing_that_it_does_not_know_and_says_so_once()
     {
         var rendered = await RenderAsync(
@@ -158,6 +161,7 @@ public sealed class BadNeighbourTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Rules_whose_names_come_to_the_same_are_both_there()
     {
         var rendered = await RenderAsync("v3.5.3", Rule("monitoring", "a-b", "vector(1)") + Rule("monitoring-a", "b", "vector(2)"));
@@ -221,7 +225,6 @@ public sealed class BadNeighbourTests
     [Fact]
     public async Task A_rule_that_takes_for_ever_to_read_is_left_out_alone()
     {
-        LongTests.Only();
         var deep = $"{new string('(', 200_000)}1{new string(')', 200_000)}";
         var rendered = await RenderAsync("v3.5.3", Rule("monitoring", "deep", deep) + Rule("monitoring", "pay", "vector(1)"));
 

@@ -6,12 +6,11 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Reconcile.Serving;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Live;
 
 /// <summary>What real processes of each release say of themselves, and how it is read.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Long)]
 public sealed class PrometheusEndpointProcessTests
 {
     private const string Digest = "0123456789abcdef";
@@ -24,8 +23,12 @@ public sealed class PrometheusEndpointProcessTests
 
     internal static string Folder => Path.Combine(EtcdBinaries.Folder, "..", "prometheus");
 
+    public static IEnumerable<TheoryDataRow<string>> TieredVersions =>
+        Versions.LongUnless(row => row.Data == Binaries.Prometheus(Binaries.Newest));
+
     [Theory]
-    [MemberData(nameof(Versions))]
+    [Tier(Tier.Test)]
+    [MemberData(nameof(TieredVersions))]
     public async Task It_says_what_it_runs_what_it_scrapes_and_why_it_refuses_a_file(string version)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
@@ -190,7 +193,6 @@ public sealed class PrometheusEndpointProcessTests
     [MemberData(nameof(Versions))]
     public async Task It_says_how_old_its_history_is_and_how_large_its_blocks_are(string version)
     {
-        LongTests.Only();
         var cancellationToken = TestContext.Current.CancellationToken;
         var folder = Directory.CreateTempSubdirectory("prometheus-test-").FullName;
         var data = Directory.CreateDirectory(Path.Combine(folder, "data")).FullName;

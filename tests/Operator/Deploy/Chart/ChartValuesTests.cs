@@ -1,12 +1,11 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Operator.Tests.Deploy.Chart;
 
 /// <summary>What the chart gives the program is what the program asks for, whatever the values.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Long)]
 public sealed class ChartValuesTests : IDisposable
 {
     private const string Release = "release-space";
@@ -54,6 +53,7 @@ public sealed class ChartValuesTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("{}")]
     [InlineData("{operatorId: team-a}")]
     [InlineData("{leaderElection: {name: ops}}")]
@@ -155,7 +155,6 @@ public sealed class ChartValuesTests : IDisposable
     [Fact]
     public async Task Every_value_does_something()
     {
-        LongTests.Only();
         var values = Manifests.Parse(await File.ReadAllTextAsync(Checkout.File("deploy", "chart", "values.yaml"), Token))!.AsObject();
         values.Remove("config");
         Assert.Equal(Others.Keys.Order(StringComparer.Ordinal), Leaves(values, "").Order(StringComparer.Ordinal));
