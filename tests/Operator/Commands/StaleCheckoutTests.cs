@@ -10,7 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class StaleCheckoutTests
 {
     [Fact]

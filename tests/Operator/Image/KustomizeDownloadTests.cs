@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Operator.Tests.Image;
 
 /// <summary>Runs <c>scripts/image-kustomize.sh</c> on a local archive, so no test uses the network.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class KustomizeDownloadTests : IDisposable
 {
     private const string Content = "a stand-in for the program";

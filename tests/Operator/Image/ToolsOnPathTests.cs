@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Operator.Tests.Image;
 
 /// <summary>Other tests would not notice a missing kustomize, because the operator falls back to kubectl.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class ToolsOnPathTests
 {
     [Fact]

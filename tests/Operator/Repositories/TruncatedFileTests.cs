@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>The file fleet.yaml defines the clusters a, b and c, and a commit cuts it off.</summary>
-[Trait("starts", "processes")]
+[Tier(Tier.Test)]
 public sealed class TruncatedFileTests : IDisposable
 {
     private static readonly string A = Manifest("a");
