@@ -88,15 +88,12 @@ internal sealed class ClusterSupervisor(
         }
     }
 
-    /// <summary>Returns the files from which Kustomize, Flux or Argo CD last included a cluster of the repository.</summary>
-    public IReadOnlySet<string> ListIncludedFiles(string repository)
+    /// <summary>Returns how a cluster's last manifest was included. Null if it was read directly, or not since the start.</summary>
+    public ManifestOrigin? FindManifestOrigin(ClusterKey cluster)
     {
         lock (_lock)
         {
-            return _clusters
-                .Values.Where(cluster => cluster.Repository == repository && cluster.Last?.Origin is not null)
-                .Select(cluster => cluster.Last!.Location.Path)
-                .ToHashSet();
+            return _clusters.GetValueOrDefault(cluster)?.Last?.Origin;
         }
     }
 

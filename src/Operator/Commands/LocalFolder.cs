@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using System.Text;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering;
 using GitOpsOperator.Sync.Rendering.Inputs;
@@ -64,12 +66,27 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
     {
         if (File.Exists(path))
         {
-            return new([WorkingFolder.ReadFile(path, new(_kinds))], []);
+            return ReadFile(mode ?? configured);
         }
 
         return Directory.Exists(path)
             ? ToDocuments(Render(mode ?? configured, new([.. _copy?.ReadRemotes() ?? []], Ref: null), followed: null))
             : throw new FileNotFoundException($"{path}: there is no such file or folder");
+    }
+
+    /// <summary>A pre-commit hook passes each changed file, including patches. A patch is only meaningful as part of its build.</summary>
+    private LocalDocuments ReadFile(RenderMode chosen)
+    {
+        var filter = new ManifestFilter(_kinds);
+        var file = WorkingFolder.ReadFile(path, filter);
+        var isOwn = filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span));
+        if (chosen == RenderMode.Plain || !isOwn || Folder.FindKustomizationOfPatch() is not { } kustomization)
+        {
+            return new([file], []);
+        }
+
+        var message = $"the file was not checked, because it is a patch in {kustomization}. Pass the folder of that kustomization instead";
+        return new([], [new(FindingSeverity.Warning, new(path, 1, 1), "", message, RenderRules.PatchSkipped.Id)]);
     }
 
     /// <returns>Null if the repository entry renders nothing from this folder.</returns>
@@ -82,7 +99,11 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             return null;
         }
 
-        var files = Render(mode ?? repository.Render, new([repository.Url, .. repository.FormerUrls], repository.Ref), repository.Path);
+        var files = Render(
+            mode ?? repository.Render,
+            new([repository.Url, .. repository.FormerUrls], repository.Ref) { ArgoDestination = repository.ArgoDestination },
+            repository.Path
+        );
         var read = files as RevisionFiles.Read;
         var isAffected = files is RevisionFiles.BuildFailed failed
             ? IsInside(failed.Error.Location.Path) || TreePath.IsWithin(own, repository.Path)

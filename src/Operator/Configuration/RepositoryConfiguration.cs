@@ -50,6 +50,12 @@ public sealed class RepositoryConfiguration
     public RenderMode Render { get; set; } = RenderMode.Auto;
 
     /// <summary>
+    /// The name or server URL of this Kubernetes cluster in Argo CD. Applications with this destination are followed, in addition to
+    /// Applications for <c>in-cluster</c>.
+    /// </summary>
+    public string ArgoDestination { get; set; } = "";
+
+    /// <summary>
     /// API groups of other operators whose documents are read as well, such as <c>operator.etcd.io</c>, and their clusters made by this
     /// one: docs/migrating.md. Nobody else may apply these documents. Default: they are left alone.
     /// </summary>
@@ -189,6 +195,7 @@ public sealed class RepositoryConfiguration
         {
             Url = Url,
             FormerUrls = [.. FormerUrls],
+            ArgoDestination = ArgoDestination,
             Ref = Ref,
             Path = Path,
             Username = Username,

@@ -13,6 +13,8 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="memory">Null if it shares memory with no other repository, as in a command.</param>
 internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> kinds, DocumentPolicy policy, ProposalMemory? memory = null)
 {
+    private const int MaxFailedCommits = 20;
+
     private readonly DocumentReader _reader = new(kinds, policy: policy);
     private TargetState? _target;
 
@@ -123,7 +125,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         var places = FindPlaces(before);
         var truncations = new ProposedTruncations(mirror, _reader, target, tree);
         truncations.AddKeptClusters(places);
-        findings = findings.AddRange(Lost(places, after, findings, new(read), truncations.AfterMerge));
+        findings = findings.AddRange(Lost(places, after, findings, new(read), truncations.AfterMerge, before));
         var introduced = Read(target).Existing.FindIntroduced(findings, read.Files);
 
         // An unreadable file that the target has already only postpones that a cluster is let go.
@@ -219,7 +221,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         DesiredState after,
         ImmutableArray<Finding> findings,
         RevisionPaths files,
-        TruncatedFiles truncated
+        TruncatedFiles truncated,
+        DesiredState? before = null
     ) =>
         LostDefinitions.Find(
             places,
@@ -229,7 +232,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             findings,
             exists: _ => false,
             isLetGo: _ => false,
-            truncated
+            truncated,
+            cluster => before?.Documents.FirstOrDefault(document => document.Key == cluster)?.Origin
         );
 
     /// <summary>Returns the file of each cluster that is defined, also of those whose documents have an error.</summary>
@@ -258,13 +262,30 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         {
             // A target that cannot be read says nothing: then everything in the head is new, and is shown as such.
             using var meter = memory?.BeginTarget(revision);
-            var files = mirror.ReadFiles(revision, meter is null ? null : meter.Spend) as RevisionFiles.Read;
+            var files = ReadLastBuildable(revision, meter is null ? null : meter.Spend) as RevisionFiles.Read;
             var state = _reader.Read(files?.Files ?? [], files?.Refused, meter: meter);
             state = state with { Findings = (files?.Findings ?? []).AddRange(state.Findings) };
             _target = new(revision, state, new(state.Findings, files?.Files ?? []), new(files ?? new([], [], [])));
         }
 
         return _target;
+    }
+
+    /// <summary>While a build fails, the clusters follow the last commit that could be built. A fix is compared with that commit.</summary>
+    private RevisionFiles ReadLastBuildable(string revision, Action<long>? spend)
+    {
+        var files = mirror.ReadFiles(revision, spend);
+        for (
+            var skipped = 0;
+            files is RevisionFiles.BuildFailed && skipped < MaxFailedCommits && mirror.ParentOf(revision) is { } parent;
+            skipped++
+        )
+        {
+            revision = parent;
+            files = mirror.ReadFiles(revision, spend);
+        }
+
+        return files;
     }
 
     private static ImmutableArray<ProposedChange> Changes(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> places)

@@ -17,6 +17,7 @@ internal static class LostDefinitions
     /// <param name="findings">What was found wrong in them: a document with an error defines its cluster still.</param>
     /// <param name="exists">Whether the revision has a file, also outside the folder that is followed.</param>
     /// <param name="isLetGo">Whether a cluster was in no document any more before this revision.</param>
+    /// <param name="originOf">Returns how a cluster's last manifest was included. Null if it was not included, or is not known.</param>
     public static IEnumerable<Finding> Find(
         IReadOnlyDictionary<ClusterKey, string> before,
         RepositoryScope scope,
@@ -25,7 +26,8 @@ internal static class LostDefinitions
         ImmutableArray<Finding> findings,
         Func<string, bool> exists,
         Func<ClusterKey, bool> isLetGo,
-        TruncatedFiles truncated
+        TruncatedFiles truncated,
+        Func<ClusterKey, ManifestOrigin?> originOf
     )
     {
         var unclear = findings
@@ -54,6 +56,18 @@ internal static class LostDefinitions
                 return Truncated(cluster, cut);
             }
 
+            var origin = originOf(cluster);
+            var includers = origin?.Inputs.Paths ?? [file];
+            if (!isLetGo(cluster) && includers.FirstOrDefault(truncated.EndsAbruptly) is { } includer)
+            {
+                return Truncated(cluster, includer);
+            }
+
+            if (files.IsWithheld(file))
+            {
+                return NotFollowed(cluster, origin?.Entry ?? new(file, 1, 1));
+            }
+
             var cause =
                 unclear.Find(finding => $"{file}/".StartsWith($"{finding.Location.Path}/", StringComparison.Ordinal))
                 ?? findings.FirstOrDefault(finding =>
@@ -64,7 +78,8 @@ internal static class LostDefinitions
                 return MaybeDefined(cluster, file, cause);
             }
 
-            return !scope.Contains(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
+            // A base is outside the followed folder by design, and it stays in the repository when an overlay stops including it.
+            return origin is null && !scope.Contains(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
         }
 
         // A managed cluster needs no exact match, because an overlay can change the name and namespace that its file contains.
@@ -113,6 +128,17 @@ internal static class LostDefinitions
             "",
             $"the file defined {cluster} and defines no cluster any more; {cluster} is kept as it was accepted. Put its document back, or "
                 + "delete the file to let the cluster go",
+            RepositoryRules.NothingDefined.Id,
+            cluster
+        );
+
+    private static Finding NotFollowed(ClusterKey cluster, SourceLocation entry) =>
+        new(
+            FindingSeverity.Error,
+            entry,
+            "",
+            $"the Flux Kustomization or Application that applies {cluster} is no longer followed, so the cluster keeps its last accepted "
+                + "manifest. See the warning source-skipped. To release the cluster, remove its manifest from the folder",
             RepositoryRules.NothingDefined.Id,
             cluster
         );

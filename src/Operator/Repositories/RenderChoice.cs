@@ -24,41 +24,74 @@ internal sealed class RenderChoice(
     private const string Kustomize = "kustomize";
     private const string Plain = "plain";
 
+    private bool _isDecided;
     private bool _isPlainKept;
     private (string Revision, Finding Warning)? _reported;
 
     private string RecordKey => $"{repository}.render";
 
-    /// <summary>Sets the mirror's mode, unless it is already known. The live clusters must have been listed.</summary>
+    /// <summary>
+    /// The mode in which the running clusters were read, while a change of the <c>render</c> setting has not been applied. Otherwise null.
+    /// </summary>
+    public RenderMode? PreviousMode { get; private set; }
+
+    /// <summary>Sets the mirror's mode on the first call. The live clusters must have been listed.</summary>
     /// <param name="revision">The newest revision.</param>
     /// <exception cref="IOException">The API server does not respond, or the mirror is damaged.</exception>
     public async Task DecideAsync(string revision, CancellationToken cancellationToken)
     {
-        if (mirror.Mode != RenderMode.Auto)
+        if (_isDecided || mirror.Renderer is null)
         {
             return;
         }
 
-        var running = clusters.RunningInAllShardsFrom(repository).ToList();
-        if (mirror.Renderer is null || running.Count == 0 || await ReadAsync(RecordKey, cancellationToken) == Kustomize)
+        var inForce = await FindModeInForceAsync(revision, cancellationToken);
+        if (mirror.Mode == RenderMode.Auto)
         {
-            mirror.Mode = RenderMode.Kustomize;
-            return;
+            mirror.Mode = inForce ?? RenderMode.Kustomize;
+            _isPlainKept = inForce == RenderMode.Plain;
+        }
+
+        PreviousMode = inForce == mirror.Mode ? null : inForce;
+        _isDecided = true;
+    }
+
+    /// <summary>Stores the mode. Call it after a revision was applied in that mode, or while there is no previous mode.</summary>
+    /// <exception cref="IOException">The API server does not respond.</exception>
+    public async Task RememberAsync(CancellationToken cancellationToken)
+    {
+        var mode = mirror.Mode == RenderMode.Plain ? Plain : Kustomize;
+        if (_isDecided && (records is null || await records.WriteAsync(RecordKey, mode, cancellationToken)))
+        {
+            PreviousMode = null;
+        }
+    }
+
+    /// <returns>The mode that the running clusters depend on. Null if none runs, or if both modes give the same result.</returns>
+    private async Task<RenderMode?> FindModeInForceAsync(string revision, CancellationToken cancellationToken)
+    {
+        var running = clusters.RunningInAllShardsFrom(repository).ToList();
+        if (running.Count == 0)
+        {
+            return null;
+        }
+
+        if (await ReadAsync(RecordKey, cancellationToken) is (Plain or Kustomize) and var recorded)
+        {
+            return recorded == Plain ? RenderMode.Plain : RenderMode.Kustomize;
         }
 
         // The clusters follow the last admitted revision. A newer one may already rely on Kustomize.
         var admitted = await ReadAsync(AdmittedDocuments.KeyFor(repository), cancellationToken);
         var inForce = admitted is not null && mirror.Has(admitted) ? admitted : revision;
         var rendered = mirror.ReadFiles(inForce, mode: RenderMode.Kustomize);
-        _isPlainKept = !running.Exists(cluster => WasRendered(cluster, rendered)) && Compare(inForce, rendered, meter: null) is not null;
-        mirror.Mode = _isPlainKept ? RenderMode.Plain : RenderMode.Kustomize;
-    }
+        if (running.Exists(cluster => WasRendered(cluster, rendered)))
+        {
+            return RenderMode.Kustomize;
+        }
 
-    /// <exception cref="IOException">The API server does not respond.</exception>
-    public Task RememberAsync(CancellationToken cancellationToken) =>
-        records is null || mirror.Renderer is null || mirror.Mode == RenderMode.Auto
-            ? Task.CompletedTask
-            : records.WriteAsync(RecordKey, mirror.Mode == RenderMode.Plain ? Plain : Kustomize, cancellationToken);
+        return Compare(inForce, rendered, meter: null) is null ? null : RenderMode.Plain;
+    }
 
     /// <summary>Returns a warning with the difference if the plain reading was kept without the user's choice.</summary>
     /// <exception cref="IOException">The mirror is damaged.</exception>

@@ -8,6 +8,7 @@ using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Status;
+using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Repositories;
 
@@ -119,8 +120,8 @@ internal sealed class RepositoryDocuments(
         _statuses.Find(cluster) is not null || _statuses.ReportOf(cluster) is { Phase: not ClusterPhase.Orphaned };
 
     /// <summary>What it said of its clusters at an earlier revision; nothing where that is gone.</summary>
-    public IReadOnlyDictionary<ClusterKey, SourcedDocument> At(string revision) =>
-        mirror.Has(revision) && mirror.ReadFiles(revision) is RevisionFiles.Read read
+    public IReadOnlyDictionary<ClusterKey, SourcedDocument> At(string revision, RenderMode? render = null) =>
+        mirror.Has(revision) && mirror.ReadFiles(revision, mode: render) is RevisionFiles.Read read
             ? Interpret(revision, read).Documents.ToDictionary(document => document.Cluster)
             : ImmutableDictionary<ClusterKey, SourcedDocument>.Empty;
 }

@@ -1,3 +1,4 @@
+using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Specs;
@@ -68,7 +69,6 @@ internal sealed partial class RepositoryFollower(
             try
             {
                 await rendering.DecideAsync(revision, cancellationToken);
-                await rendering.RememberAsync(cancellationToken);
                 (after, var unusable) = await ApplyAsync(before, revision, cancellationToken);
 
                 // A rewrite comes first: it may be the attempt to take the unusable revision back.
@@ -238,8 +238,14 @@ internal sealed partial class RepositoryFollower(
     )
     {
         var said = documents.Interpret(revision, read, meter);
-        var findings = await handover.ApplyAsync(revision, read, said, documents, cancellationToken);
-        findings = findings.AddRange(rendering.Report(revision, meter));
+        var difference = ReportRendering(revision);
+        var findings = await handover.ApplyAsync(revision, read, said, documents, rendering.PreviousMode, cancellationToken);
+        if (!findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id) || rendering.PreviousMode is null)
+        {
+            await rendering.RememberAsync(cancellationToken);
+        }
+
+        findings = findings.AddRange(difference);
         if (revision != before.Applied?.Revision)
         {
             LogHandedOver(name, revision, said.Documents.Length, findings.Length);
@@ -251,6 +257,12 @@ internal sealed partial class RepositoryFollower(
             Applied = mirror.Describe(revision),
             Commits = mirror.NewestCommits(revision, MaxCommits),
         };
+    }
+
+    private List<Finding> ReportRendering(string revision)
+    {
+        using var meter = memory?.BeginReading(revision);
+        return [.. rendering.Report(revision, meter)];
     }
 
     [LoggerMessage(

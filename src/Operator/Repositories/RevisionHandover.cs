@@ -8,6 +8,7 @@ using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
+using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Repositories;
 
@@ -42,6 +43,7 @@ internal sealed class RevisionHandover(
     /// <param name="read">The files of the revision.</param>
     /// <param name="said">What they say.</param>
     /// <param name="documents">Of the same repository.</param>
+    /// <param name="previousMode">The mode in which the clusters were last read, if the <c>render</c> setting has changed since.</param>
     /// <returns>What is wrong with the revision, and with having it followed.</returns>
     /// <exception cref="IOException">It cannot be remembered which clusters begin: none does.</exception>
     public async Task<ImmutableArray<Finding>> ApplyAsync(
@@ -49,6 +51,7 @@ internal sealed class RevisionHandover(
         RevisionFiles.Read read,
         RevisionDocuments said,
         RepositoryDocuments documents,
+        RenderMode? previousMode,
         CancellationToken cancellationToken
     )
     {
@@ -83,11 +86,14 @@ internal sealed class RevisionHandover(
         }
 
         var admitted = await _admitted.ReadAsync(
-            commit => commit == revision ? said.Documents.ToDictionary(document => document.Cluster) : documents.At(commit),
+            commit =>
+                commit == revision && previousMode is null
+                    ? said.Documents.ToDictionary(document => document.Cluster)
+                    : documents.At(commit, previousMode),
             cancellationToken
         );
         var left = isWhole ? FindLeft(admitted, managed, [.. named, .. kept.Keys, .. notTaken.Keys]) : [];
-        var tooMany = TooMany(desired, admitted, left, said);
+        var tooMany = TooMany(desired, admitted, left, said, usesWaves: previousMode is null && rollout is { Waves.IsEmpty: false });
         findings = findings.AddRange(tooMany).AddRange(Renamed(desired, [.. named, .. kept.Keys]));
         foreach (var (cluster, why) in KeptClusters.By(tooMany, WasAccepted))
         {
@@ -101,7 +107,7 @@ internal sealed class RevisionHandover(
                 revision,
                 [.. usable.Select(document => document.Document)],
                 unusable,
-                documents.At,
+                commit => documents.At(commit),
                 clusters.IsChange,
                 isWhole && kept.Count == 0,
                 cancellationToken
@@ -193,8 +199,6 @@ internal sealed class RevisionHandover(
             places[cluster] = file ?? places.GetValueOrDefault(cluster, "");
         }
 
-        // A base stays in the repository when an overlay stops including it, and it is outside the followed folder by design.
-        var included = clusters.ListIncludedFiles(repository);
         ImmutableArray<ClusterDocument> defined = [.. said.Documents.Select(document => document.Document)];
         ImmutableArray<Finding> lost =
         [
@@ -204,9 +208,10 @@ internal sealed class RevisionHandover(
                 new(read),
                 defined,
                 findings,
-                file => !included.Contains(file) && mirror.Has(revision, file),
+                file => mirror.Has(revision, file),
                 IsLetGo,
-                documents.FindTruncatedFiles(revision)
+                documents.FindTruncatedFiles(revision),
+                clusters.FindManifestOrigin
             ),
         ];
 
@@ -239,11 +244,12 @@ internal sealed class RevisionHandover(
         ImmutableArray<SourcedDocument> desired,
         IReadOnlyDictionary<ClusterKey, ClusterDocument> admitted,
         Dictionary<ClusterKey, string?> left,
-        RevisionDocuments said
+        RevisionDocuments said,
+        bool usesWaves
     )
     {
-        // Waves see to it that not all follow a slip.
-        var changed = rollout is null or { Waves.IsEmpty: true }
+        // Waves already stop a mistake from reaching all clusters. They compare commits, so they do not see a change of the render mode.
+        var changed = !usesWaves
             ? desired.Where(document => IsChange(document, admitted)).Select(document => document.Document).ToList()
             : [];
         var approvals = said.Documents.SelectMany(document => document.Document.Approvals);

@@ -15,6 +15,7 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
     private const int MaxVersions = 20;
 
     private readonly Dictionary<string, ImmutableHashSet<ClusterKey>> _lost = [];
+    private readonly Dictionary<string, bool> _abrupt = [];
 
     /// <summary>Returns the clusters that the file defined after the cut. Empty if the file is not truncated.</summary>
     /// <exception cref="IOException">The mirror is damaged.</exception>
@@ -28,6 +29,20 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
         }
 
         return lost;
+    }
+
+    /// <summary>Returns true if the last change cut off a file that includes other files, such as a list of Flux Kustomizations.</summary>
+    /// <exception cref="IOException">The mirror is damaged.</exception>
+    public bool EndsAbruptly(string path)
+    {
+        if (!_abrupt.TryGetValue(path, out var isAbrupt))
+        {
+            _abrupt[path] = isAbrupt =
+                readVersions(path).Take(2).DistinctBy(version => version.BlobId).ToList() is [var current, var previous]
+                && Truncation.EndsAbruptly(current.Content.Span, previous.Content.Span);
+        }
+
+        return isAbrupt;
     }
 
     /// <summary>

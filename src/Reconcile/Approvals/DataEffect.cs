@@ -43,7 +43,7 @@ public static class ApprovalRules
             ReconcileBlockers.NeedsApproval,
             $"this cannot be taken back: {losses}{stale}",
             $"If that is meant, put the annotation {ClusterDocument.ApprovalAnnotation}: \"{digest}\" on the document in "
-                + $"{document.Entry.Path}"
+                + $"{document.Location.Path}"
         )
         {
             Approval = digest,

@@ -9,15 +9,21 @@ namespace GitOpsOperator.Specs.Reading;
 /// </summary>
 internal static partial class UnresolvedVariables
 {
+    /// <summary>Each variable costs a search of the whole manifest.</summary>
+    private const int MaxChecked = 30;
+
     /// <summary>Kubernetes and shells expand their own variables in these fields of a container.</summary>
     private static readonly string[] ContainerFields = ["command", "args", "env"];
 
     public static void Warn(YamlMapping manifest, FindingList findings)
     {
         var scalars = YamlScalars.Below(manifest["spec"], "spec", text => text.Contains("${", StringComparison.Ordinal), ContainerFields);
-        foreach (var (field, scalar) in scalars)
+        foreach (var (field, scalar) in scalars.Take(MaxChecked))
         {
-            var variable = Variable().Matches(scalar.Text).FirstOrDefault(match => !IsEnvironmentVariable(manifest, match));
+            var variable = Variable()
+                .Matches(scalar.Text)
+                .Take(MaxChecked)
+                .FirstOrDefault(match => !IsExpandedLater(manifest, field, match.Groups["name"].Value));
             if (variable is not null)
             {
                 findings.Warn(
@@ -31,17 +37,18 @@ internal static partial class UnresolvedVariables
         }
     }
 
-    /// <summary>A server may expand the environment variables of its own container, such as the pod's name in an external label.</summary>
-    private static bool IsEnvironmentVariable(YamlMapping manifest, Match variable)
-    {
-        var name = variable.Groups["name"].Value;
-        return name == "POD_NAME"
-            || YamlScalars
-                .Below(manifest["spec"], "spec", text => text == name, [])
-                .Any(found => found.Field.Contains(".env[", StringComparison.Ordinal));
-    }
+    /// <summary>
+    /// Returns true for a named capture group, for an environment variable of the server's own container, and for a lowercase name in an
+    /// annotation, which is usually a Grafana variable in a link.
+    /// </summary>
+    private static bool IsExpandedLater(YamlMapping manifest, string field, string name) =>
+        name == "POD_NAME"
+        || (field.Contains("annotations", StringComparison.Ordinal) && name.Any(char.IsAsciiLetterLower))
+        || YamlScalars
+            .Below(manifest["spec"], "spec", text => text == name || text.Contains($"<{name}>", StringComparison.Ordinal), [])
+            .Exists(found => found.Scalar.Text != name || found.Field.Contains(".env[", StringComparison.Ordinal));
 
     /// <summary>Matches <c>${NAME}</c>, <c>${NAME:=default}</c>, and Flux's escaped capture group <c>$${1}</c>.</summary>
-    [GeneratedRegex(@"\$\{(?<name>[A-Z][A-Z0-9_]*)(?::?[=-][^{}]{0,200})?\}|\$\$\{[0-9]+\}", RegexOptions.CultureInvariant)]
+    [GeneratedRegex(@"\$\{(?<name>[A-Za-z][A-Za-z0-9_]*)(?::?[=-][^{}]{0,200})?\}|\$\$\{[0-9]+\}", RegexOptions.CultureInvariant)]
     private static partial Regex Variable();
 }

@@ -9,30 +9,38 @@ public static class Truncation
     /// <summary>Returns whether a file is a strict prefix of its earlier version that does not end cleanly after a manifest.</summary>
     public static bool IsCutOff(ReadOnlySpan<byte> file, ReadOnlySpan<byte> earlier)
     {
-        if (file.Length >= earlier.Length || !earlier.StartsWith(file))
+        if (!IsStrictPrefix(file, earlier))
         {
             return false;
         }
 
-        var kept = Encoding.UTF8.GetString(file).Split('\n');
-        var removed = Encoding.UTF8.GetString(earlier[file.Length..]).Split('\n');
-        var endsInsideLine = kept[^1].Length > 0 && !string.IsNullOrWhiteSpace(removed[0]);
-        if (endsInsideLine)
-        {
-            return true;
-        }
-
-        var lastKept = kept.LastOrDefault(HasContent) ?? "";
-        if (IsMarker(lastKept, "---"))
-        {
-            return true;
-        }
-
-        var firstRemoved = removed.FirstOrDefault(HasContent);
+        var lastKept = Lines(file).LastOrDefault(HasContent) ?? "";
+        var firstRemoved = Lines(earlier[file.Length..]).FirstOrDefault(HasContent);
         var endsManifest =
             firstRemoved is null || IsMarker(firstRemoved, "---") || IsMarker(firstRemoved, "...") || IsMarker(lastKept, "...");
-        return !endsManifest;
+        return !endsManifest || EndsAbruptly(file, earlier);
     }
+
+    /// <summary>
+    /// Returns whether a file is a strict prefix of its earlier version that ends inside a line or with a separator. Use this test where
+    /// removing the last lines is an ordinary edit, as in a kustomization.
+    /// </summary>
+    public static bool EndsAbruptly(ReadOnlySpan<byte> file, ReadOnlySpan<byte> earlier)
+    {
+        if (!IsStrictPrefix(file, earlier))
+        {
+            return false;
+        }
+
+        var kept = Lines(file);
+        var endsInsideLine = kept[^1].Length > 0 && !string.IsNullOrWhiteSpace(Lines(earlier[file.Length..])[0]);
+        return endsInsideLine || IsMarker(kept.LastOrDefault(HasContent) ?? "", "---");
+    }
+
+    private static bool IsStrictPrefix(ReadOnlySpan<byte> file, ReadOnlySpan<byte> earlier) =>
+        file.Length < earlier.Length && earlier.StartsWith(file);
+
+    private static string[] Lines(ReadOnlySpan<byte> text) => Encoding.UTF8.GetString(text).Split('\n');
 
     private static bool HasContent(string line) => line.AsSpan().Trim() is [not '#', ..];
 }

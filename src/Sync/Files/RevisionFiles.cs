@@ -13,8 +13,15 @@ public abstract record RevisionFiles
     public sealed record Read(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings, ImmutableArray<string> Refused)
         : RevisionFiles
     {
-        /// <summary>Those of <see cref="Refused"/> that are links and submodules without the name of a document.</summary>
-        public ImmutableArray<string> Skipped => [.. Findings.Where(IsSkipped).Select(finding => finding.Location.Path)];
+        /// <summary>
+        /// The paths in <see cref="Refused"/> that are not errors: <see cref="Withheld"/>, and most links and submodules.
+        /// </summary>
+        public ImmutableArray<string> Skipped => [.. Findings.Where(IsSkipped).Select(finding => finding.Location.Path), .. Withheld];
+
+        /// <summary>
+        /// The files of Flux and Argo CD sources that are not followed. Their manifests keep their last accepted version.
+        /// </summary>
+        public ImmutableHashSet<string> Withheld { get; init; } = [];
 
         /// <summary>The files and folders that builds, Flux Kustomizations and Applications have used.</summary>
         public ImmutableHashSet<string> Inputs { get; init; } = [];

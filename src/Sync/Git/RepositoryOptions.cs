@@ -12,6 +12,9 @@ public sealed record RepositoryOptions
     /// <summary>Other URLs under which Flux and Argo CD sources may refer to this repository.</summary>
     public IReadOnlyList<string> FormerUrls { get; init; } = [];
 
+    /// <summary>The name or server URL by which Argo CD knows this cluster, if that is not <c>in-cluster</c>.</summary>
+    public string ArgoDestination { get; init; } = "";
+
     /// <summary>A branch or tag by its short or full name (<c>main</c>, <c>refs/tags/v1</c>), or a commit by its 40 digits.</summary>
     public string Ref { get; init; } = "refs/heads/main";
 

@@ -34,7 +34,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         tree.Spend(ReferenceEquals(result.Text, manifest.Text) ? 0 : result.Text.Length * (long)sizeof(char));
         if (manifest.IsOwn)
         {
-            AddOwn(traced, result, variables);
+            AddOwn(manifest.Text, traced, result, variables);
         }
         else
         {
@@ -42,7 +42,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         }
     }
 
-    private void AddOwn(ManifestSources traced, SubstitutionResult result, VariableSet? variables)
+    private void AddOwn(string builtText, ManifestSources traced, SubstitutionResult result, VariableSet? variables)
     {
         var content = Encoding.UTF8.GetBytes(result.Text);
         if (tree.Limits.ExplainTooLarge(content.Length) is { } tooLarge)
@@ -75,9 +75,11 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
             manifest.ReplaceRoot(root);
             manifest.Findings.MoveTo(root.Location);
             DefaultNamespace.Apply(manifest, defaultNamespace);
-            if (variables is not null)
+            if (variables is not null && !result.Problems.IsEmpty)
             {
-                FluxVariables.Report(root, result.Problems, variables, manifest.Findings);
+                // A variable whose default was used is only visible in the text before substitution.
+                var original = traced.MapToSources(YamlTrees.Parse(start.Path, new(builtText, 1)).Root ?? root);
+                FluxVariables.Report(original, result.Problems, variables, manifest.Findings);
             }
         }
     }

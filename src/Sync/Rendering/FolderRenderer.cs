@@ -26,6 +26,9 @@ internal sealed class FolderRenderer(
     /// <summary>The entries that stopped being included once they were left out, as when two entries include each other.</summary>
     private readonly HashSet<string> _alwaysRead = new(StringComparer.Ordinal);
 
+    /// <summary>The subfolders that belong to a source that is not followed.</summary>
+    private readonly HashSet<string> _claimed = new(StringComparer.Ordinal);
+
     public RevisionFiles Render()
     {
         var scan = scanner.ScanFollowed(path);
@@ -40,18 +43,32 @@ internal sealed class FolderRenderer(
         SourceWalk? previous = null;
         for (var count = 0; count < MaxWalks; count++)
         {
-            var entries = files.Select(RenderFile).Concat(buildFolders.Select(RenderBuild)).ToList();
+            var entries = files
+                .Where(file => IsUnclaimed(file.Path))
+                .Select(RenderFile)
+                .Concat(buildFolders.Where(IsUnclaimed).Select(RenderBuild))
+                .ToList();
             var own = entries.Where(entry => !_included.Contains(entry.Path)).Select(entry => entry.Source).ToList();
             var walk = new SourceWalk(tree, sources, identity, previous, IsSkipped);
             walk.Run(own, entries.Where(entry => _included.Contains(entry.Path)).Select(entry => (entry.Source, entry.Path)));
 
             var hasChanged = sources.WantVariableSources(walk.Catalog.VariableSourceNames);
             hasChanged |= UpdateIncluded(walk, entries.Select(entry => entry.Path));
+            foreach (var folder in walk.ClaimedFolders.Where(folder => folder != path && TreePath.IsWithin(folder, path)))
+            {
+                hasChanged |= _claimed.Add(folder);
+            }
+
             if (!hasChanged && walk.Followed.Keys.ToHashSet().SetEquals(previous?.Followed.Keys ?? Enumerable.Empty<string>()))
             {
                 return walk.Failure is { } failure
                     ? new RevisionFiles.BuildFailed(failure)
-                    : new RenderedFiles(tree).Combine(plain, [.. own, .. walk.Followed.Values], walk.Warnings);
+                    : new RenderedFiles(tree).Combine(
+                        plain,
+                        [.. own, .. walk.Followed.Values],
+                        walk.Warnings,
+                        walk.WithheldFolders.SelectMany(sources.ListManifestFiles)
+                    );
             }
 
             previous = walk;
@@ -59,6 +76,8 @@ internal sealed class FolderRenderer(
 
         throw new RenderLimitException("has Flux variables that depend on each other in a cycle");
     }
+
+    private bool IsUnclaimed(string entry) => _claimed.Count == 0 || !TreePath.FromRoot(entry).Any(_claimed.Contains);
 
     /// <summary>A Kustomization that applies the followed folder without changing it adds nothing.</summary>
     private bool IsSkipped(ManifestSource source) =>

@@ -35,7 +35,7 @@ public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimePro
         var builder = new KustomizeBuilder(tree, _filter, Program, _cache, new(tree.Limits, request.Share, request.IsPullRequest), time);
         try
         {
-            var sources = new SourceRenderer(tree, scanner, new(tree, _filter), builder);
+            var sources = new SourceRenderer(tree, _filter, scanner, new(tree, _filter), builder);
             return new FolderRenderer(tree, scanner, sources, request.Identity, request.Path).Render();
         }
         catch (BuildException failure)

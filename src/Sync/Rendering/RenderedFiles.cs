@@ -12,7 +12,13 @@ internal sealed class RenderedFiles(SourceTree tree)
     private readonly Dictionary<(ReachedSource Source, IReadOnlyList<string> Inputs), (ManifestOrigin Origin, string Digest)> _origins = [];
 
     /// <param name="scanned">The plain files of the followed folder, including those that a source has replaced.</param>
-    public RevisionFiles.Read Combine(RevisionFiles.Read scanned, List<ReachedSource> sources, IEnumerable<Finding> warnings)
+    /// <param name="withheld">The files of the sources that are not followed.</param>
+    public RevisionFiles.Read Combine(
+        RevisionFiles.Read scanned,
+        List<ReachedSource> sources,
+        IEnumerable<Finding> warnings,
+        IEnumerable<string> withheld
+    )
     {
         var inputs = sources.SelectMany(source => source.Rendered.Inputs).ToHashSet();
         var plain = sources.Select(source => source.Rendered.PlainFile).OfType<SourceFile>().Select(tree.Show);
@@ -34,11 +40,14 @@ internal sealed class RenderedFiles(SourceTree tree)
             .Concat(sources.SelectMany(source => source.Rendered.Findings))
             .Concat(warnings);
         var refused = scanned.Refused.Where(path => !inputs.Contains(path)).Concat(sources.SelectMany(source => source.Rendered.Refused));
+        var read = inputs.Concat(sources.Select(source => source.Rendered.PlainFile?.Path).OfType<string>());
+        var unread = withheld.Except(read).Select(tree.Show).ToList();
         var including = sources.Where(source => source.Rendered.PlainFile is null).Select(source => source.Entry.Path);
-        return new([.. plain, .. rendered], [.. HelmCharts.WithoutRepeatedAdvice(findings)], [.. refused.Distinct().Select(tree.Show)])
+        return new([.. plain, .. rendered], [.. HelmCharts.WithoutRepeatedAdvice(findings)], [.. refused.Select(tree.Show).Union(unread)])
         {
             Inputs = [.. inputs.Select(tree.Show)],
             Entries = [.. including],
+            Withheld = [.. unread],
         };
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Inputs;
@@ -8,7 +9,13 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>Renders one folder with the settings of its source. It does not follow the Flux and Argo CD manifests that it finds.</summary>
-internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, BuildRelevance relevance, KustomizeBuilder builder)
+internal sealed class SourceRenderer(
+    SourceTree tree,
+    ManifestFilter filter,
+    FolderScanner scanner,
+    BuildRelevance relevance,
+    KustomizeBuilder builder
+)
 {
     private const string ArgoSkipMarker = "+argocd:skip-file-rendering";
 
@@ -28,20 +35,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         return true;
     }
 
-    /// <summary>
-    /// Loads a folder's kustomization without building it. Returns null if it is invalid, which <see cref="Render"/> reports.
-    /// </summary>
-    public Kustomization? TryLoad(string folder)
-    {
-        try
-        {
-            return _loader.Load(folder, tree.StartOf(folder));
-        }
-        catch (BuildException)
-        {
-            return null;
-        }
-    }
+    /// <inheritdoc cref="KustomizationLoader.TryLoad"/>
+    public Kustomization? TryLoad(string folder) => _loader.TryLoad(folder);
 
     /// <summary>
     /// A failure is returned instead of thrown, because it only counts if the source is still followed after the last walk.
@@ -66,15 +61,33 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         return rendered;
     }
 
+    /// <summary>Lists the files that a folder would take its manifests from, without building it.</summary>
+    public IEnumerable<string> ListManifestFiles(string folder)
+    {
+        var scan = scanner.ScanForFlux(folder);
+        var resources = scan.BuildFolders.SelectMany(build => TryLoad(build)?.All ?? []).SelectMany(one => one.Resources);
+        var files = (scan.Files as RevisionFiles.Read)?.Files.Select(file => file.Path) ?? [];
+        return files.Concat(resources).Where(relevance.MentionsOwnKind);
+    }
+
     /// <summary>Finds the manifests of Flux and Argo CD in a file that is read as it is.</summary>
-    public IEnumerable<DeliveryManifest> FindDeliveryManifests(SourceFile file, YamlScalar? defaultNamespace)
+    /// <exception cref="BuildException">Such a manifest is malformed, so some of its settings would be lost.</exception>
+    public List<DeliveryManifest> FindDeliveryManifests(SourceFile file, YamlScalar? defaultNamespace)
     {
         var text = Encoding.UTF8.GetString(file.Content.Span).TrimStart('\uFEFF');
-        return !MayBeNeeded(text)
-            ? []
-            : from manifest in YamlTrees.ParseManifests(tree.Show(file.Path), text, MayBeNeeded)
+        if (!MayBeNeeded(text) || filter.IsForeignHelmTemplate(file.Path, text))
+        {
+            return [];
+        }
+
+        return
+        [
+            .. from part in DocumentSplitter.Split(text)
+            where MayBeNeeded(part.Text)
+            from manifest in YamlTrees.Flatten(DeliveryManifests.Parse(tree.Show(file.Path), part))
             where DeliveryManifests.IsOne(manifest) || manifest.Text("kind") is "ConfigMap" or "Secret"
-            select new DeliveryManifest(DefaultNamespace.Apply(manifest, defaultNamespace), [file.Path], []);
+            select new DeliveryManifest(DefaultNamespace.Apply(manifest, defaultNamespace), [file.Path], []),
+        ];
 
         bool MayBeNeeded(string part) =>
             DeliveryManifests.MayContain(part) || relevance.VariableSourceNames.Any(name => part.Contains(name, StringComparison.Ordinal));
@@ -157,6 +170,11 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         if (!relevance.IsRelevant(root))
         {
             return;
+        }
+
+        if (root.All.Select(one => one.SettingsError).FirstOrDefault(error => error is not null) is { } invalid)
+        {
+            throw invalid;
         }
 
         var input = new BuildInput(tree, root);

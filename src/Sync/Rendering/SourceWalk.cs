@@ -41,6 +41,12 @@ internal sealed class SourceWalk
 
     public FluxCatalog Catalog { get; }
 
+    /// <inheritdoc cref="SourceMatcher.ClaimedFolders"/>
+    public IReadOnlySet<string> ClaimedFolders => _matcher.ClaimedFolders;
+
+    /// <inheritdoc cref="SourceMatcher.WithheldFolders"/>
+    public IReadOnlySet<string> WithheldFolders => _matcher.WithheldFolders;
+
     /// <summary>The sources that were followed, by their key.</summary>
     public OrderedDictionary<string, ReachedSource> Followed { get; } = [];
 
@@ -124,7 +130,8 @@ internal sealed class SourceWalk
         {
             _matcher.Skip(
                 manifest,
-                "its controller generates the sources at run time. Add a repository entry for each folder that you need"
+                "its controller generates the sources at run time. If they contain manifests for this operator, add a "
+                    + "repository entry for each folder"
             );
         }
 

@@ -3,6 +3,7 @@ using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering.Inputs;
+using GitOpsOperator.Sync.Rendering.Kustomize;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Rendering;
@@ -36,14 +37,34 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
     {
         LibGit2.Isolate();
         using var rules = new Repository(Repository.Init(scratch, isBare: true));
+        var tree = OpenTree();
+        return renderer.Render(tree, rules, new(folder, followed ?? tree.ShownFrom, mode, identity));
+    }
+
+    /// <summary>
+    /// Returns the kustomization that uses the named file as a patch, relative to that file's folder. Null if there is none.
+    /// </summary>
+    public string? FindKustomizationOfPatch()
+    {
+        var tree = OpenTree();
+        var file = tree.ShownFrom;
+        var loader = new KustomizationLoader(tree);
+        var folders = TreePath.FromRoot(TreePath.Parent(file)).Reverse();
+        var owner = folders
+            .Where(parent => tree.Find(parent) is { } entry && Kustomization.FindFileName(entry) is not null)
+            .Select(loader.TryLoad)
+            .FirstOrDefault(kustomization => kustomization?.Settings.Contains(file) == true && kustomization.Path != file);
+        return owner is null ? null : TreePath.Relative(TreePath.Parent(file), owner.Path);
+    }
+
+    private SourceTree OpenTree()
+    {
         var rootFolder = ResolveLinks(root ?? "/");
-        var named = Path.GetRelativePath(rootFolder, ResolveLinks(folder)) is var relative and not "." ? relative : "";
-        var tree = new SourceTree(new DiskEntry(new DirectoryInfo(rootFolder), isRoot: true), new(), spend: null)
+        return new(new DiskEntry(new DirectoryInfo(rootFolder), isRoot: true), new(), spend: null)
         {
-            ShownFrom = named,
+            ShownFrom = Path.GetRelativePath(rootFolder, ResolveLinks(folder)) is var relative and not "." ? relative : "",
             IsRootUnknown = root is null,
         };
-        return renderer.Render(tree, rules, new(folder, followed ?? named, mode, identity));
     }
 
     /// <summary>Returns the absolute path without symbolic links, because the tree does not follow links to its own folder.</summary>

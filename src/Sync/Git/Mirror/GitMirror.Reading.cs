@@ -37,7 +37,12 @@ public sealed partial class GitMirror
         });
 
     private RenderRequest Request(string name) =>
-        new(name, Options.Path, Mode, new RepositoryIdentity([Options.Url, .. Options.FormerUrls], Options.Ref))
+        new(
+            name,
+            Options.Path,
+            Mode,
+            new RepositoryIdentity([Options.Url, .. Options.FormerUrls], Options.Ref) { ArgoDestination = Options.ArgoDestination }
+        )
         {
             Share = Options.Share,
             HolesAreDamage = _repository.MayRebuild,

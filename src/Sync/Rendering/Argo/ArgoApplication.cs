@@ -22,40 +22,61 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         var folders = listed
             .Where(source => source.Text("chart").Length == 0 && (listed.Count == 1 || source.At("path") is not null))
             .ToList();
-        if (folders.Count > 0 && ExplainSkip(application) is { } reason)
-        {
-            matcher.Skip(application, reason);
-            return [];
-        }
-
         return [.. folders.Select(source => ToSource(application, source)).OfType<ManifestSource>()];
     }
 
-    private static string? ExplainSkip(YamlMapping application)
+    /// <returns>Null if the source is not followed. A warning then gives the reason.</returns>
+    private string? FindFolder(YamlMapping application, YamlNode source)
     {
-        var destination = application.At("spec", "destination");
-        if (destination.Text("name") != "in-cluster" && !destination.Text("server").StartsWith(InClusterServer, StringComparison.Ordinal))
+        var path = source.Text("path");
+        var destination = application.Text("spec", "destination", "server") + application.Text("spec", "destination", "name");
+        if (!IsThisCluster(destination))
         {
-            return "its destination is another cluster. In that cluster, set the repository's path to the Application's folder";
+            return matcher.SkipOtherCluster(
+                application,
+                path,
+                $"its destination is {Shown.Quoted(destination)}. If that is this cluster, set the repository's argoDestination to it"
+            );
         }
 
-        return application.At("spec", "sourceHydrator") is null ? null : "spec.sourceHydrator is not supported. Follow the hydrated branch";
+        if (application.At("spec", "sourceHydrator") is not null)
+        {
+            return matcher.Withhold(application, path, "spec.sourceHydrator is not supported. Follow the hydrated branch instead");
+        }
+
+        if (HasSettings(source.At("helm")) || source.At("plugin") is not null)
+        {
+            return SkipRendered(application, path, source.At("plugin") is null ? "Helm" : "a plugin");
+        }
+
+        return matcher.FindFolder(application, path, source.Text("repoURL"), source.Text("targetRevision"));
     }
+
+    private bool IsThisCluster(string destination) =>
+        destination == "in-cluster"
+        || destination.StartsWith(InClusterServer, StringComparison.Ordinal)
+        || (destination.Length > 0 && destination == matcher.Identity.ArgoDestination);
+
+    private string? SkipRendered(YamlMapping application, string path, string tool) =>
+        matcher.Withhold(application, path, $"it is rendered by {tool}, which the operator does not run");
+
+    /// <summary>Argo CD discards a block that has only default values, such as <c>directory: {recurse: false}</c>.</summary>
+    private static bool HasSettings(YamlNode? block) =>
+        block.Items().Count > 0 || block.Text() is not ("" or "false") || block.Entries().Exists(entry => HasSettings(entry.Value));
 
     private ManifestSource? ToSource(YamlMapping application, YamlNode source)
     {
-        if (matcher.FindFolder(application, source.Text("path"), source.Text("repoURL"), source.Text("targetRevision")) is not { } folder)
+        if (FindFolder(application, source) is not { } folder)
         {
             return null;
         }
 
         var entry = tree.Find(folder);
         var hasKustomization = entry is not null && Kustomization.FindFileName(entry) is not null;
-        var isDirectory = source.Entries("directory").Count > 0;
-        var isChart = source.Entries("helm").Count > 0 || (!hasKustomization && !isDirectory && entry?.FindChild("Chart.yaml") is not null);
-        if (isChart || source.At("plugin") is not null)
+        var isDirectory = HasSettings(source.At("directory"));
+        if (!hasKustomization && !isDirectory && entry?.FindChild("Chart.yaml") is not null)
         {
-            matcher.Skip(application, $"it is rendered by {(isChart ? "Helm" : "a plugin")}, which the operator does not run");
+            SkipRendered(application, source.Text("path"), "Helm");
             return null;
         }
 

@@ -21,6 +21,14 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
             return null;
         }
 
+        if ((manifest.At("spec", "patchesStrategicMerge") ?? manifest.At("spec", "patchesJson6902")) is { } removed)
+        {
+            throw new BuildException(
+                removed.Location,
+                "cannot follow a patch field that Flux removed in v1. Move the patches to spec.patches"
+            );
+        }
+
         if (manifest.IsTrue("spec", "suspend"))
         {
             matcher.Warn(manifest, "is suspended, but the operator still follows it. Suspend or pause the clusters to stop changes");
@@ -40,26 +48,23 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         var path = manifest.Text("spec", "path");
         if (manifest.At("spec", "kubeConfig") is not null)
         {
-            return matcher.Skip(manifest, "spec.kubeConfig applies it to another cluster");
+            return matcher.SkipOtherCluster(manifest, path, "spec.kubeConfig applies it to another cluster");
         }
 
         if (reference.Text("kind") != "GitRepository")
         {
-            return matcher.Skip(
+            return matcher.Withhold(
                 manifest,
-                $"its source has the kind {Shown.Quoted(reference.Text("kind"))}. Only GitRepository is supported"
+                path,
+                $"its source has the kind {Shown.Quoted(reference.Text("kind"))}, not GitRepository. If the folder is in this repository "
+                    + "and you need its manifests, add a repository entry for the folder"
             );
-        }
-
-        if (reference.Text("name") == BootstrapSource)
-        {
-            return matcher.FindOwnFolder(manifest, path);
         }
 
         var sourceNamespace = reference.Text("namespace") is { Length: > 0 } given ? given : kustomization.Namespace;
         var source = catalog.Find("GitRepository", sourceNamespace, reference.Text("name")).FirstOrDefault()?.Manifest;
         var revision = RefFields.Select(field => source.Text("spec", "ref", field)).FirstOrDefault(text => text.Length > 0) ?? "";
-        return matcher.FindFolder(manifest, path, source?.Text("spec", "url"), revision);
+        return matcher.FindFolder(manifest, path, source?.Text("spec", "url"), revision, reference.Text("name") == BootstrapSource);
     }
 
     private YamlMapping ReadOverrides(YamlMapping manifest, string folder)

@@ -14,12 +14,21 @@ internal static class FluxVariables
         var values = new SortedDictionary<string, string?>(StringComparer.Ordinal);
         var missing = new List<string>();
         var inputs = new List<string>();
+        var hasUnknownValues = false;
         foreach (var reference in postBuild.Items("substituteFrom"))
         {
             var definitions = catalog.Find(reference.Text("kind"), kustomization.Namespace, reference.Text("name"));
             if (definitions.Count == 0)
             {
                 missing.Add(Shown.Shorten($"{reference.Text("kind")} {reference.Text("name")}", 100));
+            }
+
+            // A later source overrides earlier ones. A Secret is assumed to add credentials, but a required ConfigMap may override
+            // anything.
+            if (definitions.Count == 0 && reference.Text("kind") == "ConfigMap" && !reference.IsTrue("optional"))
+            {
+                hasUnknownValues = true;
+                values.Keys.ToList().ForEach(name => values[name] = null);
             }
 
             inputs.AddRange(definitions.SelectMany(definition => definition.Inputs));
@@ -36,7 +45,7 @@ internal static class FluxVariables
         }
 
         var isActive = values.Count > 0 || missing.Count > 0 || postBuild.Text("substituteStrategy") == "Always";
-        return isActive ? new(values, missing, inputs) : null;
+        return isActive ? new(values, missing, inputs) { HasUnknownValues = hasUnknownValues } : null;
     }
 
     /// <summary>Adds a finding for each variable of a manifest that was not substituted as Flux would substitute it.</summary>
@@ -83,11 +92,11 @@ internal static class FluxVariables
                 FindingSeverity.Error,
                 "cannot substitute variables: the result is too large. Use smaller values"
             ),
-            _ when variables.Values.ContainsKey(problem.Name) => (
+            _ when variables.Values.ContainsKey(problem.Name) && !variables.HasUnknownValues => (
                 FindingSeverity.Error,
                 $"unresolved variable {expression}: its value comes from a Secret, or has conflicting or unresolved definitions. {Fix}"
             ),
-            VariableProblemKind.Undefined when missing.Length > 0 => (
+            _ when variables.HasUnknownValues || (problem.Kind == VariableProblemKind.Undefined && missing.Length > 0) => (
                 FindingSeverity.Error,
                 $"unresolved variable {expression}: it may be defined in {missing}, which is not in this repository. {Fix}"
             ),

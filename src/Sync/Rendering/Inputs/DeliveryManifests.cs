@@ -1,9 +1,11 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 /// <summary>Recognizes the manifests of Flux and Argo CD that determine which folders are applied.</summary>
-internal static class DeliveryManifests
+internal static partial class DeliveryManifests
 {
     public const string FluxKustomizeGroup = "kustomize.toolkit.fluxcd.io";
     public const string FluxSourceGroup = "source.toolkit.fluxcd.io";
@@ -16,6 +18,20 @@ internal static class DeliveryManifests
         || (Has(text, $"{ArgoGroup}/v") && Has(text, "Application"))
         || (Has(text, "HelmRelease") && Has(text, HelmCharts.MonitoringStack))
         || Has(text, "ResourceSet");
+
+    /// <summary>
+    /// Parses a YAML document. A manifest that decides what is applied must be well formed, or some settings would be lost.
+    /// </summary>
+    /// <exception cref="BuildException">Such a manifest has a syntax error.</exception>
+    public static YamlNode? Parse(string path, DocumentSplitter.Part part)
+    {
+        var document = YamlTrees.Parse(path, part);
+        var error = document.Findings.Take(null, 1).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
+        var isMalformed = error is not null && (!document.IsWhole || error.Rule == DocumentRules.DuplicateKey.Id);
+        return isMalformed && DecidingKind().IsMatch(part.Text)
+            ? throw new BuildException(error!.Location, $"cannot follow the manifest: {error.Message}", error.Field)
+            : document.Root;
+    }
 
     public static bool IsOne(YamlMapping manifest) =>
         (manifest.Group(), manifest.Text("kind"))
@@ -34,6 +50,12 @@ internal static class DeliveryManifests
         (manifest.Group(), manifest.Text("kind")) is (ArgoGroup, "ApplicationSet") or ("fluxcd.controlplane.io", "ResourceSet");
 
     private static bool Has(string text, string marker) => text.Contains(marker, StringComparison.Ordinal);
+
+    [GeneratedRegex(
+        """^ {0,2}["']?kind["']?: *["']?(?:Kustomization|GitRepository|Application|ConfigMap)\b""",
+        RegexOptions.CultureInvariant | RegexOptions.Multiline
+    )]
+    private static partial Regex DecidingKind();
 }
 
 /// <summary>A manifest of Flux or Argo CD, or a ConfigMap or Secret that may provide variables.</summary>

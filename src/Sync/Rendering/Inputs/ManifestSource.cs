@@ -57,6 +57,10 @@ internal sealed record VariableSet(
     IReadOnlyList<string> Inputs
 )
 {
+    /// <summary>True if a required ConfigMap exists only in the cluster, so no default can be trusted.</summary>
+    public bool HasUnknownValues { get; init; }
+
     public string Key =>
-        string.Join('\n', Values.Select(pair => $"{pair.Key}{(pair.Value is null ? '?' : '=')}{pair.Value}").Concat(MissingSources));
+        HasUnknownValues
+        + string.Join('\n', Values.Select(pair => $"{pair.Key}{(pair.Value is null ? '?' : '=')}{pair.Value}").Concat(MissingSources));
 }

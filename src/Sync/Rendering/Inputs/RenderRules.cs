@@ -20,6 +20,8 @@ public static class RenderRules
         "A Flux Kustomization or an Argo CD Application was followed, but the result may differ from that tool's."
     );
 
+    public static readonly Rule PatchSkipped = new("patch-skipped", "A file that a command was given is a patch, not a complete manifest.");
+
     public static readonly Rule SecretInManifest = new("secret-in-manifest", "A build copied the value of a Secret into a manifest.");
 
     internal static Finding Warn(Rule rule, SourceLocation location, string message) =>

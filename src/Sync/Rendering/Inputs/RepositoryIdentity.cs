@@ -10,6 +10,9 @@ public sealed record RepositoryIdentity(ImmutableArray<string> Urls, string? Ref
 {
     public static readonly RepositoryIdentity Unknown = new([], null);
 
+    /// <summary>The name or server URL by which Argo CD knows this cluster, if that is not <c>in-cluster</c>.</summary>
+    public string ArgoDestination { get; init; } = "";
+
     /// <summary>A local path cannot be compared with the URL that a cluster uses to reach the same repository.</summary>
     internal bool HasRemoteUrl => Urls.Any(url => !RepositoryUrl.IdentityOf(url).StartsWith('/'));
 

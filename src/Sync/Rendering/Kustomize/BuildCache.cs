@@ -6,8 +6,11 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 /// <param name="Error">Null if the build succeeded. It contains no value of a generated Secret.</param>
 internal sealed record BuildResult(ImmutableArray<BuiltManifest> Manifests, string? Error)
 {
-    /// <summary>The time after which a failure that did not depend on the input alone is tried again. Null for other results.</summary>
+    /// <summary>The time after which a failed build runs again, because the cause may be temporary. Null for a success.</summary>
     public DateTimeOffset? RetryAt { get; init; }
+
+    /// <summary>True if Kustomize did not finish, so the error is the operator's own text.</summary>
+    public bool IsAborted { get; init; }
 
     public long Bytes { get; } = 512 + ((Manifests.Sum(manifest => 256L + manifest.Text.Length) + (Error?.Length ?? 0)) * sizeof(char));
 }
@@ -34,8 +37,8 @@ internal sealed class BuildCache(TimeProvider time)
             var followed = _readings.Select(reading => reading.GetValueOrDefault(key)).LastOrDefault(IsUsable);
             var proposed = _pullRequests.GetValueOrDefault(key);
 
-            // A pull request has a smaller time limit, so its aborted build proves nothing about the same build after the merge.
-            return followed ?? (IsUsable(proposed) && (isPullRequest || proposed!.RetryAt is null) ? proposed : null);
+            // A pull request has a smaller time limit, so its failed build proves nothing about the same build after the merge.
+            return followed ?? (IsUsable(proposed) && (isPullRequest || proposed!.Error is null) ? proposed : null);
         }
     }
 

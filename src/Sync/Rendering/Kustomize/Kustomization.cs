@@ -41,6 +41,11 @@ internal sealed class Kustomization(string path, YamlMapping fields)
     /// <summary>True if a remote base, Helm chart or generator plugin was left out.</summary>
     public bool IsIncomplete { get; set; }
 
+    /// <summary>
+    /// An unusable patch, generator or plugin. It only matters if the folder has to be built, and the build must not run then.
+    /// </summary>
+    public BuildException? SettingsError { get; set; }
+
     public bool GeneratesSecrets { get; set; }
 
     public bool IsComponent => Fields.Text("kind") == "Component";

@@ -71,6 +71,14 @@ internal static class KustomizationFile
             );
         }
 
+        if (text.TrimEnd().EndsWith("\nresources:", StringComparison.Ordinal))
+        {
+            throw new BuildException(
+                root.Entries[^1].Key.Location,
+                "invalid kustomization: the file appears to be truncated. Restore it, or write \"resources: []\" to apply nothing"
+            );
+        }
+
         var fields = NormalizeKeys(root, Fields);
         foreach (var (key, value) in fields.Entries)
         {

@@ -40,6 +40,19 @@ internal sealed class KustomizationLoader(SourceTree tree)
         return isShared ? _loaded[folder] = kustomization : kustomization;
     }
 
+    /// <summary>Loads a kustomization to inspect it. Returns null if it is invalid, which is reported if the folder is built.</summary>
+    public Kustomization? TryLoad(string folder)
+    {
+        try
+        {
+            return Load(folder, tree.StartOf(folder));
+        }
+        catch (BuildException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Creates the kustomization that Flux generates for a folder without one.</summary>
     /// <param name="resources">Paths of files, and of folders that have a kustomization.</param>
     public Kustomization Generate(ManifestSource source, IEnumerable<string> resources)

@@ -14,8 +14,8 @@ internal sealed class KustomizeBuilder(
     TimeProvider time
 )
 {
-    /// <summary>Without a pause, every poll would repeat a build that exceeds its limits.</summary>
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(2);
+    /// <summary>Without a pause, every poll would repeat a failed build.</summary>
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<string, BuildResult> _used = new(StringComparer.Ordinal);
 
@@ -24,7 +24,7 @@ internal sealed class KustomizeBuilder(
     {
         if (!_used.TryGetValue(input.Key, out var result))
         {
-            _used[input.Key] = result = cache.Find(input.Key, budget.IsPullRequest) ?? RunWithSafeError(input);
+            _used[input.Key] = result = cache.Find(input.Key, budget.IsPullRequest) ?? WithRetry(RunWithSafeError(input));
             tree.Spend(result.Bytes);
         }
 
@@ -33,7 +33,7 @@ internal sealed class KustomizeBuilder(
             return result.Manifests;
         }
 
-        throw result.RetryAt is null
+        throw !result.IsAborted
             ? BuildErrors.Locate(tree, input.Root, result.Error)
             : new BuildException(input.Root.Fields.Location, $"cannot build: {result.Error}");
     }
@@ -49,7 +49,7 @@ internal sealed class KustomizeBuilder(
     private BuildResult RunWithSafeError(BuildInput input)
     {
         var result = Run(input);
-        if (result.Error is null || result.RetryAt is not null || !input.Root.All.Any(one => one.GeneratesSecrets))
+        if (result.Error is null || result.IsAborted || !input.Root.All.Any(one => one.GeneratesSecrets))
         {
             return result;
         }
@@ -59,6 +59,9 @@ internal sealed class KustomizeBuilder(
             ? new([], "a Secret generator is invalid. The error may quote the Secret, so run kustomize build on the folder to see it")
             : repeated;
     }
+
+    private BuildResult WithRetry(BuildResult result) =>
+        result.Error is null ? result : result with { RetryAt = time.GetUtcNow() + RetryPause };
 
     private BuildResult Run(BuildInput input)
     {
@@ -73,7 +76,7 @@ internal sealed class KustomizeBuilder(
             return exit switch
             {
                 { Error: null } => new(BuildOutput.Read(output, filter, () => tree.Spend(0)), Error: null),
-                { IsAborted: true } => new([], exit.Error) { RetryAt = time.GetUtcNow() + RetryPause },
+                { IsAborted: true } => new([], exit.Error) { IsAborted = true },
                 _ => new([], BuildErrors.Shorten(exit.Error, files, tree.IsRootUnknown)),
             };
         }

@@ -17,7 +17,12 @@ internal static class PluginConfigurations
     {
         if (ReferenceResolver.IsInline(entry))
         {
-            return [.. YamlTrees.ParseManifests(entry.Location.Path, entry.Text(), _ => true)];
+            return
+            [
+                .. from part in DocumentSplitter.Split(entry.Text())
+                from plugin in YamlTrees.Flatten(YamlTrees.Parse(entry.Location.Path, part with { FirstLine = entry.Location.Line }).Root)
+                select plugin,
+            ];
         }
 
         if (folder?.All.SelectMany(one => one.Fields.Entries).FirstOrDefault(field => !FolderFields.Contains(field.Key.Text)) is { } edit)

@@ -25,6 +25,18 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         Rewrite("resources", ResolveResource);
         Rewrite("bases", ResolveResource);
         Rewrite("components", entry => ResolveFolder(entry, target.Components));
+        try
+        {
+            ResolveSettings();
+        }
+        catch (BuildException error)
+        {
+            target.SettingsError = error;
+        }
+    }
+
+    private void ResolveSettings()
+    {
         Rewrite("crds", ResolveFile);
         Rewrite("configurations", ResolveFile);
         Rewrite("patchesStrategicMerge", entry => IsInline(entry) ? entry : ResolveFile(entry));

@@ -1,0 +1,80 @@
+using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+
+namespace GitOpsOperator.Operator.Tests.Rendering;
+
+/// <summary>Argo CD Applications that point to the same repository are followed with their settings.</summary>
+[Tier(Tier.Test)]
+public sealed class ArgoTests : IDisposable
+{
+    private readonly RenderedFolder _folder = new RenderedFolder().Write(
+        ("app/a.yaml", Rule("a")),
+        ("app/b.yaml", Rule("b").Replace("metadata:\n", "metadata:\n  namespace: own\n", StringComparison.Ordinal)),
+        ("app/skipped.yaml", $"# +argocd:skip-file-rendering\n{Rule("skipped")}"),
+        ("app/sub/c.yaml", Rule("c"))
+    );
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("", "own/b shop/a")]
+    [InlineData("directory: {recurse: true}", "own/b shop/a shop/c")]
+    [InlineData("directory: {recurse: true, include: '*c.yaml'}", "shop/c")]
+    [InlineData("directory: {recurse: true, exclude: '{sub/*,[!a].yaml}'}", "shop/a")]
+    public void Directory_source_selects_files_and_fills_in_missing_namespaces(string directory, string expected)
+    {
+        _folder.Write(("root/app.yaml", Application("app", directory)));
+
+        Assert.Equal(expected.Split(' '), _folder.Read("root").Names);
+        Assert.Equal(0, _folder.Renderer.BuildCount);
+    }
+
+    [Fact]
+    public void App_of_apps_is_followed_with_its_Kustomize_options()
+    {
+        _folder.Write(
+            ("root/app.yaml", Application("apps")),
+            ("apps/app.yaml", Application("app", "kustomize: {namePrefix: live-, commonLabels: {tier: live}}")),
+            ("app/kustomization.yaml", "resources: [a.yaml, b.yaml]")
+        );
+
+        var reading = _folder.Read("root");
+
+        Assert.Equal(["own/live-b", "shop/live-a"], reading.Names);
+        Assert.Equal("live", reading.Field("shop/live-a", "metadata.labels.tier"));
+    }
+
+    [Theory]
+    [InlineData("", "https://other.example", Url)]
+    [InlineData("", "https://kubernetes.default.svc", "https://git.example/other.git")]
+    [InlineData("targetRevision: v1.0.0", "https://kubernetes.default.svc", Url)]
+    [InlineData("helm: {releaseName: app}", "https://kubernetes.default.svc", Url)]
+    [InlineData("plugin: {name: cue}", "https://kubernetes.default.svc", Url)]
+    public void Application_that_cannot_be_followed_is_reported(string more, string server, string url)
+    {
+        _folder.Write(("root/app.yaml", Application("app", more, server, url)));
+
+        var reading = _folder.Read("root");
+
+        Assert.Empty(reading.Names);
+        Assert.Equal(["root/app.yaml:1"], reading.Locate("source-skipped"));
+    }
+
+    [Fact]
+    public void Directory_block_with_only_defaults_does_not_disable_Kustomize()
+    {
+        _folder.Write(
+            ("root/app.yaml", Application("app", "directory: {recurse: false, jsonnet: {}}")),
+            ("app/kustomization.yaml", "resources: [a.yaml]")
+        );
+
+        Assert.Equal(["shop/a"], _folder.Read("root").Names);
+    }
+
+    [Fact]
+    public void Application_for_the_configured_destination_is_followed()
+    {
+        _folder.Write(("root/app.yaml", Application("app", server: RenderedFolder.ArgoDestination)));
+
+        Assert.Equal(["own/b", "shop/a"], _folder.Read("root").Names);
+    }
+}

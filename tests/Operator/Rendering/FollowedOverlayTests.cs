@@ -1,0 +1,202 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Operator.Tests.Repositories;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Git.Mirror;
+using GitOpsOperator.Sync.Git.Network;
+using GitOpsOperator.Sync.Rendering;
+using GitOpsOperator.TestKit.Git;
+using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+
+namespace GitOpsOperator.Operator.Tests.Rendering;
+
+/// <summary>The operator follows the overlay <c>live</c>, which builds the clusters a and b from a base.</summary>
+[Tier(Tier.Test)]
+public sealed class FollowedOverlayTests : IDisposable
+{
+    private const string Overlay = "resources: [../base]\nnamespace: live\npatches: [{path: size.yaml}]\n";
+
+    private readonly TestRepository _git = new();
+
+    public FollowedOverlayTests() =>
+        _git.Commit(
+            "Base and overlay",
+            ("base/kustomization.yaml", "resources: [a.yaml, b.yaml]"),
+            ("base/a.yaml", Etcd("a")),
+            ("base/b.yaml", Etcd("b")),
+            ("live/kustomization.yaml", Overlay),
+            ("live/size.yaml", EtcdPatch("size: 5", "a"))
+        );
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private RepositoryScope Scope => new("platform", _git.FileUrl, "live", []);
+
+    public void Dispose() => _git.Dispose();
+
+    [Fact]
+    public async Task Only_a_commit_that_changes_a_build_input_starts_a_process()
+    {
+        await using var repository = Follow(new());
+        Assert.Equal(["etcd/live/a with size 5", "etcd/live/b with size 3"], await repository.PassAsync());
+
+        _git.Commit("Unrelated", ("README.md", "text"), ("live/notes.yaml", "a: b"), ("base/unlisted.yaml", Etcd("c")));
+        await repository.PassAsync();
+        Assert.Equal(1, repository.Renderer.BuildCount);
+
+        _git.Commit("Grow", ("live/size.yaml", EtcdPatch("size: 7", "a")));
+        Assert.Contains("etcd/live/a with size 7", await repository.PassAsync());
+        Assert.Equal(2, repository.Renderer.BuildCount);
+    }
+
+    [Fact]
+    public async Task Failed_build_changes_no_cluster_and_is_not_repeated_by_each_poll()
+    {
+        await using var repository = Follow(new());
+        await repository.PassAsync();
+
+        _git.Commit("Typo", ("live/size.yaml", EtcdPatch("size: 7", "missing")), ("base/b.yaml", Etcd("b", "5")));
+        Assert.Empty(await repository.PassAsync());
+        Assert.Empty(await repository.PassAsync());
+        Assert.Contains("missing", repository.Follower.Report.Error, StringComparison.Ordinal);
+        Assert.Equal(2, repository.Renderer.BuildCount);
+
+        _git.Commit("Fix", ("live/size.yaml", EtcdPatch("size: 7", "a")));
+        Assert.Equal(["etcd/live/a with size 7", "etcd/live/b with size 5"], await repository.PassAsync());
+        Assert.Null(repository.Follower.Report.Error);
+    }
+
+    [Fact]
+    public async Task Cluster_is_released_when_it_is_unlisted_but_kept_when_its_base_is_emptied()
+    {
+        await using var repository = Follow(new());
+        await repository.PassAsync();
+
+        _git.Commit("Accident", ("base/b.yaml", ""));
+        Assert.Contains("etcd/live/b kept", await repository.PassAsync());
+
+        _git.Commit("Retire", ("base/b.yaml", Etcd("b")), ("base/kustomization.yaml", "resources: [a.yaml]"));
+        Assert.Contains("etcd/live/b let go", await repository.PassAsync());
+        Assert.Empty(repository.Errors);
+    }
+
+    [Fact]
+    public async Task Bulk_limit_counts_the_clusters_that_a_patch_changes()
+    {
+        await using var repository = Follow(new(), limit: 1);
+        await repository.PassAsync();
+
+        const string All = """patches: [{target: {kind: EtcdCluster}, patch: '[{"op": "replace", "path": "/spec/size", "value": 7}]'}]""";
+        _git.Commit("Grow all", ("live/kustomization.yaml", $"resources: [../base]\nnamespace: live\n{All}"));
+
+        Assert.Equal(["etcd/live/a kept", "etcd/live/b kept"], await repository.PassAsync());
+    }
+
+    [Fact]
+    public async Task Restarted_operator_keeps_a_cluster_that_was_cut_off_its_base()
+    {
+        _git.Commit("One file", ("base/kustomization.yaml", "resources: [a.yaml]"), ("base/a.yaml", $"{Etcd("a")}---\n{Etcd("b")}"));
+        _git.Commit("Cut", ("base/a.yaml", $"{Etcd("a")}---\n"));
+        var domain = new RecordingDomain();
+        domain.There[new("etcd", "live", "b")] = new(_git.FileUrl, "live/kustomization.yaml");
+        var statuses = new RecordedClusterStatuses(
+            ImmutableDictionary<string, RecordedClusterStatus>.Empty.Add("etcd/live/b", new("uid", null))
+        );
+        await using var repository = new FollowedRepository("platform", _git, new(domain, Scope), path: "live", statuses: statuses);
+
+        Assert.Contains("etcd/live/b kept", await repository.PassAsync());
+    }
+
+    [Fact]
+    public async Task Commit_of_a_manifest_is_the_last_change_of_its_base_or_overlay()
+    {
+        var patched = _git.Commit("Patch", ("live/size.yaml", EtcdPatch("size: 7", "a")));
+        var edited = _git.Commit("Base of b", ("base/b.yaml", Etcd("b", "5")));
+        var newest = _git.Commit("Unrelated", ("README.md", "text"));
+        using var mirror = await OpenMirrorAsync("live");
+
+        var manifests = new DocumentReader(Modules.AllKinds).Read(((RevisionFiles.Read)mirror.ReadFiles(newest)).Files).Documents;
+        var commits = mirror.LastCommitsThatChanged(newest, manifests.Select(manifest => manifest.Files));
+
+        Assert.Equal([patched, edited], manifests.Select(manifest => commits[manifest.Files]));
+    }
+
+    [Fact]
+    public async Task Pull_request_that_changes_a_base_lists_the_cluster_of_every_overlay()
+    {
+        _git.Commit("Staging", ("staging/kustomization.yaml", "resources: [../base]\nnamespace: staging"));
+        using var mirror = await OpenMirrorAsync("");
+
+        var upgrade = await ProposeAsync(mirror, "1", ("base/a.yaml", Etcd("a", version: "3.5.30")));
+        var broken = await ProposeAsync(mirror, "2", ("base/a.yaml", null));
+
+        Assert.Equal(["etcd/live/a", "etcd/staging/a"], upgrade.Changes.Select(change => $"{change.Cluster}"));
+        Assert.All(upgrade.Changes, change => Assert.Equal("spec.version", Assert.Single(change.Fields).Path));
+        Assert.Contains("a.yaml", broken.Blocker?.By.ToString(), StringComparison.Ordinal);
+        Assert.Empty(broken.Changes);
+    }
+
+    [Theory]
+    [InlineData("pinned to a tag")]
+    [InlineData("truncated")]
+    public async Task Clusters_are_kept_if_their_Application_is(string accident)
+    {
+        var first = Application("other", url: _git.FileUrl);
+        var applications = $"{first}---\n{Application("base", url: _git.FileUrl)}";
+        _git.Commit(
+            "Argo CD",
+            ("live/kustomization.yaml", null),
+            ("live/size.yaml", null),
+            ("other/a.yaml", ""),
+            ("live/apps.yaml", applications)
+        );
+        await using var repository = Follow(new());
+        Assert.Equal(["etcd/shop/a with size 3", "etcd/shop/b with size 3"], await repository.PassAsync());
+
+        var changed =
+            accident == "truncated" ? $"{first}---\napiVer" : $"{first}---\n{Application("base", "targetRevision: v1", url: _git.FileUrl)}";
+        _git.Commit("Accident", ("live/apps.yaml", changed));
+        Assert.Equal(["etcd/shop/a kept", "etcd/shop/b kept"], await repository.PassAsync());
+
+        _git.Commit("Remove the Application", ("live/apps.yaml", first));
+        Assert.Equal(["etcd/shop/a let go", "etcd/shop/b let go"], await repository.PassAsync());
+    }
+
+    [Fact]
+    public async Task Fix_for_a_failed_build_is_compared_with_the_last_commit_that_was_built()
+    {
+        _git.Commit("Typo", ("base/kustomization.yaml", "resources: [a.yaml, b.yaml, missing.yaml]"));
+        using var mirror = await OpenMirrorAsync("live");
+
+        var fix = await ProposeAsync(mirror, "1", ("base/kustomization.yaml", "resources: [a.yaml]"));
+
+        Assert.Equal(["etcd/live/b Removed"], fix.Changes.Select(change => $"{change.Cluster} {change.Change}"));
+    }
+
+    private FollowedRepository Follow(RecordingDomain domain, int limit = 0) => new("platform", _git, new(domain, Scope), limit, "live");
+
+    private async Task<GitMirror> OpenMirrorAsync(string path)
+    {
+        var renderer = new ManifestRenderer(Modules.AllKinds, TimeProvider.System);
+        var mirror = GitMirror.Open(
+            _git.Folder("mirror"),
+            new() { Url = _git.FileUrl, Path = path },
+            new GitNetwork(TimeProvider.System),
+            renderer
+        );
+        Assert.IsType<PollResult.Advanced>(await mirror.PollAsync(Token));
+        return mirror;
+    }
+
+    private async Task<Proposal> ProposeAsync(GitMirror mirror, string number, (string Path, string? Content) file)
+    {
+        _git.Git(_git.Work, "checkout", "--quiet", "-b", $"pull-{number}", "main");
+        var head = _git.Commit("Proposal", file);
+        await mirror.FetchProposalAsync($"refs/heads/pull-{number}", number, Token);
+        return new Proposals(mirror, Modules.AllKinds, DocumentPolicy.Everything).Compare(mirror.Revision!, head);
+    }
+}

@@ -1,0 +1,77 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Operator.Commands;
+using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
+
+namespace GitOpsOperator.Operator.Tests.Rendering;
+
+/// <summary><c>validate</c> renders a folder as the operator does.</summary>
+[Tier(Tier.Test)]
+public sealed class RenderCommandTests : IDisposable
+{
+    private readonly RenderedFolder _folder = new RenderedFolder().Write(
+        ("base/kustomization.yaml", "resources: [etcd.yaml]"),
+        ("base/etcd.yaml", Etcd()),
+        ("live/kustomization.yaml", "resources: [../base]\nnamespace: live"),
+        ("staging/kustomization.yaml", "resources: [../base]\nnamespace: staging"),
+        ("cluster/apps.yaml", Flux("apps", "./base", "targetNamespace: flux"))
+    );
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("live", "etcd/live/orders")]
+    [InlineData("cluster", "etcd/flux/orders")]
+    public async Task Folder_outside_a_working_copy_finds_its_bases_and_Flux_paths(string folder, string cluster)
+    {
+        var (code, result) = await ValidateAsync(folder);
+
+        Assert.Equal((0, cluster), (code, $"{Assert.Single(result["clusters"]!.AsArray())}"));
+        Assert.Equal("../base/etcd.yaml", $"{result["findings"]![0]!["path"]}");
+    }
+
+    [Theory]
+    [InlineData(".")]
+    [InlineData("base")]
+    [InlineData("live")]
+    public async Task Configuration_selects_the_overlay_that_the_operator_follows(string folder)
+    {
+        _folder.Write(
+            (".git/config", $"[remote \"origin\"]\n  url = {Url}\n"),
+            ("../config.yaml", $"repositories: [{{name: live, url: '{Url}', path: live, allow: {{namespaces: [live]}}}}]")
+        );
+
+        var (code, result) = await ValidateAsync(folder, "--config", Path.Combine(_folder.Root, "..", "config.yaml"));
+
+        Assert.Equal((0, "etcd/live/orders"), (code, $"{Assert.Single(result["clusters"]!.AsArray())}"));
+    }
+
+    [Fact]
+    public async Task Failed_build_is_an_error_and_the_plain_reading_can_be_selected()
+    {
+        _folder.Write(("base/kustomization.yaml", "resources: [etcd.yaml, missing.yaml]"));
+
+        Assert.Equal(4, (await ValidateAsync("base")).Code);
+        Assert.Equal(0, (await ValidateAsync("base", "--render", "plain")).Code);
+    }
+
+    [Fact]
+    public async Task Patch_that_a_pre_commit_hook_passes_is_not_read_as_a_manifest()
+    {
+        _folder.Write(
+            ("live/kustomization.yaml", "resources: [../base]\npatches: [{path: patches/size.yaml}]"),
+            ("live/patches/size.yaml", EtcdPatch("size: 5"))
+        );
+
+        var (code, result) = await ValidateAsync("live/patches/size.yaml");
+
+        Assert.Equal((0, "patch-skipped"), (code, $"{Assert.Single(result["findings"]!.AsArray())!["rule"]}"));
+    }
+
+    private async Task<(int Code, JsonNode Result)> ValidateAsync(string folder, params string[] options)
+    {
+        using var output = new StringWriter();
+        string[] arguments = ["validate", Path.Combine(_folder.Root, folder), "--output", "json", .. options];
+        var code = await CommandLine.RunAsync(arguments, Modules.Create, new() { Output = output, Error = output });
+        return (code, JsonNode.Parse(output.ToString())!);
+    }
+}

@@ -1,0 +1,75 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Rendering;
+
+namespace GitOpsOperator.Operator.Tests.Rendering;
+
+/// <summary>A working copy in a temporary folder, which is rendered with the real Kustomize.</summary>
+internal sealed class RenderedFolder : IDisposable
+{
+    public const string ArgoDestination = "https://west.example";
+
+    private readonly DirectoryInfo _parent = Directory.CreateTempSubdirectory("rendering-");
+
+    public string Root => Path.Combine(_parent.FullName, "repository");
+
+    public ManifestRenderer Renderer { get; init; } = new(Modules.AllKinds, TimeProvider.System);
+
+    /// <summary>Writes files, with paths from the repository's root.</summary>
+    public RenderedFolder Write(params (string Path, string Content)[] files)
+    {
+        foreach (var (path, content) in files)
+        {
+            var file = Path.Combine(Root, path);
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            File.WriteAllText(file, content);
+        }
+
+        return this;
+    }
+
+    public Reading Read(string path, DocumentPolicy? policy = null)
+    {
+        var scratch = _parent.CreateSubdirectory($"scratch-{Guid.NewGuid()}").FullName;
+        var files = new WorkingFolder(Root, Root, Renderer).Read(
+            scratch,
+            RenderMode.Auto,
+            new([Manifests.Url], "main") { ArgoDestination = ArgoDestination },
+            path
+        );
+        if (files is RevisionFiles.BuildFailed failed)
+        {
+            return new([], [failed.Error]);
+        }
+
+        var read = Assert.IsType<RevisionFiles.Read>(files);
+        var state = new DocumentReader(Modules.AllKinds, policy: policy).Read(read.Files, read.Refused, read.Skipped);
+        return new([.. state.Documents, .. state.Parts], [.. read.Findings, .. state.Findings]);
+    }
+
+    public void Dispose() => _parent.Delete(recursive: true);
+}
+
+internal sealed record Reading(ImmutableArray<ClusterDocument> Manifests, ImmutableArray<Finding> Findings)
+{
+    /// <summary>The valid manifests as <c>NAMESPACE/NAME</c>, in alphabetical order.</summary>
+    public string[] Names => [.. Manifests.Select(NameOf).Order(StringComparer.Ordinal)];
+
+    /// <summary>The errors as <c>PATH:LINE RULE</c>.</summary>
+    public string[] Errors => [.. Findings.Where(finding => finding.Severity == FindingSeverity.Error).Select(Describe)];
+
+    /// <summary>Returns the locations of the findings of one rule, as <c>PATH:LINE</c>.</summary>
+    public string[] Locate(string rule) =>
+        [.. Findings.Where(finding => finding.Rule == rule).Select(finding => $"{finding.Location.Path}:{finding.Location.Line}")];
+
+    public string? Field(string name, string path)
+    {
+        Assert.Empty(Findings.Where(finding => finding.Severity == FindingSeverity.Error).Select(finding => $"{finding}").ToList());
+        return Assert.Single(Manifests, manifest => NameOf(manifest) == name).Fields.GetValueOrDefault(path);
+    }
+
+    private static string NameOf(ClusterDocument manifest) => $"{manifest.Key.Namespace}/{manifest.Key.Name}";
+
+    private static string Describe(Finding finding) => $"{finding.Location.Path}:{finding.Location.Line} {finding.Rule}";
+}
