@@ -40,6 +40,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task What_golden_documents_and_examples_lead_to_is_accepted()
     {
         await kubernetes.StartAsync(Token);

@@ -44,6 +44,7 @@ public sealed class WhichClusterTests
 
     /// <summary>Pipelines set a variable to nothing where they have no value.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task The_files_of_KUBECONFIG_are_read_together_and_empty_variables_say_nothing()
     {
         await using var world = await OperatorWorld.StartAsync();

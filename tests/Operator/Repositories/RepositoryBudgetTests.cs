@@ -21,8 +21,9 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
 
     /// <summary>The sizes are those of docs/install.md. All other repositories are empty.</summary>
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(512, 50, 1_500)]
-    [InlineData(2048, 10, 10_000, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(2048, 10, 10_000)]
     public void One_repository_may_have_all_clusters_that_the_memory_is_documented_for(int mebibytes, int repositories, int clusters)
     {
         var memory = Open(mebibytes, repositories, TimeSpan.FromHours(1));

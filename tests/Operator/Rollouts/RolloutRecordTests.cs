@@ -24,6 +24,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _records.DisposeAsync();
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Two_rollouts_of_ten_thousand_clusters_outlive_the_operator()
     {
         var rollouts = ((string[])["platform", "teams"]).ToDictionary(name => $"{name}.rollout", name => Begun(name, clusters: 10_000));

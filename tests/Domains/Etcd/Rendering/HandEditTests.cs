@@ -39,7 +39,8 @@ public sealed class HandEditTests
     }
 
     [Theory]
-    [InlineData("3.5.16", Traits = [Tier.Trait, Tier.Long])]
+    [Tier(Tier.Long)]
+    [InlineData("3.5.16")]
     [InlineData("3.5.30")]
     public async Task Of_a_member_every_change_is_reverted_or_named_also_while_a_commit_waits_for_its_turn(string version)
     {

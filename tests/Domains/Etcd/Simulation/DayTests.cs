@@ -13,17 +13,14 @@ public sealed class DayTests(ITestOutputHelper output)
     /// <summary>Days that still end otherwise, each with the reason. One that has come to end well is to be taken from here.</summary>
     private static readonly Dictionary<string, string> Unmended = new(StringComparer.Ordinal) { };
 
-    /// <summary>One day for each mechanism. The other days belong to the long tier.</summary>
+    /// <summary>Short days that cover losses, a restore and an upgrade. The other days belong to the long tier.</summary>
     private static readonly string[] TestTierDays =
     [
-        "grown-half-way-and-restarted",
         "majority-gone-for-good",
         "member-without-its-data",
         "node-gone-for-good",
         "record-lost",
-        "rotated-twice",
         "snapshot-restored",
-        "users-and-rights",
         "version-and-back",
     ];
 

@@ -78,6 +78,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Of_a_hundred_nights_stay_the_newest_and_one_of_each_week_and_month()
     {
         using var store = Open();
@@ -173,6 +174,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
 
     /// <summary>Each fault comes once for each request, in the middle of its body or of the answer, or in its place.</summary>
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("refused")]
     [InlineData("cut while it sends")]
     [InlineData("cut while it reads")]

@@ -43,13 +43,14 @@ public sealed class FieldsInEffectTests
     ]);
 
     [Theory]
-    [InlineData("Prometheus", Traits = [Tier.Trait, Tier.Long])]
-    [InlineData("PrometheusAgent", Traits = [Tier.Trait, Tier.Long])]
+    [Tier(Tier.Long)]
+    [InlineData("Prometheus")]
+    [InlineData("PrometheusAgent")]
     [InlineData("ServiceMonitor")]
     [InlineData("PodMonitor")]
     [InlineData("Probe")]
     [InlineData("PrometheusRule")]
-    [InlineData("ScrapeConfig", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("ScrapeConfig")]
     public async Task Every_field_changes_what_is_rendered_or_is_told_of(string kind)
     {
         var silent = new List<string>();
