@@ -47,7 +47,8 @@ in_failure { end_failure() }
 
 END {
   if (mode == "summary") {
-    if (all_passed + all_failed + all_skipped == 0) { print "No test matches the selection."; all_failed = 1 }
+    # Every area has a shard, even if it has no test in the tier.
+    if (all_passed + all_failed + all_skipped == 0 && name !~ /-[0-9]+of[0-9]+$/) { print "No test matches the selection."; all_failed = 1 }
     if (all_failed) print ""
     for (reason in skips) printf "%d skipped: %s\n", skips[reason], reason
     printf "%d passed, %d failed, %d skipped\n", all_passed, all_failed, all_skipped
