@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Deciding;
@@ -7,12 +8,15 @@ namespace GitOpsOperator.Reconcile.Deciding;
 /// <param name="Kind">The kind of reason.</param>
 /// <param name="Reason">The finding as a sentence without a full stop.</param>
 /// <param name="Remediation">What a person can do about it, as sentences without the last full stop.</param>
+[method: JsonConstructor]
 public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation)
 {
     public Blocker(BlockerRule kind, string reason, Remedy remedy)
         : this(kind, reason, remedy.ToString()) => Cures = remedy.Cures;
 
     /// <summary>What <see cref="Remediation"/> asks a person to do, as data. Empty if it asks for nothing that can be copied.</summary>
+    /// <remarks>Recordings omit the cures. No decision depends on them, and <see cref="Remediation"/> contains their text.</remarks>
+    [JsonIgnore]
     public ImmutableArray<Cure> Cures { get; init; } = [];
 
     /// <summary>The digest that the document has to approve. Null if no approval would help.</summary>

@@ -26,6 +26,21 @@ public sealed class RecordedRunTests
         Assert.True(run.Transitions > 40, $"{run.Transitions}");
     }
 
+    [Fact]
+    public async Task Recording_with_a_blocker_is_read_back_and_replayed()
+    {
+        var blocker = new Blocker(new("write-forbidden"), "services is forbidden", "Grant the permission")
+        {
+            Cures = [new Cure.DeletePod("default", "orders-0-0")],
+        };
+        var pass = Decided(Scene.Desired(3), Scene.Running(3) with { RefusedClientService = new("hash", blocker) });
+
+        var read = await RecordingFile.KeptAsync(Scene.Orders, [pass], file => RecordingFile.ReadAsync<EtcdFacts>(file, "etcd", Token));
+
+        Assert.Equal(blocker, Assert.Single(read).Facts.Live.RefusedClientService?.Why);
+        Assert.Empty(new RecordedRun(read).Disagreements());
+    }
+
     public static TheoryData<string, string> Wrongs =>
         new()
         {
