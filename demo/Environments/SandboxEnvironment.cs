@@ -219,9 +219,20 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
 
     public async Task KillOperatorAsync()
     {
-        await (_operator ?? throw new InvalidOperationException("No operator runs")).KillAsync();
-        await _operator.DisposeAsync();
-        _operator = null;
+        // The field is cleared first, so that FindUnexpectedExit does not report this exit.
+        await using var program = Interlocked.Exchange(ref _operator, null) ?? throw new InvalidOperationException("No operator runs");
+        await program.KillAsync();
+    }
+
+    /// <summary>Describes the sandbox or operator process if it has exited by itself. Returns null otherwise.</summary>
+    public string? FindUnexpectedExit()
+    {
+        if (_sandbox.ExitCode is { } sandbox)
+        {
+            return $"the sandbox exited unexpectedly with code {sandbox}";
+        }
+
+        return _operator?.ExitCode is { } code ? $"the operator exited unexpectedly with code {code}" : null;
     }
 
     /// <summary>Has clients connect over TLS from now on, with what the operator has made for them.</summary>

@@ -34,6 +34,9 @@ internal sealed class BackgroundProgram : IAsyncDisposable
 
     public bool Running => !_process.HasExited;
 
+    /// <summary>Null while the program runs.</summary>
+    public int? ExitCode => Running ? null : _process.ExitCode;
+
     /// <summary>Completes when it has ended, for whatever reason.</summary>
     public Task EndedAsync(CancellationToken cancellationToken) => _process.WaitForExitAsync(cancellationToken);
 

@@ -1,2 +1,3 @@
 [assembly: AssemblyFixture(typeof(OperatorRights))]
+[assembly: RunFolderCleanup]
 [assembly: Tier(Tier.Long)]

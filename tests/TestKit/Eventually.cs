@@ -1,14 +1,16 @@
 namespace GitOpsOperator.TestKit;
 
-/// <summary>Waits for a condition, and says what was missing when the test's time is over.</summary>
+/// <summary>
+/// Polls until a condition holds. A wait fails with its last result when that result stops changing (see <see cref="StallTimer"/>), or
+/// when the test's time is over.
+/// </summary>
 public static class Eventually
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
 
     public static async Task SucceedsAsync(Func<Task> attempt, Func<string> context, CancellationToken cancellationToken)
     {
-        var start = TimeProvider.System.GetTimestamp();
-        var limit = Patience.Left;
+        var deadline = new Deadline();
         while (true)
         {
             try
@@ -18,9 +20,9 @@ public static class Eventually
             }
             catch (Exception e) when (!cancellationToken.IsCancellationRequested)
             {
-                if (TimeProvider.System.GetElapsedTime(start) > limit)
+                if (deadline.Check(() => $"{e.Message}\n{context()}") is { } failure)
                 {
-                    throw new TimeoutException($"Not within {limit.TotalSeconds:0} s: {e.Message}\n{context()}", e);
+                    throw new TimeoutException(failure, e);
                 }
 
                 await Task.Delay(Interval, cancellationToken);
@@ -33,13 +35,13 @@ public static class Eventually
 
     public static Task TrueAsync(Func<bool> condition, Func<string> context, CancellationToken cancellationToken) =>
         SucceedsAsync(
-            () => condition() ? Task.CompletedTask : throw new InvalidOperationException("still not so"),
+            () => condition() ? Task.CompletedTask : throw new InvalidOperationException("the condition is false"),
             context,
             cancellationToken
         );
 
-    /// <summary>Asks until the answer is as desired. Exceptions of <paramref name="ask"/> end the wait.</summary>
-    /// <param name="shown">How the last answer is shown when the test's time is over.</param>
+    /// <summary>Queries until the answer is as desired. An exception from <paramref name="ask"/> ends the wait.</summary>
+    /// <param name="shown">Formats an answer for the failure message.</param>
     public static async Task<T> AnswersAsync<T>(
         Func<Task<T>> ask,
         Func<T, bool> desired,
@@ -47,8 +49,7 @@ public static class Eventually
         CancellationToken cancellationToken
     )
     {
-        var start = TimeProvider.System.GetTimestamp();
-        var limit = Patience.Left;
+        var deadline = new Deadline();
         while (true)
         {
             var answer = await ask();
@@ -57,12 +58,43 @@ public static class Eventually
                 return answer;
             }
 
-            if (TimeProvider.System.GetElapsedTime(start) > limit)
+            if (deadline.Check(() => shown(answer)) is { } failure)
             {
-                throw new TimeoutException($"Not within {limit.TotalSeconds:0} s. Last answer: {shown(answer)}");
+                throw new TimeoutException(failure);
             }
 
             await Task.Delay(Interval, cancellationToken);
+        }
+    }
+
+    private sealed class Deadline
+    {
+        /// <summary>Formatting a result can be expensive, so the many short waits never do it.</summary>
+        private static readonly TimeSpan SampleInterval = TimeSpan.FromSeconds(30);
+
+        private readonly long _start = TimeProvider.System.GetTimestamp();
+        private readonly TimeSpan _limit = Patience.Left;
+        private readonly StallTimer _stall = new(StallTimer.DefaultLimit, TimeProvider.System);
+        private TimeSpan _nextSample = SampleInterval;
+        private string _sample = "";
+
+        /// <summary>Returns the failure message if the wait must end, else null.</summary>
+        /// <param name="describe">Formats the last result.</param>
+        public string? Check(Func<string> describe)
+        {
+            var elapsed = TimeProvider.System.GetElapsedTime(_start);
+            if (elapsed > _limit)
+            {
+                return $"Timed out after {_limit.TotalSeconds:0} s. Last result: {describe()}";
+            }
+
+            if (elapsed > _nextSample)
+            {
+                (_sample, _nextSample) = (describe(), elapsed + SampleInterval);
+            }
+
+            _stall.Observe(_sample);
+            return _stall.HasExpired ? $"Gave up: {_stall.Failure}. Last result: {describe()}" : null;
         }
     }
 }

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace GitOpsOperator.TestKit;
 
 /// <summary>
-/// How long a test waits for something that has to come. <c>tests/TestTimeLimit.cs</c> cancels a test that hangs, so no wait has a shorter
-/// limit of its own: a slow machine would exceed it, and the test would fail although nothing is wrong.
+/// The upper limit of a wait: the time until <c>tests/TestTimeLimit.cs</c> cancels the test. A slow machine would exceed a shorter fixed
+/// limit, so a wait ends earlier only if it sees no progress (<see cref="StallTimer"/>).
 /// </summary>
 public static class Patience
 {

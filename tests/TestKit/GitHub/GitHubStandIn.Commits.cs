@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using static GitOpsOperator.TestKit.GitHub.GitHubResponses;
 
 namespace GitOpsOperator.TestKit.GitHub;
 

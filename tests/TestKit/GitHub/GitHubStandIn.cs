@@ -8,6 +8,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using static GitOpsOperator.TestKit.GitHub.GitHubResponses;
 
 namespace GitOpsOperator.TestKit.GitHub;
 
@@ -22,6 +23,7 @@ public sealed partial class GitHubStandIn : IForgeStandIn
 
     private readonly WebApplication _app;
     private readonly OpenApiDescription _description = PublishedDescription.Value;
+    private readonly GitHubPayloads _payloads = new(PublishedDescription.Value);
     private readonly Lock _lock = new();
     private int _ids = 1000;
 
@@ -101,22 +103,7 @@ public sealed partial class GitHubStandIn : IForgeStandIn
     {
         lock (_lock)
         {
-            var pull = (JsonObject)JsonNode.Parse(_description.Example("pull-request").GetRawText())!;
-            pull["number"] = number;
-            pull["state"] = "open";
-            pull["locked"] = false;
-            pull["merged"] = false;
-            pull["merged_at"] = null;
-            pull["merge_commit_sha"] = new string('0', 40);
-            pull["user"]!["login"] = author;
-            pull["head"]!["sha"] = head;
-            pull["head"]!["repo"]!["id"] = fork ? 2 : 1;
-            pull["base"]!["repo"]!["id"] = 1;
-            pull["base"]!["ref"] = target;
-
-            // The published example itself lacks fields here that the published schema requires.
-            pull["requested_teams"] = new JsonArray();
-            Pulls[number] = pull;
+            Pulls[number] = _payloads.PullRequest(number, head, author, fork, target);
         }
     }
 
@@ -242,26 +229,31 @@ public sealed partial class GitHubStandIn : IForgeStandIn
                     }
                 );
             case "GET /user":
-                return Json(200, CurrentUser());
+                return Json(200, _payloads.User(Login));
             case "GET /repos/{owner}/{repo}/git/matching-refs/{ref}":
                 return Json(
                     200,
                     new JsonArray([
                         .. Queue
                             .Where(entry => entry.Key.StartsWith($"refs/{operation.PathValues["ref"]}", StringComparison.Ordinal))
-                            .Select(entry => GitRef(entry.Key, entry.Value)),
+                            .Select(entry => _payloads.GitRef(entry.Key, entry.Value)),
                     ])
                 );
             case "GET /repos/{owner}/{repo}/pulls":
                 var state = request.Query["state"].ToString();
                 return Page(
+                    Api,
                     request,
-                    [.. Pulls.Values.Where(pull => state is "" or "all" || pull["state"]!.GetValue<string>() == state).Select(Simple)]
+                    [
+                        .. Pulls
+                            .Values.Where(pull => state is "" or "all" || pull["state"]!.GetValue<string>() == state)
+                            .Select(_payloads.Summarize),
+                    ]
                 );
             case "GET /repos/{owner}/{repo}/pulls/{pull_number}":
                 return Pulls.TryGetValue(number, out var pull) ? Json(200, pull) : NotFound;
             case "GET /repos/{owner}/{repo}/issues/{issue_number}/comments":
-                return Page(request, [.. Comments.Where(comment => Number(comment) == number)]);
+                return Page(Api, request, [.. Comments.Where(comment => Number(comment) == number)]);
             case "POST /repos/{owner}/{repo}/issues/{issue_number}/comments":
                 if (!Pulls.ContainsKey(number))
                 {
@@ -290,17 +282,6 @@ public sealed partial class GitHubStandIn : IForgeStandIn
         }
     }
 
-    private JsonObject GitRef(string name, string commit)
-    {
-        var reference = (JsonObject)JsonNode.Parse(_description.Example("git-ref-items").EnumerateArray().First().GetRawText())!;
-        reference["ref"] = name;
-        reference["object"]!["sha"] = commit;
-        return reference;
-    }
-
-    private static StandInAnswer NotFound { get; } =
-        new(404, """{"message":"Not Found","documentation_url":"https://docs.github.com/rest","status":"404"}""", []);
-
     /// <summary>The App's own routes take a statement that the App's key signed, all others the token that was given for it.</summary>
     private bool IsAuthorized(HttpRequest request)
     {
@@ -326,76 +307,6 @@ public sealed partial class GitHubStandIn : IForgeStandIn
             && JsonNode.Parse(System.Buffers.Text.Base64Url.DecodeFromChars(claims)) is { } stated
             && $"{stated["iss"]}" == "4711"
             && stated["exp"]!.GetValue<long>() - stated["iat"]!.GetValue<long>() <= 600;
-    }
-
-    private JsonObject CurrentUser()
-    {
-        var user = (JsonObject)JsonNode.Parse(_description.Example("issue-comment").GetProperty("user").GetRawText())!;
-        user["login"] = Login;
-        (user["name"], user["company"], user["blog"], user["location"], user["email"], user["hireable"], user["bio"]) = (
-            "Bot",
-            null,
-            "",
-            null,
-            null,
-            null,
-            null
-        );
-        (user["public_repos"], user["public_gists"], user["followers"], user["following"]) = (0, 0, 0, 0);
-        (user["created_at"], user["updated_at"], user["user_view_type"]) = ("2020-01-01T00:00:00Z", "2020-01-01T00:00:00Z", "public");
-        return user;
-    }
-
-    /// <summary>As the list shows it, which says less than the single one.</summary>
-    private JsonObject Simple(JsonObject pull)
-    {
-        var simple = (JsonObject)JsonNode.Parse(_description.Example("pull-request-simple-items").EnumerateArray().First().GetRawText())!;
-        foreach (
-            var name in (string[])["number", "state", "merged_at", "merge_commit_sha", "user", "head", "base", "requested_teams", "locked"]
-        )
-        {
-            simple[name] = pull[name]?.DeepClone();
-        }
-
-        return simple;
-    }
-
-    private StandInAnswer Page(HttpRequest request, List<JsonObject> all)
-    {
-        var size = int.TryParse(request.Query["per_page"], out var given) ? given : 30;
-        var page = int.TryParse(request.Query["page"], out var at) ? at : 1;
-        var last = Math.Max(1, (all.Count + size - 1) / size);
-        var answer = Json(200, new JsonArray([.. all.Skip((page - 1) * size).Take(size).Select(item => item.DeepClone())]));
-        var links = new List<string>();
-        if (page < last)
-        {
-            links.Add(
-                $"<{Api}repositories/1"
-                    + $"{request.Path.Value![request.Path.Value!.IndexOf("clusters", StringComparison.Ordinal)..]["clusters".Length..]}"
-                    + $"?per_page={size}&page={page + 1}>; rel=\"next\""
-            );
-            links.Add($"<{Api}repositories/1/x?per_page={size}&page={last}>; rel=\"last\"");
-        }
-
-        return links.Count == 0 ? answer : answer with { Headers = new() { ["Link"] = string.Join(", ", links) } };
-    }
-
-    private static StandInAnswer Json(int status, JsonNode body) => new(status, body.ToJsonString(), []);
-
-    private static StandInAnswer Tagged(HttpRequest request, StandInAnswer answer)
-    {
-        if (request.Method != "GET" || answer.Status != 200)
-        {
-            return answer;
-        }
-
-        var tag = $"W/\"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(answer.Body)))[..32]}\"";
-        return request.Headers.IfNoneMatch == tag
-            ? new(304, "", new() { ["ETag"] = tag })
-            : answer with
-            {
-                Headers = new(answer.Headers) { ["ETag"] = tag },
-            };
     }
 
     private StandInAnswer Checked(Operation operation, StandInAnswer answer)

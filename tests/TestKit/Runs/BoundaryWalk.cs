@@ -14,10 +14,12 @@ internal sealed class BoundaryWalk : IDisposable
     private static readonly string Any = $"{Holds.OfAccount}system:serviceaccount:{OperatorAccess.Namespace}:{OperatorAccess.Account}";
 
     private readonly SandboxEnvironment _environment;
+    private readonly RunWatchdog _watchdog;
     private readonly HashSet<string> _crossed = [];
     private HeldWrite _hold;
 
-    private BoundaryWalk(SandboxEnvironment environment, HeldWrite hold) => (_environment, _hold) = (environment, hold);
+    private BoundaryWalk(SandboxRun sandbox, HeldWrite hold) =>
+        (_environment, _watchdog, _hold) = (sandbox.Environment, sandbox.Watchdog, hold);
 
     /// <summary>Writes so far; one that was asked for again after a kill counts once.</summary>
     public int Writes { get; private set; }
@@ -25,10 +27,10 @@ internal sealed class BoundaryWalk : IDisposable
     public int Kills { get; private set; }
 
     /// <summary>From now on writes stand still; begin it before what sets the operator off.</summary>
-    public static async Task<BoundaryWalk> BeginAsync(SandboxEnvironment environment, CancellationToken cancellationToken)
+    public static async Task<BoundaryWalk> BeginAsync(SandboxRun sandbox, CancellationToken cancellationToken)
     {
-        RealApiServer.SkipHeldWrites(environment);
-        return new(environment, await environment.HoldAsync(HoldPoint.Before, Any, cancellationToken));
+        RealApiServer.SkipHeldWrites(sandbox.Environment);
+        return new(sandbox, await sandbox.Environment.HoldAsync(HoldPoint.Before, Any, cancellationToken));
     }
 
     /// <summary>Goes on until the change is over.</summary>
@@ -69,12 +71,12 @@ internal sealed class BoundaryWalk : IDisposable
         await _environment.KillOperatorAsync();
         await ArmAsync(HoldPoint.After, cancellationToken);
         _environment.StartOperator();
-        var after = await _hold.UntilHeldAsync(cancellationToken);
+        var after = await _watchdog.GuardAsync("the restarted operator's next write", _hold.UntilHeldAsync, cancellationToken);
         while (after != before && !_crossed.Add(after))
         {
             // Done again on the way to the write that was not let through.
             await ArmAsync(HoldPoint.After, cancellationToken);
-            after = await _hold.UntilHeldAsync(cancellationToken);
+            after = await _watchdog.GuardAsync("the restarted operator's next write", _hold.UntilHeldAsync, cancellationToken);
         }
 
         TestContext.Current.TestOutputHelper?.WriteLine(

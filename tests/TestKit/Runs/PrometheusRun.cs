@@ -1,11 +1,6 @@
-using System.Collections.Concurrent;
-using System.Globalization;
 using System.Text.Json;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
-using GitOpsOperator.Domains.Prometheus.Tests.Proofs;
-using GitOpsOperator.Reconcile.Recording;
-using GitOpsOperator.Reconcile.Tests.Proofs;
 
 namespace GitOpsOperator.TestKit.Runs;
 
@@ -17,19 +12,16 @@ internal sealed class PrometheusRun : IAsyncDisposable
 {
     public const string StatusPath = "status/default/prometheus-main.yaml";
 
-    private static readonly string[] RecordedDomains = ["prometheus", "prometheusagent", "alertmanager"];
+    private readonly SandboxRun _sandbox;
+    private readonly MonitoringRecordingAudit _audit;
 
-    private static readonly string[] Refusals = ["roll-back", "refused-by-prometheus", "refused-by-alertmanager"];
+    private PrometheusRun(SandboxRun sandbox) => (_sandbox, _audit) = (sandbox, new(sandbox.Recording));
 
-    private readonly string _folder;
-    private readonly ConcurrentQueue<string> _heard;
-    private readonly SandboxEnvironment _environment;
-    private readonly DesiredStateClone _clone;
+    public IEnumerable<string> Heard => _sandbox.Log.Lines;
 
-    private PrometheusRun(string folder, ConcurrentQueue<string> heard, SandboxEnvironment environment, DesiredStateClone clone) =>
-        (_folder, _heard, _environment, _clone) = (folder, heard, environment, clone);
+    public RunWatchdog Watchdog => _sandbox.Watchdog;
 
-    public IEnumerable<string> Heard => _heard;
+    private SandboxEnvironment Environment => _sandbox.Environment;
 
     /// <param name="before">What the cluster has before the operator starts.</param>
     public static Task<PrometheusRun> StartAsync(
@@ -51,20 +43,15 @@ internal sealed class PrometheusRun : IAsyncDisposable
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         var folder = Directory.CreateTempSubdirectory("prometheus-").FullName;
-        var heard = new ConcurrentQueue<string>();
-        var environment = await SandboxEnvironment.StartAsync(
-            new(DemoPrograms.Beside, Path.Combine(folder, "environment"), Binaries.Folder, kubeAssets)
-            {
-                Deploy = Checkout.Deploy,
-                ProjectionDelay = projectionDelay,
-            },
-            heard.Enqueue,
-            cancellationToken
-        );
+        var options = new EnvironmentOptions(DemoPrograms.Beside, SandboxRun.EnvironmentFolderIn(folder), Binaries.Folder, kubeAssets)
+        {
+            Deploy = Checkout.Deploy,
+            ProjectionDelay = projectionDelay,
+        };
+        var run = new PrometheusRun(await SandboxRun.StartAsync(folder, options, cancellationToken));
+        var environment = run.Environment;
         try
         {
-            var clone = await EmptyRepository.CloneAsync(environment, folder, cancellationToken);
-            var run = new PrometheusRun(folder, heard, environment, clone);
             await PrometheusAccess.GrantAsync(environment, cancellationToken);
             foreach (var manifest in before)
             {
@@ -81,25 +68,22 @@ internal sealed class PrometheusRun : IAsyncDisposable
         }
     }
 
-    public void StartOperator() => _environment.StartOperator();
+    public void StartOperator() => Environment.StartOperator();
 
-    public Task KillOperatorAsync() => _environment.KillOperatorAsync();
+    public Task KillOperatorAsync() => Environment.KillOperatorAsync();
 
-    public Task<BoundaryWalk> WalkAsync(CancellationToken cancellationToken) => BoundaryWalk.BeginAsync(_environment, cancellationToken);
+    public Task<BoundaryWalk> WalkAsync(CancellationToken cancellationToken) => BoundaryWalk.BeginAsync(_sandbox, cancellationToken);
 
-    public Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken)
-    {
-        RealApiServer.SkipKubeletCalls(_environment, arguments);
-        return _environment.KubectlAsync(arguments, cancellationToken);
-    }
+    public Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
+        _sandbox.KubectlAsync(arguments, cancellationToken);
 
     /// <inheritdoc cref="SandboxEnvironment.FaultAsync"/>
     public Task FaultAsync(string fault, string pod, CancellationToken cancellationToken) =>
-        _environment.FaultAsync(fault, pod, cancellationToken);
+        Environment.FaultAsync(fault, pod, cancellationToken);
 
     /// <summary>Runs a command inside the sandbox's network.</summary>
     public Task<string> ExecuteAsync(IReadOnlyList<string> command, CancellationToken cancellationToken) =>
-        _environment.ExecuteAsync(command, cancellationToken);
+        Environment.ExecuteAsync(command, cancellationToken);
 
     /// <summary>What the operator's program says of a Prometheus, by the configuration of the one that runs.</summary>
     public async Task<string> ExplainAsync(string cluster, CancellationToken cancellationToken)
@@ -112,23 +96,15 @@ internal sealed class PrometheusRun : IAsyncDisposable
 
     /// <summary>Runs another command of the operator's program, with the configuration of the one that runs.</summary>
     public Task<ProgramRun.Result> OperatorAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
-        _environment.RunAsync(
-            [
-                Path.Combine(AppContext.BaseDirectory, "gitops-operator"),
-                .. arguments,
-                "--config",
-                Path.Combine(_folder, "environment", "operator.yaml"),
-            ],
-            cancellationToken
-        );
+        Environment.RunAsync(_sandbox.OperatorCommand(arguments), cancellationToken);
 
-    public OutsideCommands Outside => new(_environment, _folder);
+    public OutsideCommands Outside => new(Environment, _sandbox.Folder);
 
     /// <summary>Puts an object into the cluster, past git, whoever has set its fields before.</summary>
     /// <param name="manifest">What is made JSON of, or YAML.</param>
     public async Task ApplyAsync(object manifest, CancellationToken cancellationToken)
     {
-        var file = Path.Combine(_folder, "applied.yaml");
+        var file = Path.Combine(_sandbox.Folder, "applied.yaml");
         await File.WriteAllTextAsync(file, manifest as string ?? JsonSerializer.Serialize(manifest), cancellationToken);
         await KubectlAsync(["apply", "--server-side", "--force-conflicts", "-f", file], cancellationToken);
     }
@@ -136,7 +112,7 @@ internal sealed class PrometheusRun : IAsyncDisposable
     /// <summary>Commits a file of the watched folder; null content removes it.</summary>
     public async Task<string> CommitAsync(string file, string? content, CancellationToken cancellationToken)
     {
-        var path = Path.Combine(_clone.Folder, "clusters", file);
+        var path = Path.Combine(_sandbox.Clone.Folder, "clusters", file);
         if (content is null)
         {
             File.Delete(path);
@@ -146,7 +122,7 @@ internal sealed class PrometheusRun : IAsyncDisposable
             await File.WriteAllTextAsync(path, content, cancellationToken);
         }
 
-        return await _clone.PushAsync($"Change {file}", cancellationToken);
+        return await _sandbox.Clone.PushAsync($"Change {file}", cancellationToken);
     }
 
     /// <summary>Waits until the status file in git says something.</summary>
@@ -154,20 +130,8 @@ internal sealed class PrometheusRun : IAsyncDisposable
         UntilFileAsync(StatusPath, expected, holds, cancellationToken);
 
     /// <summary>Waits until a file of the status branch says something.</summary>
-    public async Task<string> UntilFileAsync(string file, string expected, Func<string, bool> holds, CancellationToken cancellationToken)
-    {
-        var seen = "";
-        return await UntilAsync(
-            expected,
-            async token =>
-            {
-                seen = await _clone.StatusAsync(file, token) ?? "";
-                return holds(seen) ? seen : null;
-            },
-            () => seen,
-            cancellationToken
-        );
-    }
+    public Task<string> UntilFileAsync(string file, string expected, Func<string, bool> holds, CancellationToken cancellationToken) =>
+        _sandbox.UntilFileAsync(file, expected, text => holds(text ?? ""), cancellationToken);
 
     public Task<string> ConvergedAsync(int ready, CancellationToken cancellationToken) =>
         UntilStatusAsync(
@@ -182,7 +146,7 @@ internal sealed class PrometheusRun : IAsyncDisposable
     public async Task<JsonElement> AskAsync(string pod, string path, CancellationToken cancellationToken)
     {
         var address = await KubectlAsync(["get", "pod", pod, "-o", "jsonpath={.status.podIP}"], cancellationToken);
-        var answer = await _environment.ExecuteAsync(
+        var answer = await Environment.ExecuteAsync(
             ["curl", "-sS", "--max-time", "10", $"http://{address.Trim()}:9090{path}"],
             cancellationToken
         );
@@ -194,10 +158,10 @@ internal sealed class PrometheusRun : IAsyncDisposable
     /// <param name="host">That the certificate names.</param>
     public async Task<bool> ServesAsync(string pod, string host, string authority, CancellationToken cancellationToken)
     {
-        var file = Path.Combine(_folder, "authority.pem");
+        var file = Path.Combine(_sandbox.Folder, "authority.pem");
         await File.WriteAllTextAsync(file, authority, cancellationToken);
         return await AddressAsync(pod, cancellationToken) is { } address
-            && await _environment.ExecuteAsync(
+            && await Environment.ExecuteAsync(
                 [
                     "sh",
                     "-c",
@@ -228,7 +192,7 @@ internal sealed class PrometheusRun : IAsyncDisposable
     /// <summary>Addresses of the targets of a job that a replica has, found up or not; none where it does not answer.</summary>
     public async Task<IReadOnlyList<string>> TargetsAsync(string address, string job, CancellationToken cancellationToken)
     {
-        var answer = await _environment.ExecuteAsync(
+        var answer = await Environment.ExecuteAsync(
             ["sh", "-c", $"curl -s --max-time 2 'http://{address}:9090/api/v1/targets?state=active' || true"],
             cancellationToken
         );
@@ -249,89 +213,19 @@ internal sealed class PrometheusRun : IAsyncDisposable
         ];
     }
 
-    public Task<string> UntilAsync(string expected, Func<CancellationToken, Task<bool>> holds, CancellationToken cancellationToken) =>
-        UntilAsync(expected, async token => await holds(token) ? "" : null, () => "", cancellationToken);
+    /// <inheritdoc cref="RunWatchdog.UntilAsync"/>
+    public Task UntilAsync(string expected, Func<CancellationToken, Task<bool>> holds, CancellationToken cancellationToken) =>
+        Watchdog.UntilAsync(expected, holds, cancellationToken);
 
-    /// <summary>Holds what the operator saw and did against the model. For runs in which nobody else did anything to what the operator has
-    /// made.</summary>
+    /// <summary>Checks the recording against the model and the plans. The test must not have changed the operator's objects.</summary>
     public async Task AgreesWithTheModelAsync(CancellationToken cancellationToken)
     {
-        var recorded = await RecordedPrometheus.ReadAsync(Recording, cancellationToken);
-        var disagreements = recorded.Disagreements().ToList();
-        TestContext.Current.TestOutputHelper?.WriteLine($"replayed in the model: {recorded.Transitions} transitions");
-        Assert.True(recorded.Transitions > 0, "nothing was recorded");
-        Assert.True(disagreements.Count == 0, string.Join('\n', disagreements.Take(20)));
-        await DidAsPlannedAsync(cancellationToken);
+        await _audit.AssertModelAgreesAsync(cancellationToken);
+        await _audit.AssertPlansKeptAsync(cancellationToken);
     }
 
-    /// <summary>Compares each plan with the steps that followed it, for every Prometheus and Alertmanager of the run.</summary>
-    public async Task DidAsPlannedAsync(CancellationToken cancellationToken)
-    {
-        var passes = new List<RecordedPass<PlannedFacts>>();
-        foreach (var domain in RecordedDomains)
-        {
-            passes.AddRange(await RecordingFile.ReadAsync<PlannedFacts>(Recording, domain, cancellationToken));
-        }
+    /// <inheritdoc cref="MonitoringRecordingAudit.AssertPlansKeptAsync"/>
+    public Task DidAsPlannedAsync(CancellationToken cancellationToken) => _audit.AssertPlansKeptAsync(cancellationToken);
 
-        Assert.True(passes.Count > 0, "nothing was recorded");
-        var plans = new PlanKept(passes.Select(Planned));
-        Assert.True(plans.Broken.Count == 0, string.Join('\n', plans.Broken));
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await OperatorRights.NoteAsync(_environment);
-        await _environment.DisposeAsync();
-        if (TestContext.Current.TestState?.Result == TestResult.Failed)
-        {
-            TestContext.Current.SendDiagnosticMessage($"The logs are in {_folder}");
-            return;
-        }
-
-        Directory.Delete(_folder, recursive: true);
-    }
-
-    private static PlannedPass Planned(RecordedPass<PlannedFacts> pass) =>
-        PlannedPass.From(pass, pass.Facts.Plan, step => !step.StartsWith("note that ", StringComparison.Ordinal)) with
-        {
-            IsUnforeseen = IsRefusal(pass),
-        };
-
-    /// <summary>Every plan says that it assumes that no process refuses what the tools have accepted.</summary>
-    private static bool IsRefusal(RecordedPass<PlannedFacts> pass) =>
-        Refusals.Any(rule => pass.Decision.StartsWith($"{rule}: ", StringComparison.Ordinal));
-
-    private string Recording => SandboxEnvironment.RecordingIn(Path.Combine(_folder, "environment"));
-
-    private async Task<string> UntilAsync(
-        string expected,
-        Func<CancellationToken, Task<string?>> look,
-        Func<string> seen,
-        CancellationToken cancellationToken
-    )
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Patience.Left);
-        try
-        {
-            while (true)
-            {
-                if (await look(limit.Token) is { } found)
-                {
-                    return found;
-                }
-
-                await Task.Delay(300, limit.Token);
-            }
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new TimeoutException(
-                string.Create(CultureInfo.InvariantCulture, $"No {expected} in time.\n{seen()}\n{string.Join('\n', _heard.TakeLast(40))}")
-            );
-        }
-    }
-
-    /// <summary>The part of a recorded pass that every domain has alike.</summary>
-    private sealed record PlannedFacts(RecordedPlan Plan);
+    public ValueTask DisposeAsync() => _sandbox.DisposeAsync();
 }

@@ -33,9 +33,6 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
 
     public int Transitions => Math.Max(0, passes.Count - 1);
 
-    /// <param name="disturbed">As in <see cref="EtcdPlans.Judge"/>.</param>
-    public PlanKept Plans(DateTimeOffset? disturbed) => EtcdPlans.Judge(passes, disturbed);
-
     /// <summary>Where the planner or the model disagree with what was recorded, in the order in which it happened.</summary>
     public IEnumerable<string> Disagreements()
     {

@@ -1,0 +1,51 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+
+namespace GitOpsOperator.TestKit.GitHub;
+
+/// <summary>Builds HTTP responses with GitHub's pagination links and ETags.</summary>
+internal static class GitHubResponses
+{
+    public static StandInAnswer NotFound { get; } =
+        new(404, """{"message":"Not Found","documentation_url":"https://docs.github.com/rest","status":"404"}""", []);
+
+    public static StandInAnswer Page(Uri api, HttpRequest request, List<JsonObject> all)
+    {
+        var size = int.TryParse(request.Query["per_page"], out var given) ? given : 30;
+        var page = int.TryParse(request.Query["page"], out var at) ? at : 1;
+        var last = Math.Max(1, (all.Count + size - 1) / size);
+        var answer = Json(200, new JsonArray([.. all.Skip((page - 1) * size).Take(size).Select(item => item.DeepClone())]));
+        var links = new List<string>();
+        if (page < last)
+        {
+            links.Add(
+                $"<{api}repositories/1"
+                    + $"{request.Path.Value![request.Path.Value!.IndexOf("clusters", StringComparison.Ordinal)..]["clusters".Length..]}"
+                    + $"?per_page={size}&page={page + 1}>; rel=\"next\""
+            );
+            links.Add($"<{api}repositories/1/x?per_page={size}&page={last}>; rel=\"last\"");
+        }
+
+        return links.Count == 0 ? answer : answer with { Headers = new() { ["Link"] = string.Join(", ", links) } };
+    }
+
+    public static StandInAnswer Json(int status, JsonNode body) => new(status, body.ToJsonString(), []);
+
+    public static StandInAnswer Tagged(HttpRequest request, StandInAnswer answer)
+    {
+        if (request.Method != "GET" || answer.Status != 200)
+        {
+            return answer;
+        }
+
+        var tag = $"W/\"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(answer.Body)))[..32]}\"";
+        return request.Headers.IfNoneMatch == tag
+            ? new(304, "", new() { ["ETag"] = tag })
+            : answer with
+            {
+                Headers = new(answer.Headers) { ["ETag"] = tag },
+            };
+    }
+}

@@ -1,0 +1,51 @@
+using GitOpsOperator.Domains.Prometheus.Tests.Proofs;
+using GitOpsOperator.Reconcile.Recording;
+using GitOpsOperator.Reconcile.Tests.Proofs;
+
+namespace GitOpsOperator.TestKit.Runs;
+
+/// <summary>Checks the recorded passes over Prometheus and Alertmanager against their plans and the model.</summary>
+/// <param name="recording">The path of the operator's recording.</param>
+internal sealed class MonitoringRecordingAudit(string recording)
+{
+    private static readonly string[] Domains = ["prometheus", "prometheusagent", "alertmanager"];
+
+    private static readonly string[] Refusals = ["roll-back", "refused-by-prometheus", "refused-by-alertmanager"];
+
+    /// <summary>Asserts that the model agrees with the recording. This holds only if the test has not changed the operator's objects.</summary>
+    public async Task AssertModelAgreesAsync(CancellationToken cancellationToken)
+    {
+        var recorded = await RecordedPrometheus.ReadAsync(recording, cancellationToken);
+        var disagreements = recorded.Disagreements().ToList();
+        TestContext.Current.TestOutputHelper?.WriteLine($"replayed in the model: {recorded.Transitions} transitions");
+        Assert.True(recorded.Transitions > 0, "nothing was recorded");
+        Assert.True(disagreements.Count == 0, string.Join('\n', disagreements.Take(20)));
+    }
+
+    /// <summary>Asserts that the operator carried out the plans that it showed.</summary>
+    public async Task AssertPlansKeptAsync(CancellationToken cancellationToken)
+    {
+        var passes = new List<RecordedPass<PlannedFacts>>();
+        foreach (var domain in Domains)
+        {
+            passes.AddRange(await RecordingFile.ReadAsync<PlannedFacts>(recording, domain, cancellationToken));
+        }
+
+        Assert.True(passes.Count > 0, "nothing was recorded");
+        var plans = new PlanKept(passes.Select(ToPlannedPass));
+        Assert.True(plans.Broken.Count == 0, string.Join('\n', plans.Broken));
+    }
+
+    private static PlannedPass ToPlannedPass(RecordedPass<PlannedFacts> pass) =>
+        PlannedPass.From(pass, pass.Facts.Plan, step => !step.StartsWith("note that ", StringComparison.Ordinal)) with
+        {
+            IsUnforeseen = IsRefusal(pass),
+        };
+
+    /// <summary>Every plan assumes that a running server accepts the configuration that promtool or amtool has accepted.</summary>
+    private static bool IsRefusal(RecordedPass<PlannedFacts> pass) =>
+        Refusals.Any(rule => pass.Decision.StartsWith($"{rule}: ", StringComparison.Ordinal));
+
+    /// <summary>The part of a recorded pass that all domains share.</summary>
+    private sealed record PlannedFacts(RecordedPlan Plan);
+}
