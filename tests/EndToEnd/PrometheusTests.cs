@@ -10,15 +10,14 @@ public sealed class PrometheusTests
     private static string Newest => Binaries.Prometheus(Binaries.Newest);
 
     // Debian's build of 2.42 has no service discovery by Kubernetes.
-    [Theory]
-    [InlineData(Binaries.Newest)]
-    [InlineData(Binaries.Newer)]
-    public async Task Targets_are_found_by_service_discovery_and_a_rule_and_a_monitor_from_git_are_at_work_without_a_restart(string role)
+    // MonitoringStoryTests covers the newest release.
+    [Fact]
+    public async Task Prometheus_2_discovers_targets_and_loads_a_rule_and_a_monitor_without_a_restart()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await PrometheusRun.StartAsync(cancellationToken);
         await run.CommitAsync("orders.yaml", Etcd, cancellationToken);
-        await run.CommitAsync("main.yaml", Prometheus(Binaries.Prometheus(role)), cancellationToken);
+        await run.CommitAsync("main.yaml", Prometheus(Newer), cancellationToken);
         await run.CommitAsync("monitor.yaml", EtcdMonitor, cancellationToken);
         await run.ConvergedAsync(1, cancellationToken);
         await run.UntilAsync(
