@@ -62,7 +62,7 @@ internal sealed class PlanKept
         // What another change has overtaken, or the end of the recording, is done as far as it got.
         var isOver = foreseen[^1].HasConverged;
         var missing = isOver ? counted.Except(countedDone).ToList() : [];
-        var surplus = countedDone.Except(counted).ToList();
+        var surplus = Counted(done.Where(step => !step.IsOptional)).Except(counted).ToList();
         if ((isOver ? listed : listed.Take(listedDone.Count)).SequenceEqual(listedDone) && missing.Count + surplus.Count == 0)
         {
             Kept += isOver && planned.Count > 0 ? 1 : 0;

@@ -32,4 +32,8 @@ internal sealed record PlannedPass(DateTimeOffset At, string Cluster, string Cha
 
 /// <summary>A step of a plan, or one that was decided.</summary>
 /// <param name="IsBookkeeping">Whether it may come at any time.</param>
-internal sealed record DecidedStep(string Sentence, bool IsBookkeeping = false);
+internal sealed record DecidedStep(string Sentence, bool IsBookkeeping = false)
+{
+    /// <summary>Whether this bookkeeping step may be carried out although the plan does not list it.</summary>
+    public bool IsOptional { get; init; }
+}

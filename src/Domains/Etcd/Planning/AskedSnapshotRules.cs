@@ -16,7 +16,7 @@ internal static class AskedSnapshotRules
     /// <summary>Whether one is asked for that has not been answered.</summary>
     public static bool IsAsked(EtcdPlanningContext context) => context.Live.AskedSnapshot is { } file && !IsAnswered(context.Record, file);
 
-    private static bool IsAnswered(EtcdRecord record, string file) =>
+    public static bool IsAnswered(EtcdRecord record, string file) =>
         BackupSchedule.TimeOf(file) is { } begun ? record.Scheduled?.Tried == begun : record.Answered?.File == file;
 
     public static Decision<EtcdStep>? SnapshotAsked(EtcdPlanningContext context)

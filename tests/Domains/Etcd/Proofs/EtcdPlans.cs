@@ -56,8 +56,17 @@ internal static class EtcdPlans
     private static DecidedStep Said(EtcdStep step, EtcdFacts facts)
     {
         var said = step.Describe(facts.Live);
-        return new(said.Sentence, said.IsMinor);
+        return new(said.Sentence, said.IsMinor) { IsOptional = EndsBackgroundSnapshot(step, facts) };
     }
+
+    /// <summary>
+    /// A cluster counts as converged while a backup is running, so its plan ends before the removal of the backup's pod. The removal still
+    /// precedes the first converged pass if the backup finishes before the operator observes it, for example during an operator restart.
+    /// </summary>
+    private static bool EndsBackgroundSnapshot(EtcdStep step, EtcdFacts facts) =>
+        step is EtcdStep.EndSnapshot
+        && facts.Live is { Snapshot.File: { } file, Record: { } record }
+        && AskedSnapshotRules.IsAnswered(record, file);
 
     /// <summary>Whether a change of ours has another member lead: it moved the lead there, or took down the one that had it.</summary>
     private static bool IsFollowedBy(IGatedStep? change, int before, int now) =>
