@@ -89,8 +89,10 @@ public sealed class AlertmanagerTests
         await run.CommitAsync("good.yaml", Config("good", "Loud"), Token);
         await ConvergedAsync(run);
 
-        // A name and a value that the document may have, and for which Alertmanager refuses its whole configuration.
-        await run.CommitAsync("bad.yaml", Config("bad", "(", "=~"), Token);
+        // Alertmanager would reject its whole configuration for either regular expression. Validation catches the first one and reports
+        // it for the repository. Only amtool catches the second one, which is then reported for the Alertmanager.
+        await run.CommitAsync("invalid.yaml", Config("invalid", "(", "=~"), Token);
+        await run.CommitAsync("bad.yaml", Config("bad", "*x", "=~"), Token);
         await run.CommitAsync("more.yaml", Config("more", "Loud"), Token);
         var status = await run.UntilFileAsync(
             StatusPath,
@@ -101,6 +103,12 @@ public sealed class AlertmanagerTests
             Token
         );
         Assert.Contains("bad.yaml:1", status, StringComparison.Ordinal);
+        await run.UntilFileAsync(
+            "status/README.md",
+            "a finding on invalid.yaml",
+            text => text.Contains("invalid.yaml:10", StringComparison.Ordinal),
+            Token
+        );
 
         using var resolved = CancellationTokenSource.CreateLinkedTokenSource(Token);
         var firing = FireAsync(run, resolved.Token);

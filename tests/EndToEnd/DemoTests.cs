@@ -19,7 +19,14 @@ public sealed partial class DemoTests
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         await SucceedsAsync(
-            [demo, .. options, "--directory", Path.Combine(Directory.CreateTempSubdirectory("demo-").FullName, "demo")],
+            [
+                demo,
+                .. options,
+                "--example",
+                Checkout.Example,
+                "--directory",
+                Path.Combine(Directory.CreateTempSubdirectory("demo-").FullName, "demo"),
+            ],
             TestContext.Current.CancellationToken
         );
     }
@@ -37,9 +44,12 @@ public sealed partial class DemoTests
             cancellationToken
         );
         var before = await ObjectsAsync(environment, cancellationToken);
+        var example = await CopyExampleAsync(Path.Combine(folder, "example"), environment, cancellationToken);
         string[] arguments =
         [
             "in-cluster",
+            "--example",
+            example,
             "--directory",
             Path.Combine(folder, "demo"),
             "--kubeconfig",
@@ -137,6 +147,15 @@ public sealed partial class DemoTests
             ["message"] = message,
         };
 
+    /// <summary>A real cluster can pull the example's etcd release. The sandbox has only the releases that were unpacked for it.</summary>
+    private static async Task<string> CopyExampleAsync(string folder, SandboxEnvironment environment, CancellationToken cancellationToken)
+    {
+        await ProgramRun.OutputAsync(["cp", "-r", Checkout.Example, folder], null, cancellationToken);
+        var copy = new DesiredStateClone(folder, environment.Repository, GitContext.StatusBranch);
+        await copy.UseEtcdAsync(environment.EtcdReleases[^1], cancellationToken);
+        return folder;
+    }
+
     private static Task<string> ObjectsAsync(SandboxEnvironment environment, CancellationToken cancellationToken) =>
         environment.KubectlAsync(
             [
@@ -163,7 +182,7 @@ public sealed partial class DemoTests
         using var demo = Process.Start(
             new ProcessStartInfo(
                 Path.Combine(AppContext.BaseDirectory, "gitops-demo"),
-                [.. arguments, "--operator", DemoPrograms.Beside.Operator, "--example", Checkout.Example, "--deploy", Checkout.Deploy]
+                [.. arguments, "--operator", DemoPrograms.Beside.Operator, "--deploy", Checkout.Deploy]
             )
             {
                 RedirectStandardOutput = true,

@@ -17,7 +17,6 @@ public sealed class FaultsToldTests
     [
         "status CLUSTER",
         "explain",
-        "plan",
         "page",
         "kubectl get",
         "kubectl describe",
@@ -109,11 +108,13 @@ public sealed class FaultsToldTests
             "operator-stopped",
             "3/3 healthy, blocked",
             "the operator is stopped by hand: storage is being moved",
-            "kubectl -n gitops-operator-system annotate configmap gitops-operator-default gitops-operator.dev/stop-"
+            "kubectl -n gitops-operator-system annotate configmap gitops-operator-default gitops-operator.dev/stop-",
+            blocksPlan: false
         );
-        Says(seen, "plan", "size 3 -> 5");
+        Says(seen, "plan", "size 3 -> 5", "add member orders-3 as a learner", "Plan: 2 ");
         Says(seen, "readyz", "active, and changes nothing: the operator is stopped by hand: storage is being moved");
-        await run.CommitAsync(3, Version, Token, Options);
+        var reverted = await run.CommitAsync(3, Version, Token, Options);
+        await run.UntilAsync("the reverted size", status => status.Revision == reverted, Token);
         await run.KubectlAsync([.. shared, "annotate", "configmap", "gitops-operator-default", "gitops-operator.dev/stop-"], Token);
         await WellAsync(run);
 
@@ -129,13 +130,13 @@ public sealed class FaultsToldTests
         await run.ReturnNodeAsync(node, Token);
         await WellAsync(run);
 
-        await run.CommitAsync(3, Binaries.Etcd(Binaries.Newest), Token, $"{Options[..^1]}, extraFlags: {{cipher-suites: NONE}}}}");
+        // The version stays the same. The operator would try a new version on a copy of the data, and no member would fail.
+        await run.CommitAsync(3, Version, Token, $"{Options[..^1]}, extraFlags: {{cipher-suites: NONE}}}}");
         seen = await BlockedAsync(
             run,
             "update-failed",
             "2/3 healthy, blocked",
-            $"does not come back with {Binaries.Etcd(Binaries.Newest)}: etcd exited with 1; last words: discovery failed: unexpected TLS "
-                + "cipher suite",
+            $"does not come back with {Version}: etcd exited with 1; last words: discovery failed: unexpected TLS cipher suite",
             "Put the former version or fields back in git, and the member is restarted with them"
         );
 
@@ -187,7 +188,15 @@ public sealed class FaultsToldTests
     /// <param name="summary">How the cluster is.</param>
     /// <param name="reason">What is wrong, and what the operator does.</param>
     /// <param name="remedy">What a person does.</param>
-    private static async Task<SeenPlaces> BlockedAsync(EtcdRun run, string rule, string summary, string reason, string remedy)
+    /// <param name="blocksPlan">False if the rule only postpones the steps. <c>plan</c> then lists the steps instead of the rule.</param>
+    private static async Task<SeenPlaces> BlockedAsync(
+        EtcdRun run,
+        string rule,
+        string summary,
+        string reason,
+        string remedy,
+        bool blocksPlan = true
+    )
     {
         await run.UntilAsync(rule, status => status.Blocked?.Rule == rule, Token);
         var seen = await SeenPlaces.LookAsync(run, Token);
@@ -201,9 +210,13 @@ public sealed class FaultsToldTests
             Says(seen, place, " Blocked ", summary, $"{rule}: ", reason);
         }
 
+        if (blocksPlan)
+        {
+            Says(seen, "plan", $"Waits [{rule}]: ", reason, remedy, "(since 20", "Plan: waits, nothing is changed.");
+        }
+
         Says(seen, "status CLUSTER", "Blocked for ", summary, $"{rule} for ");
         Says(seen, "explain", "Blocked for ", summary, $"{rule} for ");
-        Says(seen, "plan", $"Waits [{rule}]: ", "(since 20", "Plan: waits, nothing is changed.");
         Assert.Matches($@"Blocked \d+[ms].* {rule} \d+[ms]", seen["page"]);
         Says(seen, "kubectl get", "phase: Blocked", $"rule: {rule} since: \"20", $"summary: {summary}");
         Says(seen, "kubectl describe", "Events: ", $" Warning {ConditionReason.FromRule(rule)} ");
