@@ -19,15 +19,21 @@ public sealed class KubeApiServerTests
         await run.StartWriterAsync(cancellationToken);
         var three = await run.ResizeAsync(3, cancellationToken);
         Assert.All(three.Members, member => Assert.True(member.Healthy, $"{member.Name} is not healthy at size 3"));
-        Assert.Equal(
+        await UntilListedAsync(
+            run,
+            "pods",
+            "{.metadata.name} {.status.phase}",
             "orders-0-0 Running\norders-1-0 Running\norders-2-0 Running",
-            await NamesAsync(run, "pods", "{.metadata.name} {.status.phase}", cancellationToken)
+            cancellationToken
         );
 
         // Only Kubernetes' own controller keeps revisions as objects, so this says whose pods these are.
-        Assert.Equal(
+        await UntilListedAsync(
+            run,
+            "controllerrevisions",
+            "{.metadata.ownerReferences[0].name}",
             "orders-0\norders-1\norders-2",
-            await NamesAsync(run, "controllerrevisions", "{.metadata.ownerReferences[0].name}", cancellationToken)
+            cancellationToken
         );
         Assert.Contains(
             "kube-controller-manager",
@@ -41,9 +47,12 @@ public sealed class KubeApiServerTests
             await run.KubectlAsync(["get", "events", "-o", "jsonpath={.items[*].message}"], cancellationToken),
             StringComparison.Ordinal
         );
-        Assert.Equal(
+        await UntilListedAsync(
+            run,
+            "nodes",
+            "{.metadata.name} {.status.conditions[?(@.type==\"Ready\")].status}",
             "sandbox-1 True\nsandbox-2 True\nsandbox-3 True",
-            await NamesAsync(run, "nodes", "{.metadata.name} {.status.conditions[?(@.type==\"Ready\")].status}", cancellationToken)
+            cancellationToken
         );
 
         await run.ShrinkAwayFromLeaderAsync(3, 1, cancellationToken);
@@ -51,10 +60,13 @@ public sealed class KubeApiServerTests
         await run.WritesAsync(200, cancellationToken);
         var account = await run.AccountAsync(cancellationToken);
         Assert.Empty(account.History.Lost(account.Stored));
-        Assert.Equal("orders-0-0 Running", await NamesAsync(run, "pods", "{.metadata.name} {.status.phase}", cancellationToken));
-        Assert.Equal(
+        await UntilListedAsync(run, "pods", "{.metadata.name} {.status.phase}", "orders-0-0 Running", cancellationToken);
+        await UntilListedAsync(
+            run,
+            "persistentvolumeclaims",
+            "{.metadata.name} {.status.phase}",
             "data-orders-0-0 Bound",
-            await NamesAsync(run, "persistentvolumeclaims", "{.metadata.name} {.status.phase}", cancellationToken)
+            cancellationToken
         );
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"acknowledged {account.History.Acknowledged}, unknown {account.History.Unknown}, longest pause "
@@ -62,6 +74,21 @@ public sealed class KubeApiServerTests
                 + $"{version.RootElement.GetProperty("gitVersion").GetString()}"
         );
     }
+
+    /// <summary>The controllers and the kubelet act on cached state, so their objects can lag behind the operator's status.</summary>
+    private static Task<string> UntilListedAsync(
+        EtcdRun run,
+        string kind,
+        string line,
+        string expected,
+        CancellationToken cancellationToken
+    ) =>
+        Eventually.AnswersAsync(
+            () => NamesAsync(run, kind, line, cancellationToken),
+            names => names == expected,
+            names => $"expected {kind}:\n{expected}\nfound:\n{names}",
+            cancellationToken
+        );
 
     /// <summary>One line for each object in the order of the names.</summary>
     private static async Task<string> NamesAsync(EtcdRun run, string kind, string line, CancellationToken cancellationToken)

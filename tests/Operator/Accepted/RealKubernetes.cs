@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Sandbox.Kube;
+using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Runs;
 using k8s;
 using k8s.Models;
@@ -63,6 +64,24 @@ public sealed class RealKubernetes : IAsyncDisposable
                 },
             },
             cancellationToken: cancellationToken
+        );
+
+        // Admission policies read the namespace from a cache, and reject requests while the cache lacks it.
+        var probe = new V1ConfigMap
+        {
+            ApiVersion = "v1",
+            Kind = "ConfigMap",
+            Metadata = new()
+            {
+                Name = "probe",
+                Labels = new Dictionary<string, string> { ["gitops-operator.dev/owner"] = "a" },
+            },
+        };
+        await Eventually.AnswersAsync(
+            () => ApplyAsync(probe, name, cancellationToken),
+            refusal => refusal is null,
+            refusal => refusal!,
+            cancellationToken
         );
         return name;
     }

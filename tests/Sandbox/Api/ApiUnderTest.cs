@@ -1,5 +1,6 @@
 using System.Text;
 using GitOpsOperator.Sandbox.Api;
+using GitOpsOperator.TestKit;
 using k8s;
 using k8s.Models;
 
@@ -81,6 +82,15 @@ public sealed class ApiSession : IDisposable
         );
         return new ApiSession(client, ns.Metadata.Name);
     }
+
+    /// <summary>A real API server serves watches and reads at resourceVersion 0 from its watch cache, which lags behind writes.</summary>
+    public Task UntilPodsAreCachedAsync(int count, CancellationToken cancellationToken) =>
+        Eventually.AnswersAsync(
+            () => Client.CoreV1.ListNamespacedPodAsync(Namespace, resourceVersion: "0", cancellationToken: cancellationToken),
+            list => list.Items.Count == count,
+            list => $"the watch cache has {list.Items.Count} of {count} pods",
+            cancellationToken
+        );
 
     public void Dispose() => Client.Dispose();
 }

@@ -101,6 +101,7 @@ public abstract class ListContract(ApiUnderTest api)
     public async Task A_version_of_0_is_answered_whole()
     {
         using var session = await OpenAsync("a", "b", "c");
+        await session.UntilPodsAreCachedAsync(3, Ct);
         var list = await session.Client.CoreV1.ListNamespacedPodAsync(
             session.Namespace,
             limit: 1,

@@ -42,6 +42,9 @@ public abstract class WatchContract(ApiUnderTest api)
         using var session = await ApiSession.OpenAsync(api, Ct);
         await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("a"), session.Namespace, cancellationToken: Ct);
         await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("b"), session.Namespace, cancellationToken: Ct);
+
+        // With a stale cache, the pods would arrive as later changes, and the test would not cover the initial events.
+        await session.UntilPodsAreCachedAsync(2, Ct);
         var events = await TakeAsync(session, 2, version);
         Assert.Equal(["a", "b"], events.Select(one => one.Pod.Metadata.Name).Order());
         Assert.All(events, one => Assert.Equal(WatchEventType.Added, one.Type));
@@ -80,6 +83,9 @@ public abstract class WatchContract(ApiUnderTest api)
         using var session = await ApiSession.OpenAsync(api, Ct);
         // One object: the client library takes a stream without a single event for a broken one.
         await session.Client.CoreV1.CreateNamespacedPodAsync(Pod("p"), session.Namespace, cancellationToken: Ct);
+
+        // The watch must not spend its one second waiting for the cache.
+        await session.UntilPodsAreCachedAsync(1, Ct);
         var errors = new ConcurrentQueue<Exception>();
         var seen = 0;
         await foreach (
