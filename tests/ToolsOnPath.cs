@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Tests;
 
@@ -7,5 +6,5 @@ namespace GitOpsOperator.Tests;
 internal static class ToolsOnPath
 {
     [ModuleInitializer]
-    internal static void Add() => Binaries.AddToolsToPath();
+    internal static void Add() => TestKit.Binaries.AddToolsToPath();
 }
