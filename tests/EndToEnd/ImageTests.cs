@@ -5,10 +5,17 @@ namespace GitOpsOperator.EndToEnd.Tests;
 /// <summary>The whole path, from a commit to real members and back to git, by an operator that has only the files of its image.</summary>
 public sealed class ImageTests
 {
+    private const string Overlay = """
+        resources: [orders.yaml]
+        patches:
+          - target: {kind: EtcdCluster}
+            patch: "- {op: replace, path: /spec/size, value: 3}"
+        """;
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task An_operator_in_the_root_of_its_image_makes_a_cluster_from_a_commit_and_grows_it_after_a_restart()
+    public async Task An_operator_in_the_root_of_its_image_creates_a_cluster_and_grows_it_from_a_Kustomize_patch_after_a_restart()
     {
         await using var image = new ImageRoot();
         await image.InitializeAsync();
@@ -17,7 +24,8 @@ public sealed class ImageTests
         await run.ResizeAsync(1, Token);
         await run.KillOperatorAsync();
         run.StartOperator();
-        await run.ResizeAsync(3, Token);
+        var patched = await run.CommitFileAsync("kustomization.yaml", Overlay, Token);
+        await run.ConvergedAsync(patched, 3, Token);
 
         Assert.Equal(3, (await run.MembersAsync(Token)).Count);
         await run.KeptItsPlansAsync(Token);

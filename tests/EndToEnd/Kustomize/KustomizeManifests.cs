@@ -1,0 +1,26 @@
+namespace GitOpsOperator.EndToEnd.Tests.Kustomize;
+
+internal static class KustomizeManifests
+{
+    public static string EtcdVersion => Binaries.Etcd(Binaries.Newer);
+
+    /// <param name="more">Further fields of the spec in flow style, each after a comma.</param>
+    public static string Etcd(string name = "orders", int size = 1, string more = "") =>
+        $$"""
+            apiVersion: gitops-operator.dev/v1alpha1
+            kind: EtcdCluster
+            metadata: {name: {{name}}}
+            spec: {size: {{size}}, version: {{EtcdVersion}}, storage: {size: 1Gi}{{more}} }
+            """;
+
+    /// <param name="more">Further lines of the spec, indented by two spaces.</param>
+    public static string Prometheus(string more = "") =>
+        $$"""
+            apiVersion: monitoring.coreos.com/v1
+            kind: Prometheus
+            metadata: {name: main}
+            spec:
+              version: v{{Binaries.Prometheus(Binaries.Newest)}}
+            {{more}}
+            """;
+}

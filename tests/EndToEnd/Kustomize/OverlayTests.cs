@@ -1,0 +1,152 @@
+using GitOpsOperator.TestKit.GitHub;
+using static GitOpsOperator.EndToEnd.Tests.Kustomize.KustomizeManifests;
+
+namespace GitOpsOperator.EndToEnd.Tests.Kustomize;
+
+/// <summary>Real etcd and Prometheus processes follow a repository that uses Kustomize and Flux.</summary>
+public sealed class OverlayTests
+{
+    private const int PullRequest = 7;
+    private const string Summary = "status/README.md";
+
+    [GitHubFact]
+    public async Task Etcd_follows_a_reviewed_patch_and_survives_a_broken_build_and_a_restart()
+    {
+        const string Status = "status/shop/orders.yaml";
+        const string BuildError = "no matches for Id EtcdCluster";
+        await using var forge = await GitHubStandIn.StartAsync();
+        await using var run = await KustomizeRun.CreateAsync(forge);
+        await run.KubectlAsync("create", "namespace", "shop");
+        var first = await run.CommitAsync(
+            ("base/kustomization.yaml", "resources: [orders.yaml]"),
+            ("base/orders.yaml", Etcd(size: 5)),
+            ("clusters/kustomization.yaml", "{namespace: shop, resources: [../base], patches: [{path: size.yaml}]}"),
+            SizePatch("orders", "size: 1")
+        );
+        run.StartOperator();
+        await run.WaitForConvergedAsync(Status, first, members: 1);
+
+        var head = await run.OpenPullRequestAsync(forge, PullRequest, SizePatch("orders", "size: 3"));
+        await run.WaitForCommentAsync(forge, PullRequest, "add member orders-2 as a learner");
+        Assert.Equal(1, await run.CountVotersAsync("shop"));
+        await run.MergeAsync(forge, PullRequest);
+        await run.WaitForConvergedAsync(Status, head, members: 3);
+        await run.WaitForCommentAsync(forge, PullRequest, "**Done:");
+        Assert.Equal(3, await run.CountVotersAsync("shop"));
+        Assert.Single(forge.CommentsBy(GitHubStandIn.Login, PullRequest));
+        var workloads = await run.ListWorkloadsAsync();
+
+        // Without its patch, the cluster would grow to the five members of the base.
+        await run.CommitAsync(SizePatch("misspelled", "size: 3"));
+        var summary = await run.WaitForStatusAsync(Summary, text => text.Contains(BuildError, StringComparison.Ordinal));
+        Assert.Contains("misspelled", summary, StringComparison.Ordinal);
+        Assert.Equal(workloads, await run.ListWorkloadsAsync());
+
+        await run.RestartOperatorAsync();
+        await run.WaitForLogAsync(BuildError);
+
+        // The new grace period restarts no member, and shows that the repaired build is in force.
+        var repaired = await run.CommitAsync(SizePatch("orders", "size: 3, grace: 5m"));
+        await run.WaitForConvergedAsync(Status, repaired, members: 3);
+        await run.WaitForStatusAsync(Summary, text => !text.Contains(BuildError, StringComparison.Ordinal));
+        Assert.Equal(workloads, await run.ListWorkloadsAsync());
+        Assert.Equal(3, await run.CountVotersAsync("shop"));
+        Assert.Empty(forge.Faults);
+    }
+
+    [GitHubFact]
+    public async Task Prometheus_follows_a_reviewed_variable_of_a_Flux_Kustomization()
+    {
+        const string Status = "status/metrics/prometheus-main.yaml";
+        await using var forge = await GitHubStandIn.StartAsync();
+        await using var run = await KustomizeRun.CreateAsync(forge);
+        await run.KubectlAsync("create", "namespace", "metrics");
+        var first = await run.CommitAsync(
+            ("apps/metrics/kustomization.yaml", "resources: [prometheus.yaml]"),
+            ("apps/metrics/prometheus.yaml", Prometheus("  replicas: ${REPLICAS}\n  externalLabels:\n    region: ${REGION}")),
+            FluxKustomization(replicas: 1)
+        );
+        run.StartOperator();
+        await run.WaitForConvergedAsync(Status, first, members: 1);
+
+        var head = await run.OpenPullRequestAsync(forge, PullRequest, FluxKustomization(replicas: 2));
+        await run.WaitForCommentAsync(forge, PullRequest, "1 replica to add");
+        Assert.Equal("pod/prometheus-main-0", (await run.KubectlAsync("-n", "metrics", "get", "pods", "-o", "name")).Trim());
+        await run.MergeAsync(forge, PullRequest);
+        await run.WaitForConvergedAsync(Status, head, members: 2);
+        await run.WaitForCommentAsync(forge, PullRequest, "**Done:");
+
+        var loaded = await run.ReadPrometheusConfigurationAsync("metrics", "prometheus-main-1");
+        Assert.Contains("region: north", loaded, StringComparison.Ordinal);
+        Assert.Single(forge.CommentsBy(GitHubStandIn.Login, PullRequest));
+        Assert.Empty(forge.Faults);
+    }
+
+    [Fact]
+    public async Task Switch_from_the_plain_reading_to_an_equal_build_changes_no_pod_or_StatefulSet()
+    {
+        const string EtcdStatus = "status/default/orders.yaml";
+        const string PrometheusStatus = "status/default/prometheus-main.yaml";
+        const string Resources = "resources: [orders.yaml, prometheus.yaml]";
+        await using var run = await KustomizeRun.CreateAsync(settings: "render: plain");
+        var first = await run.CommitAsync(
+            ("clusters/kustomization.yaml", Resources),
+            ("clusters/orders.yaml", Etcd()),
+            ("clusters/prometheus.yaml", Prometheus())
+        );
+        run.StartOperator();
+        await run.WaitForConvergedAsync(EtcdStatus, first, members: 1);
+        await run.WaitForConvergedAsync(PrometheusStatus, first, members: 1);
+        var workloads = await run.ListWorkloadsAsync();
+
+        await run.RestartOperatorAsync(withoutSetting: "render: plain");
+        await run.WaitForLogAsync($"revision {first}");
+
+        // Only a build sees these patches, and neither of them needs a restart.
+        var patched = await run.CommitAsync(
+            (
+                "clusters/kustomization.yaml",
+                $$"""
+                {{Resources}}
+                patches:
+                  - target: {kind: EtcdCluster}
+                    patch: "- {op: add, path: /spec/grace, value: 5m}"
+                  - target: {kind: Prometheus}
+                    patch: "- {op: add, path: /spec/externalLabels, value: {region: north} }"
+                """
+            )
+        );
+        await run.WaitForConvergedAsync(EtcdStatus, patched, members: 1);
+        await run.WaitForConvergedAsync(PrometheusStatus, patched, members: 1);
+        await run.WaitForTextAsync(() => run.KubectlAsync("get", "etcdcluster", "orders", "-o", "jsonpath={.spec.grace}"), "5m");
+        await run.WaitForTextAsync(() => run.ReadPrometheusConfigurationAsync("default", "prometheus-main-0"), "region: north");
+        Assert.Equal(workloads, await run.ListWorkloadsAsync());
+    }
+
+    private static (string, string) SizePatch(string name, string fields) =>
+        (
+            "clusters/size.yaml",
+            $$"""
+            apiVersion: gitops-operator.dev/v1alpha1
+            kind: EtcdCluster
+            metadata: {name: {{name}}}
+            spec: { {{fields}} }
+            """
+        );
+
+    private static (string, string) FluxKustomization(int replicas) =>
+        (
+            "clusters/metrics.yaml",
+            $$"""
+            apiVersion: kustomize.toolkit.fluxcd.io/v1
+            kind: Kustomization
+            metadata: {name: metrics, namespace: flux-system}
+            spec:
+              sourceRef: {kind: GitRepository, name: flux-system}
+              path: ./apps/metrics
+              targetNamespace: metrics
+              postBuild:
+                substitute: {REPLICAS: "{{replicas}}", REGION: north}
+            """
+        );
+}
