@@ -50,37 +50,37 @@ spec:
                   description: "Where members' image comes from, if not from etcd's own registry."
                   properties:
                     repository: {type: string, description: "Registry and path, without tag. Default: gcr.io/etcd-development/etcd."}
-                    tag: {type: string, description: "Where images are not tagged as etcd's own. If it names a version, that of spec.version. Default: v and spec.version."}
+                    tag: {x-kubernetes-int-or-string: true, description: "Where images are not tagged as etcd's own. If it names a version, that of spec.version. Default: v and spec.version."}
                     digest: {type: string, description: "Such as sha256:…, where a policy asks for images to be pinned. It is changed with spec.version."}
                     path: {type: string, description: "Folder of etcd, etcdctl and etcdutl in the image. Default: /usr/local/bin."}
                 storage:
                   type: object
                   description: "Where each member keeps its data."
                   properties:
-                    size: {type: string, description: "Of the claim that each member gets, such as 8Gi."}
+                    size: {x-kubernetes-int-or-string: true, description: "Of the claim that each member gets, such as 8Gi."}
                     storageClassName: {type: string, description: "Of the claims. Default: the cluster's default StorageClass."}
                     ephemeral: {type: boolean, description: "Members keep their data in their pods, and lose it with them. Excludes size. Default: false."}
                 resources:
                   type: object
                   description: "Of etcd's container."
                   properties:
-                    requests: {type: object, additionalProperties: {type: string}, description: "Such as {cpu: 500m, memory: 512Mi}."}
-                    limits: {type: object, additionalProperties: {type: string}, description: "Such as {memory: 2Gi}."}
+                    requests: {type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true}, description: "Such as {cpu: 500m, memory: 512Mi}."}
+                    limits: {type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true}, description: "Such as {memory: 2Gi}."}
                 options:
                   type: object
                   description: "etcd's settings."
                   properties:
-                    quotaBackendBytes: {type: integer, format: int64, description: "Data that a member stores at most, as a number or a quantity such as 4Gi. Without it: 2Gi, and less on a volume that has no room for that."}
+                    quotaBackendBytes: {x-kubernetes-int-or-string: true, description: "Data that a member stores at most, as a number or a quantity such as 4Gi. Without it: 2Gi, and less on a volume that has no room for that."}
                     autoCompaction:
                       type: object
                       description: "When old values are dropped. Without it they are kept until the quota is reached."
                       properties:
                         mode: {type: string, enum: [periodic, revision], description: "By age, or by number of revisions."}
-                        retention: {type: string, description: "What is kept: a duration such as 1h, or a number of revisions."}
+                        retention: {x-kubernetes-int-or-string: true, description: "What is kept: a duration such as 1h, or a number of revisions."}
                     snapshotCount: {type: integer, format: int64, minimum: 1, maximum: 1000000000, description: "Entries of the log between two snapshots of etcd's own. Default: 10000."}
                     heartbeatInterval: {type: integer, minimum: 1, maximum: 10000, description: "In milliseconds. Default: 100."}
                     electionTimeout: {type: integer, minimum: 5, maximum: 50000, description: "In milliseconds; at least five heartbeats. Default: 1000."}
-                    extraFlags: {type: object, additionalProperties: {type: string}, description: "Any other flag of etcd, without dashes, that the operator does not set itself."}
+                    extraFlags: {type: object, additionalProperties: {x-kubernetes-preserve-unknown-fields: true}, description: "Any other flag of etcd, without dashes, that the operator does not set itself."}
                 nodeSelector: {type: object, additionalProperties: {type: string}, description: "As of pods."}
                 affinity: {type: object, x-kubernetes-preserve-unknown-fields: true, description: "As of pods. Without podAntiAffinity members stay apart from each other where they can."}
                 tolerations: {type: array, description: "As of pods.", items: {type: object, x-kubernetes-preserve-unknown-fields: true}}
@@ -132,7 +132,7 @@ spec:
                         clientSecret: {type: string, description: "What the operator connects with, and whoever mounts NAME-client-tls."}
                     duration: {type: string, description: "How long a certificate is valid, from 1h to 3650d; it is renewed after two thirds of that. Default: 90d."}
                     subjectAltNames: {type: array, items: {type: string}, description: "Names and addresses by which clients reach members from elsewhere, such as that of a load balancer."}
-                    rotate: {type: string, description: "Another text than before, such as the day, has the operator make another authority and replace all certificates."}
+                    rotate: {x-kubernetes-int-or-string: true, description: "Another text than before, such as the day, has the operator make another authority and replace all certificates."}
                     overlap: {type: string, description: "How long clients may come with certificates of the authority before, from 0s to 3650d. Without it: as long as duration."}
                     clusterDomain: {type: string, description: "The domain that names in the cluster end in. Default: cluster.local."}
                 auth:

@@ -51,6 +51,11 @@ public sealed class DocumentSchemaTests
                     map["additionalProperties"] = false;
                 }
 
+                if (map["x-kubernetes-int-or-string"] is not null)
+                {
+                    map.Insert(0, "type", new JsonArray("integer", "string"));
+                }
+
                 foreach (var key in map.Select(entry => entry.Key).Where(key => key.StartsWith("x-", StringComparison.Ordinal)).ToList())
                 {
                     map.Remove(key);

@@ -30,7 +30,7 @@ public sealed class DocumentFields(IReadOnlyDictionary<string, ImmutableArray<Fi
         return new(structures, "spec");
 
         FieldType TypeOf(JsonNode described, string path) =>
-            (string?)described["type"] switch
+            $"{described["type"]}" switch
             {
                 "array" => new FieldType.ListOf(TypeOf(described["items"]!, path)),
                 _ when typesOfKubernetes.TryGetValue(path, out var known) => new FieldType.Structure(known),

@@ -103,6 +103,7 @@ internal static partial class EtcdClusterReference
         {
             _ when field["enum"] is JsonArray allowed => string.Join(", ", allowed.Select(value => $"`{value}`")),
             _ when field["minimum"] is { } least => $"integer, {least} to {field["maximum"]}",
+            _ when field["x-kubernetes-int-or-string"] is not null => "integer or string",
             _ when (string?)field["type"] == "object" => "mapping",
             _ when (string?)field["type"] == "array" => "list",
             _ => (string)field["type"]!,
