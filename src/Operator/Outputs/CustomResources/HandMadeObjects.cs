@@ -15,10 +15,12 @@ internal sealed class HandMadeObjects(DocumentKind kind, ImmutableArray<(string 
     private static readonly FieldPath Spec = FieldPath.Root.Below("spec");
 
     /// <summary>
-    /// The operator has written nothing of its spec, and no other operator shows it. A label proves nothing: it is copied with the rest.
+    /// Returns true if the spec comes from a user, Flux or Argo CD, and no other operator shows the object. The owner label proves nothing,
+    /// because users copy it with the rest of an object.
     /// </summary>
     public static bool IsHandMade(CustomObject live, OwnerId owner) =>
-        (live.GetLabel(ObjectLabels.Owner) ?? owner.Label) == owner.Label && !new FieldOwners(live.Metadata).IsOurs(Spec);
+        (live.GetLabel(ObjectLabels.Owner) ?? owner.Label) == owner.Label
+        && (DeliveryTools.Manage(live) || !new FieldOwners(live.Metadata).IsOurs(Spec));
 
     /// <summary>Why nothing becomes of an object in this namespace, and what to do.</summary>
     public string MessageFor(string @namespace)

@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
+using System.Net;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
+using k8s.Autorest;
 using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
@@ -44,7 +47,10 @@ internal sealed class MirroredObject(
         var seen = live;
         if (CustomResourceRenderer.Render(report, kind, owner, repository) is { } desired)
         {
-            live = await ShowSpecAsync(report.Cluster, desired, live, cancellationToken);
+            live =
+                live is not null && DeliveryTools.Manage(live)
+                    ? await ReleaseSpecAsync(desired, live, cancellationToken)
+                    : await ShowSpecAsync(report.Cluster, desired, live, cancellationToken);
         }
 
         if (live is not null)
@@ -53,6 +59,33 @@ internal sealed class MirroredObject(
         }
 
         _shown = (report, seen);
+    }
+
+    /// <summary>
+    /// Leaves the spec to Flux or Argo CD, and keeps only the operator's own label and annotations. Those tools reach a commit at another
+    /// time and write values in another form, so two writers would keep reverting each other.
+    /// </summary>
+    private async Task<CustomObject> ReleaseSpecAsync(CustomObject desired, CustomObject live, CancellationToken cancellationToken)
+    {
+        _spec = null;
+        _ledger.Take([]);
+        if (SameMetadata(desired, live) && !HasAppliedSpec(live))
+        {
+            return live;
+        }
+
+        // The API server removes the fields that only the operator has applied. The UID keeps a pruned object from being created again.
+        desired.Spec = null;
+        desired.Metadata.Uid = live.Metadata.Uid;
+        try
+        {
+            return await calls.ApplyAsync(desired, cancellationToken);
+        }
+        catch (HttpOperationException error) when (error.Response.StatusCode == HttpStatusCode.UnprocessableEntity)
+        {
+            // Only the operator owns a required field. The other tool's next apply takes it over, and triggers another attempt.
+            return live;
+        }
     }
 
     private async Task<CustomObject?> ShowSpecAsync(
@@ -120,6 +153,12 @@ internal sealed class MirroredObject(
         var applied = await calls.ApplyStatusAsync(report.Cluster, status, cancellationToken);
         _status = new(text, applied.Status);
     }
+
+    private static bool HasAppliedSpec(CustomObject live) =>
+        live.Metadata.ManagedFields.Any(entry =>
+            entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply", FieldsV1: JsonElement fields }
+            && fields.TryGetProperty("f:spec", out _)
+        );
 
     private static bool SameMetadata(CustomObject desired, CustomObject live) =>
         desired.Metadata.Labels.All(label => live.GetLabel(label.Key) == label.Value)
