@@ -30,6 +30,9 @@ public abstract class DocumentKind
     /// <summary>Kinds of other projects that do the same work.</summary>
     public virtual ImmutableArray<RelatedKind> Related => [];
 
+    /// <summary>Helm charts that install manifests of this kind, and that the migration guide covers.</summary>
+    public virtual ImmutableArray<string> HelmCharts => [];
+
     /// <summary>How <c>metadata</c> is read.</summary>
     public virtual MetadataStyle MetadataStyle => MetadataStyle.Cluster;
 

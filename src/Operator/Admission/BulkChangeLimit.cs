@@ -44,18 +44,6 @@ internal sealed class BulkChangeLimit(int limit)
         );
     }
 
-    /// <summary>
-    /// Each held cluster has its own finding with the same message. A list for the whole repository needs only the first.
-    /// </summary>
-    public static IEnumerable<Finding> RemoveRepeats(IEnumerable<Finding> findings)
-    {
-        var listed = new HashSet<string>();
-        foreach (var finding in findings.Where(finding => finding.Rule != Rule.Id || listed.Add(finding.Message)))
-        {
-            yield return finding;
-        }
-    }
-
     private static string Counted(int changed, int left)
     {
         if (left == 0)

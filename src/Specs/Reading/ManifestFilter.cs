@@ -20,6 +20,7 @@ public sealed partial class ManifestFilter
     public ManifestFilter(ImmutableArray<DocumentKind> kinds)
     {
         _recognizer = new(kinds);
+        MigratableCharts = [.. kinds.SelectMany(kind => kind.HelmCharts).Distinct()];
         _groups =
         [
             .. kinds.Select(kind => kind.ApiGroup).Concat(kinds.SelectMany(kind => kind.Related, (_, other) => other.Group)).Distinct(),
@@ -27,6 +28,9 @@ public sealed partial class ManifestFilter
         _kinds = [.. kinds.Select(kind => kind.Name)];
         _markers = [.. _groups, .. kinds.Where(kind => kind.ApiGroup == DocumentKind.Group).Select(kind => kind.Name)];
     }
+
+    /// <summary>The Helm charts that install software which this operator can take over.</summary>
+    public ImmutableArray<string> MigratableCharts { get; }
 
     /// <summary>Returns true if the text names an API group or a kind of this operator anywhere. The text is not parsed.</summary>
     public bool MentionsOwnKind(string text) => _markers.Any(marker => text.Contains(marker, StringComparison.Ordinal));
@@ -48,13 +52,13 @@ public sealed partial class ManifestFilter
         }
 
         // The declaration may be nested, as in a CRD or a JSON schema, so only the top-level fields decide.
-        var manifest = YamlDocument.Read("", part, Limits, root => _recognizer.IsForeign(root, needsKind: true));
+        var manifest = YamlDocument.Read("", part, Limits, IsIdentified);
         if (manifest.Root is not YamlMapping root)
         {
             return manifest.Root is null;
         }
 
-        if (manifest.IsForeign)
+        if (_recognizer.IsForeign(root, needsKind: true))
         {
             return _recognizer.Notice(root) is not null;
         }
@@ -66,6 +70,8 @@ public sealed partial class ManifestFilter
 
         return root["apiVersion"] is not null || root["kind"] is not null || !manifest.IsWhole;
     }
+
+    private bool IsIdentified(YamlMapping root) => root["apiVersion"] is not null && root["kind"] is not null && !_recognizer.IsList(root);
 
     private bool DeclaresOwnKind(string text) =>
         MentionsOwnKind(text)

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
@@ -10,7 +9,7 @@ namespace GitOpsOperator.Sync.Rendering;
 /// Determines from a build's inputs whether its output can matter. Most builds of a repository belong to applications without our kinds.
 /// Skipping them saves a process each, and their errors cannot stop the operator.
 /// </summary>
-internal sealed partial class BuildRelevance(SourceTree tree, ManifestFilter filter)
+internal sealed partial class BuildRelevance(SourceTree tree)
 {
     private readonly Dictionary<string, FileSummary> _files = new(StringComparer.Ordinal);
 
@@ -40,8 +39,8 @@ internal sealed partial class BuildRelevance(SourceTree tree, ManifestFilter fil
 
         var text = tree.ReadText(file);
         return _files[file] = new(
-            filter.MentionsOwnKind(text),
-            DeliveryManifests.MayContain(text),
+            tree.Filter.MentionsOwnKind(text),
+            DeliveryManifests.MayContain(text, tree.Filter),
             IsDamaged: !text.Contains("apiVersion", StringComparison.Ordinal) && DocumentSplitter.Count(text) > 0,
             DefinesData().IsMatch(text) ? [.. Name().Matches(text).Select(match => match.Groups["name"].Value).Distinct().Take(1000)] : []
         );

@@ -54,12 +54,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         var start = tree.StartOf(traced.File);
         var defaultNamespace = source.DefaultNamespace;
 
-        // The origin annotation depends on the folder that was built, and is no part of the manifest.
-        var identity = BuildInput.Digest([
-            BuildOutput.WithoutOriginText(result.Text),
-            defaultNamespace?.Text ?? "",
-            .. result.Problems.Select(p => $"{p}"),
-        ]);
+        var identity = BuildInput.Digest([result.Text, defaultNamespace?.Text ?? "", .. result.Problems.Select(p => $"{p}")]);
         rendered.Files.Add(
             new(traced.File, content, identity, InputsOf(traced))
             {

@@ -1,5 +1,4 @@
 using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Inputs;
 using GitOpsOperator.Sync.Rendering.Kustomize;
@@ -13,8 +12,7 @@ internal sealed record FolderScan(RevisionFiles Files, IReadOnlyList<string> Bui
 
 /// <summary>Lists the manifest files and Kustomize folders below a path, by the rules of the operator, Flux or Argo CD.</summary>
 /// <param name="name">The revision's name in messages.</param>
-internal sealed class FolderScanner(SourceTree tree, Repository repository, ManifestFilter filter, string name, bool holesAreDamage)
-    : IDisposable
+internal sealed class FolderScanner(SourceTree tree, Repository repository, string name, bool holesAreDamage) : IDisposable
 {
     private readonly IgnoreRules _ignored = new(tree, repository.Info.Path, IgnoreFiles.FileName);
     private readonly IgnoreRules _ignoredByFlux = new(tree, repository.Info.Path, ".sourceignore");
@@ -79,9 +77,9 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, Mani
     private RevisionFiles Read(string path, Func<string, bool> readsFile, Func<string, bool> readsFolder) =>
         new FolderReader(repository, tree.Limits, holesAreDamage, tree.Spend)
         {
-            Filter = filter,
+            Filter = tree.Filter,
             ReadsFile = readsFile,
             ReadsFolder = readsFolder,
-            KeepsJson = DeliveryManifests.MayContain,
+            KeepsJson = text => DeliveryManifests.MayContain(text, tree.Filter),
         }.Read(tree.Root, name, path);
 }

@@ -16,26 +16,27 @@ namespace GitOpsOperator.Sync.Rendering;
 /// <param name="kinds">Every kind that the program knows, including the kinds of disabled domains.</param>
 public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimeProvider time)
 {
-    private readonly ManifestFilter _filter = new(kinds);
     private readonly BuildCache _cache = new(time);
 
     /// <summary>The number of Kustomize processes that this instance has started.</summary>
     public int BuildCount => Program.Runs;
 
+    internal ManifestFilter Filter { get; } = new(kinds);
+
     internal KustomizeProgram Program { get; init; } = KustomizeProgram.FromPath();
 
     internal RevisionFiles Render(SourceTree tree, Repository repository, RenderRequest request)
     {
-        using var scanner = new FolderScanner(tree, repository, _filter, request.Name, request.HolesAreDamage);
+        using var scanner = new FolderScanner(tree, repository, request.Name, request.HolesAreDamage);
         if (request.Mode == RenderMode.Plain)
         {
             return Show(tree, scanner.ScanPlain(request.Path));
         }
 
-        var builder = new KustomizeBuilder(tree, _filter, Program, _cache, new(tree.Limits, request.Share, request.IsPullRequest), time);
+        var builder = new KustomizeBuilder(tree, Program, _cache, new(tree.Limits, request.Share, request.IsPullRequest), time);
         try
         {
-            var sources = new SourceRenderer(tree, _filter, scanner, new(tree, _filter), builder);
+            var sources = new SourceRenderer(tree, scanner, new(tree), builder);
             return new FolderRenderer(tree, scanner, sources, request.Identity, request.Path).Render();
         }
         catch (BuildException failure)

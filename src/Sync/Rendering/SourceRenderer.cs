@@ -1,6 +1,5 @@
 using System.Text;
 using GitOpsOperator.Specs;
-using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Inputs;
@@ -9,13 +8,7 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>Renders one folder with the settings of its source. It does not follow the Flux and Argo CD manifests that it finds.</summary>
-internal sealed class SourceRenderer(
-    SourceTree tree,
-    ManifestFilter filter,
-    FolderScanner scanner,
-    BuildRelevance relevance,
-    KustomizeBuilder builder
-)
+internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, BuildRelevance relevance, KustomizeBuilder builder)
 {
     private const string ArgoSkipMarker = "+argocd:skip-file-rendering";
 
@@ -75,7 +68,7 @@ internal sealed class SourceRenderer(
     public List<DeliveryManifest> FindDeliveryManifests(SourceFile file, YamlScalar? defaultNamespace)
     {
         var text = Encoding.UTF8.GetString(file.Content.Span).TrimStart('\uFEFF');
-        if (!MayBeNeeded(text) || filter.IsForeignHelmTemplate(file.Path, text))
+        if (!MayBeNeeded(text) || tree.Filter.IsForeignHelmTemplate(file.Path, text))
         {
             return [];
         }
@@ -90,7 +83,8 @@ internal sealed class SourceRenderer(
         ];
 
         bool MayBeNeeded(string part) =>
-            DeliveryManifests.MayContain(part) || relevance.VariableSourceNames.Any(name => part.Contains(name, StringComparison.Ordinal));
+            DeliveryManifests.MayContain(part, tree.Filter)
+            || relevance.VariableSourceNames.Any(name => part.Contains(name, StringComparison.Ordinal));
     }
 
     private void RenderFolder(ManifestSource source, RenderedSource rendered)

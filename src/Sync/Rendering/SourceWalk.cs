@@ -1,4 +1,5 @@
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Rendering.Argo;
 using GitOpsOperator.Sync.Rendering.Flux;
 using GitOpsOperator.Sync.Rendering.Inputs;
@@ -15,6 +16,7 @@ internal sealed class SourceWalk
 {
     private const int MaxSources = 2000;
 
+    private readonly ManifestFilter _filter;
     private readonly SourceRenderer _renderer;
     private readonly Func<ManifestSource, bool> _isSkipped;
     private readonly SourceMatcher _matcher;
@@ -31,6 +33,7 @@ internal sealed class SourceWalk
         Func<ManifestSource, bool> isSkipped
     )
     {
+        _filter = tree.Filter;
         _renderer = renderer;
         _isSkipped = isSkipped;
         Catalog = new(previous?.Catalog);
@@ -121,7 +124,7 @@ internal sealed class SourceWalk
     private List<ManifestSource> ToSources(DeliveryManifest delivery)
     {
         var manifest = delivery.Manifest;
-        if (HelmCharts.FindMonitoringStack(manifest) is { } advice)
+        if (HelmCharts.AdviseMigration(manifest, _filter) is { } advice)
         {
             Warnings.Add(advice);
         }

@@ -60,7 +60,7 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
     private SourceTree OpenTree()
     {
         var rootFolder = ResolveLinks(root ?? "/");
-        return new(new DiskEntry(new DirectoryInfo(rootFolder), isRoot: true), new(), spend: null)
+        return new(new DiskEntry(new DirectoryInfo(rootFolder), isRoot: true), new(), renderer.Filter, spend: null)
         {
             ShownFrom = Path.GetRelativePath(rootFolder, ResolveLinks(folder)) is var relative and not "." ? relative : "",
             IsRootUnknown = root is null,

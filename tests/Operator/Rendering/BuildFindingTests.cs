@@ -62,6 +62,23 @@ public sealed class BuildFindingTests : IDisposable
         Assert.StartsWith("base/monitor.yaml:9 ", Assert.Single(_folder.Read("live").Errors), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("metadata: {name: orders}")]
+    [InlineData("metadata:\r\n    name: orders\r\n    annotations:\r\n      team: a")]
+    [InlineData("metadata: {name: orders, annotations: {}}")]
+    [InlineData("metadata: &shared\n  name: orders")]
+    [InlineData("metadata:\n  name: orders\n  labels: &team {team: a}\n  annotations: *team")]
+    public void Manifest_is_traced_to_its_file_without_being_changed(string metadata)
+    {
+        var manifest = Etcd().Replace("metadata:\n  name: orders", metadata, StringComparison.Ordinal);
+        _folder.Write(("base/etcd.yaml", $"# Orders\n---\n{manifest}"), ("plain/etcd.yaml", manifest));
+
+        var built = _folder.Read("base").Manifests[0];
+
+        Assert.Equal(new SourceLocation("base/etcd.yaml", 3, 1), built.Location);
+        Assert.Equal(_folder.Read("plain").Manifests[0].Fields, built.Fields);
+    }
+
     [Fact]
     public void Octal_number_is_reported_although_Kustomize_converts_it()
     {

@@ -199,7 +199,7 @@ public sealed class FluxTests : IDisposable
 
         var finding = Assert.Single(_folder.Read("").Findings);
 
-        Assert.Equal("helm-skipped", finding.Rule);
+        Assert.Equal("helm-migration", finding.Rule);
         Assert.Contains("docs/migrating.md", finding.Message, StringComparison.Ordinal);
     }
 

@@ -94,7 +94,10 @@ public sealed class TruncatedFileTests : IDisposable
         _git.Commit("Removal", ("fleet.yaml", A));
 
         Assert.Equal(["etcd/a with size 1", "etcd/b kept", "etcd/c kept"], await repository.PassAsync());
-        Assert.Equal(BulkChangeLimit.Rule.Id, Assert.Single(BulkChangeLimit.RemoveRepeats(repository.Errors)).Rule);
+        Assert.Equal(
+            BulkChangeLimit.Rule.Id,
+            Assert.Single(repository.Follower.Report.ListedFindings, finding => finding.Severity == FindingSeverity.Error).Rule
+        );
     }
 
     [Theory]

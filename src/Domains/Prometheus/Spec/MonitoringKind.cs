@@ -98,6 +98,8 @@ public sealed class MonitoringKind : DocumentKind
             : [];
 
     /// <inheritdoc/>
+    public override ImmutableArray<string> HelmCharts => ["kube-prometheus-stack"];
+
     public override ImmutableArray<string> KindsOfGroup => UpstreamKinds.PrometheusOperator;
 
     /// <summary>How URLs of Kubernetes name the kind.</summary>

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Reflection;
-using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.Outputs.Page.Charts;
 using GitOpsOperator.Operator.Outputs.Reports;
@@ -132,7 +131,7 @@ internal sealed class PageRoutes(
             repository.Report.Error,
             state.NotWritten.GetValueOrDefault(repository.Name),
             repository.LastPolled is { } at ? time.GetElapsedTime(at) : null,
-            [.. BulkChangeLimit.RemoveRepeats(repository.Report.Findings)]
+            [.. repository.Report.ListedFindings]
         )
         {
             Rollout = repository.Report.Rollout,

@@ -1,5 +1,4 @@
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Outputs.Viewers;
 using GitOpsOperator.Operator.State;
 using Microsoft.AspNetCore.Builder;
@@ -70,7 +69,7 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                         ReadPlain = repository.Report.IsReadPlain ? true : null,
                         StatusError = state.NotWritten.GetValueOrDefault(repository.Name),
                         Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),
-                        Findings = [.. BulkChangeLimit.RemoveRepeats(repository.Report.Findings).Select(finding => finding.ToString())],
+                        Findings = [.. repository.Report.ListedFindings.Select(finding => finding.ToString())],
                     }),
             ],
             Clusters = [.. ReportedCluster.All(state).Where(cluster => viewer.Sees(cluster.Repository)).Select(Written)],

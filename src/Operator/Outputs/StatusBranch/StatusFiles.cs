@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Plans;
@@ -127,11 +126,7 @@ public static class StatusFiles
             text.Append("| cluster | phase | since | current | desired | doing |\n|---|---|---|---|---|---|\n").AppendJoin("", rows);
         }
 
-        List<string> findings =
-        [
-            .. BulkChangeLimit.RemoveRepeats(repository.Findings).Select(finding => finding.ToString()),
-            .. leftOut.Take(MaxLeftOut),
-        ];
+        List<string> findings = [.. repository.ListedFindings.Select(finding => finding.ToString()), .. leftOut.Take(MaxLeftOut)];
         if (leftOut.Count > MaxLeftOut)
         {
             findings.Add($"and {leftOut.Count - MaxLeftOut} more, in the files of their clusters");

@@ -53,6 +53,6 @@ public sealed partial class GitMirror
         var root = new GitRoot(repository, tree);
         return Renderer is null
             ? new FolderReader(repository, Options.Limits, request.HolesAreDamage, spend).Read(root, request.Name, request.Path)
-            : Renderer.Render(new(root, Options.Limits, spend), repository, request);
+            : Renderer.Render(new(root, Options.Limits, Renderer.Filter, spend), repository, request);
     }
 }

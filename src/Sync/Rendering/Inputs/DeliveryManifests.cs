@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
@@ -12,11 +13,11 @@ internal static partial class DeliveryManifests
     public const string ArgoGroup = "argoproj.io";
 
     /// <summary>Returns false if the text certainly contains no such manifest. The text is not parsed.</summary>
-    public static bool MayContain(string text) =>
+    public static bool MayContain(string text, ManifestFilter filter) =>
         Has(text, $"{FluxKustomizeGroup}/v")
         || (Has(text, $"{FluxSourceGroup}/v") && Has(text, "GitRepository"))
         || (Has(text, $"{ArgoGroup}/v") && Has(text, "Application"))
-        || (Has(text, "HelmRelease") && Has(text, HelmCharts.MonitoringStack))
+        || (Has(text, "HelmRelease") && filter.MigratableCharts.Any(chart => Has(text, chart)))
         || Has(text, "ResourceSet");
 
     /// <summary>

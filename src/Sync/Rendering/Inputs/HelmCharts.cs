@@ -1,4 +1,5 @@
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
@@ -6,44 +7,39 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 /// <summary>Reports Helm charts, which the operator does not render.</summary>
 internal static class HelmCharts
 {
-    /// <summary>The chart that most teams use for the software that this operator manages.</summary>
-    public const string MonitoringStack = "kube-prometheus-stack";
-
-    private const string MigrationAdvice =
-        $"{MonitoringStack} is installed by Helm, which the operator does not run. To migrate the installation, see docs/migrating.md";
-
-    public static Finding Warn(SourceLocation location, string chart) =>
-        RenderRules.Warn(
+    public static Finding Warn(SourceLocation location, string chart, ManifestFilter filter) =>
+        AdviseMigration(location, [chart], filter)
+        ?? RenderRules.Warn(
             RenderRules.HelmSkipped,
             location,
-            chart.Contains(MonitoringStack, StringComparison.Ordinal)
-                ? MigrationAdvice
-                : $"skipped the Helm chart {Shown.Quoted(chart)}: the operator does not run Helm, so the chart's manifests are not read"
+            $"skipped the Helm chart {Shown.Quoted(chart)}: the operator does not run Helm, so the chart's manifests are not read"
         );
 
-    /// <summary>Returns the migration advice if a HelmRelease or an Application installs the monitoring stack.</summary>
-    public static Finding? FindMonitoringStack(YamlMapping manifest)
+    /// <summary>Returns the migration advice if a HelmRelease or an Application installs a chart that the operator can replace.</summary>
+    public static Finding? AdviseMigration(YamlMapping manifest, ManifestFilter filter)
     {
+        var sources = manifest.Items("spec", "sources").Append(manifest.At("spec", "source"));
         string[] names = manifest.Text("kind") switch
         {
             "HelmRelease" => [manifest.Text("spec", "chart", "spec", "chart"), manifest.Text("spec", "chartRef", "name")],
-            "Application" =>
-            [
-                .. manifest
-                    .Items("spec", "sources")
-                    .Append(manifest.At("spec", "source"))
-                    .Select(source => source.Text("chart") is { Length: > 0 } chart ? chart : HelmPathOf(source)),
-            ],
+            "Application" => [.. sources.Select(source => source.Text("chart") is { Length: > 0 } chart ? chart : HelmPathOf(source))],
             _ => [],
         };
-        return names.Any(name => name.EndsWith(MonitoringStack, StringComparison.Ordinal))
-            ? Warn(manifest.Location, MonitoringStack)
-            : null;
+        return AdviseMigration(manifest.Location, names, filter);
     }
 
-    /// <summary>Keeps only the first migration advice, because one line is enough for a repository.</summary>
+    /// <summary>Keeps only the first advice for each chart, because one line is enough for a repository.</summary>
     public static IEnumerable<Finding> WithoutRepeatedAdvice(IEnumerable<Finding> findings) =>
-        findings.DistinctBy(finding => finding.Message == MigrationAdvice ? null : finding);
+        findings.DistinctBy(finding => finding.Rule == RenderRules.HelmMigration.Id ? finding with { Location = default } : finding);
+
+    private static Finding? AdviseMigration(SourceLocation location, string[] names, ManifestFilter filter) =>
+        filter.MigratableCharts.FirstOrDefault(chart => names.Any(name => name.EndsWith(chart, StringComparison.Ordinal))) is { } found
+            ? RenderRules.Warn(
+                RenderRules.HelmMigration,
+                location,
+                $"{found} is installed by Helm, which the operator does not run. To migrate the installation, see docs/migrating.md"
+            )
+            : null;
 
     private static string HelmPathOf(YamlNode? source) => source.At("helm") is null ? "" : source.Text("path").TrimEnd('/');
 }

@@ -13,6 +13,8 @@ public static class RenderRules
 
     public static readonly Rule HelmSkipped = new("helm-skipped", "A Helm chart was not rendered.");
 
+    public static readonly Rule HelmMigration = new("helm-migration", "Helm installs a chart that the migration guide covers.");
+
     public static readonly Rule SourceSkipped = new("source-skipped", "A Flux Kustomization or an Argo CD Application was not followed.");
 
     public static readonly Rule SourceDiffers = new(

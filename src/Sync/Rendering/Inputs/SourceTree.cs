@@ -1,5 +1,6 @@
 using System.Text;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;
 
@@ -7,18 +8,23 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 /// <summary>Gives one reading access to the files of a revision or working copy. No path resolves to a file outside the root.</summary>
 /// <param name="spend">Receives the bytes that the reading keeps, and throws if the repository's budget is exhausted.</param>
-internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Action<long>? spend)
+internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, ManifestFilter filter, Action<long>? spend)
 {
     private const int MaxLinks = 16;
+    private const int MaxCachedBytes = 4 * 1024 * 1024;
 
     private readonly Dictionary<string, SourceEntry?> _entries = new(StringComparer.Ordinal) { [""] = root };
     private readonly Dictionary<string, string> _blobIds = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _kept = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, byte[]> _cached = new(StringComparer.Ordinal);
+    private long _cachedBytes;
     private long _readBytes;
 
     public SourceEntry Root => root;
 
     public RepositoryLimits Limits => limits;
+
+    public ManifestFilter Filter => filter;
 
     /// <summary>The folder that paths in findings are relative to. Commands use the folder that the user named.</summary>
     public string ShownFrom { get; init; } = "";
@@ -89,10 +95,15 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Acti
         return (PathKind.Outside, "");
     }
 
-    /// <summary>Reads a file without keeping it in memory.</summary>
+    /// <summary>Reads a file. Each input is needed several times, so a limited amount is cached.</summary>
     /// <exception cref="BuildException">The file is too large.</exception>
     public byte[] ReadBytes(string path)
     {
+        if (_cached.TryGetValue(path, out var cached))
+        {
+            return cached;
+        }
+
         var entry = Find(path)!;
         if (entry.Size is not { } size)
         {
@@ -117,6 +128,12 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Acti
 
         Spend(0);
         (_blobIds[path], var content) = entry.Read();
+        if (_cachedBytes + size <= MaxCachedBytes)
+        {
+            _cachedBytes += size;
+            _cached[path] = content;
+        }
+
         return content;
     }
 

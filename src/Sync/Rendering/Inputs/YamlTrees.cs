@@ -11,6 +11,10 @@ internal static class YamlTrees
     public static YamlDocument Parse(string path, DocumentSplitter.Part part, Func<YamlMapping, bool>? stopsAt = null) =>
         YamlDocument.Read(path, part, Limits, stopsAt ?? (_ => false));
 
+    /// <summary>Parses a manifest only until its <c>kind</c> and <c>metadata</c> are known.</summary>
+    public static YamlNode? ParseHeader(string text) =>
+        Parse("", new(text, 1), root => root["kind"] is not null && root["metadata"] is not null).Root;
+
     /// <summary>Returns the manifests of a text, with lists flattened.</summary>
     /// <param name="isWanted">Selects the YAML documents to parse, by their text.</param>
     public static IEnumerable<YamlMapping> ParseManifests(string path, string text, Func<string, bool> isWanted) =>

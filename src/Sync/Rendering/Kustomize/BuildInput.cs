@@ -10,6 +10,7 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 internal sealed class BuildInput
 {
     private readonly SourceTree _tree;
+    private readonly HashSet<string> _resources;
     private readonly Dictionary<string, string> _kustomizations;
     private readonly Dictionary<string, string> _files = new(StringComparer.Ordinal);
 
@@ -17,6 +18,7 @@ internal sealed class BuildInput
     public BuildInput(SourceTree tree, Kustomization root, bool withoutSecrets = false)
     {
         _tree = tree;
+        _resources = [.. root.All.SelectMany(one => one.Resources)];
         Root = root;
         foreach (var (staged, file) in root.All.SelectMany(one => one.StagedFiles))
         {
@@ -30,7 +32,7 @@ internal sealed class BuildInput
         {
             var fields = isIncomplete ? TolerateMissingTargets(one) : one.Fields;
             fields = withoutSecrets && one.GeneratesSecrets ? RemoveSecrets(fields) : fields;
-            return FlowYaml.Write(one == root ? RequestOrigins(fields) : fields);
+            return FlowYaml.Write(fields);
         }
     }
 
@@ -41,22 +43,22 @@ internal sealed class BuildInput
         field ??= Digest([
             Root.Path,
             .. _kustomizations.Select(entry => $"{entry.Key}\0{entry.Value}"),
-            .. _files.Select(entry => $"{entry.Key}\0{_tree.BlobIdOf(entry.Value)}"),
+            .. _files.Select(entry => $"{entry.Key}\0{entry.Value}\0{_tree.BlobIdOf(entry.Value)}"),
         ]);
 
     public static string Digest(IEnumerable<string> parts) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))))[..40];
 
-    /// <summary>Returns the repository file behind a path that Kustomize reports. Null if the path is not a staged file.</summary>
-    public string? FindSource(string pathFromRoot) => _files.GetValueOrDefault(TreePath.Join(Root.Folder, pathFromRoot) ?? "");
+    public bool IsResource(string file) => _resources.Contains(file);
 
     /// <summary>Writes the files to an empty folder, at their paths in the repository.</summary>
     public void WriteTo(string folder)
     {
         var bytes = 0L;
+        var settings = Root.All.SelectMany(one => one.Settings).ToHashSet();
         foreach (var (staged, file) in _files)
         {
-            Write(staged, _tree.ReadBytes(file));
+            Write(staged, ReadMarked(file, settings));
         }
 
         // A generator may list a kustomization as a file. The checked version must overwrite that copy.
@@ -79,12 +81,23 @@ internal sealed class BuildInput
         }
     }
 
-    private static YamlMapping RequestOrigins(YamlMapping fields)
+    /// <summary>A file that is also a patch or a generator's input must stay unchanged.</summary>
+    private byte[] ReadMarked(string file, HashSet<string> settings)
     {
-        var options = fields.Items("buildMetadata").Where(option => option.Text() != "originAnnotations");
-        var origins = YamlTrees.Scalar(fields.Location, "originAnnotations");
-        return fields.With("buildMetadata", YamlTrees.Sequence(fields.Location, options.Append(origins)));
+        var content = _tree.ReadBytes(file);
+        if (!IsResource(file) || settings.Contains(file) || YamlText.Decode(content, out _) is not { } text || !IsTraced(text))
+        {
+            return content;
+        }
+
+        return Encoding.UTF8.GetBytes(SourceAnnotation.Add(text, file, IsTraced));
     }
+
+    private bool IsTraced(string text) =>
+        _tree.Filter.MentionsOwnKind(text)
+        || DeliveryManifests.MayContain(text, _tree.Filter)
+        || text.Contains("kind: ConfigMap", StringComparison.Ordinal)
+        || text.Contains("kind: Secret", StringComparison.Ordinal);
 
     private static YamlMapping RemoveSecrets(YamlMapping fields)
     {

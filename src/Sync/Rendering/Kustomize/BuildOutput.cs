@@ -8,9 +8,9 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>One manifest of Kustomize's output.</summary>
-/// <param name="OriginPath">The manifest's file, relative to the top-level kustomization. Empty if Kustomize did not report one.</param>
+/// <param name="SourceFile">The repository file that the manifest is marked with. Empty if it has no mark.</param>
 /// <param name="IsOwn">False for a manifest that is only needed to follow Flux or Argo CD.</param>
-internal sealed record BuiltManifest(string Text, string Kind, string Namespace, string Name, string OriginPath, bool IsOwn)
+internal sealed record BuiltManifest(string Text, string Kind, string Namespace, string Name, string SourceFile, bool IsOwn)
 {
     /// <summary>True if the manifest's own labels or annotations disable Flux's variable substitution.</summary>
     public bool SkipsSubstitution { get; init; }
@@ -22,8 +22,6 @@ internal sealed record BuiltManifest(string Text, string Kind, string Namespace,
 /// <summary>Selects the manifests of Kustomize's output that the operator needs. The values of Secrets are discarded here.</summary>
 internal static partial class BuildOutput
 {
-    public const string OriginAnnotation = "config.kubernetes.io/origin";
-
     private const string SubstitutionSwitch = "kustomize.toolkit.fluxcd.io/substitute";
 
     /// <summary>Shorter values, such as a port number, also occur in manifests by coincidence.</summary>
@@ -38,12 +36,12 @@ internal static partial class BuildOutput
             checkBudget();
             var isOwn = filter.ContainsOwnManifest(text);
             var kind = TopLevelKind().Match(text).Groups["kind"].Value;
-            if (!isOwn && kind is not ("ConfigMap" or "Secret") && !DeliveryManifests.MayContain(text))
+            if (!isOwn && kind is not ("ConfigMap" or "Secret") && !DeliveryManifests.MayContain(text, filter))
             {
                 continue;
             }
 
-            var root = YamlTrees.Parse("", new(text, 1)).Root;
+            var root = isOwn ? YamlTrees.ParseHeader(text) : YamlTrees.Parse("", new(text, 1)).Root;
             var kept = isOwn ? text : Reduce(kind, text, root);
             if (kind == "Secret")
             {
@@ -60,9 +58,6 @@ internal static partial class BuildOutput
         return [.. manifests.Select(manifest => manifest with { ContainsSecret = ContainsAny(manifest, secretValues, checkBudget) })];
     }
 
-    /// <summary>Removes the origin annotation from a manifest's text.</summary>
-    public static string WithoutOriginText(string text) => OriginText().Replace(text, "");
-
     /// <summary>A replacement copies the base64 value as it is. A long value is wrapped, so its first line is enough evidence.</summary>
     private static bool ContainsAny(BuiltManifest manifest, HashSet<string> secretValues, Action checkBudget)
     {
@@ -73,9 +68,7 @@ internal static partial class BuildOutput
 
     private static BuiltManifest Describe(string text, string kind, YamlNode? root, bool isOwn)
     {
-        var origin = YamlTrees.Parse("", new(root.Text("metadata", "annotations", OriginAnnotation), 1)).Root;
-        var originPath = origin.Text("path") is { Length: > 0 } path ? path : origin.Text("configuredIn");
-        return new(text, kind, root.Text("metadata", "namespace"), root.Text("metadata", "name"), originPath, isOwn)
+        return new(text, kind, root.Text("metadata", "namespace"), root.Text("metadata", "name"), SourceAnnotation.Read(root), isOwn)
         {
             SkipsSubstitution =
                 root.Text("metadata", "labels", SubstitutionSwitch) == "disabled"
@@ -136,9 +129,6 @@ internal static partial class BuildOutput
 
         yield return text.ToString();
     }
-
-    [GeneratedRegex(@"^    config\.kubernetes\.io/origin: \|\n(?:      .*\n)+", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
-    private static partial Regex OriginText();
 
     [GeneratedRegex(@"^kind: (?<kind>\w+)$", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
     private static partial Regex TopLevelKind();

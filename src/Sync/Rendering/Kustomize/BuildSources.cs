@@ -17,6 +17,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
 
     private readonly Dictionary<string, Lazy<ILookup<string, YamlMapping>>> _files = new(StringComparer.Ordinal);
     private readonly Dictionary<string, IReadOnlyList<string>> _inputs = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<string>> _filesByKind = new(StringComparer.Ordinal);
     private readonly Dictionary<Kustomization, List<Patch>> _patches = [];
 
     /// <summary>The inputs that every manifest of the build shares, or null if they depend on the manifest.</summary>
@@ -28,7 +29,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
 
     public ManifestSources Trace(BuiltManifest manifest)
     {
-        var file = input.FindSource(manifest.OriginPath) ?? SearchFile(manifest);
+        var file = input.IsResource(manifest.SourceFile) ? manifest.SourceFile : SearchFile(manifest);
         var chain = FindChain(file, manifest);
         var inputs = _allInputs ?? FindInputs(file is null ? input.Root.All : chain);
         var shownFile = file ?? input.Root.Path;
@@ -45,25 +46,40 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
             inputs,
             built =>
             {
-                var source = manifests is null ? null : FindSource(manifests.Value[manifest.Kind], manifest);
+                var source = manifests?.Value[manifest.Kind].MaxBy(candidate => Score(candidate, manifest));
                 var name = source is null ? manifest.Name : source.Text("metadata", "name");
                 var layers = edits.SelectMany(edit =>
                     ToLayers(edit.Fields, edit.Patches.Where(patch => patch.MayApplyTo(manifest.Kind, name, manifest.Name)))
                 );
-                return SourceMap.Apply(WithoutOrigin(built, source), [source ?? YamlTrees.Mapping(start), .. layers], start);
+                return SourceMap.Apply(SourceAnnotation.Remove(built, source), [source ?? YamlTrees.Mapping(start), .. layers], start);
             }
         );
     }
 
-    /// <summary>A JSON patch that replaces all annotations also removes the origin.</summary>
-    private string? SearchFile(BuiltManifest manifest) =>
-        manifest.IsOwn ? input.Root.All.SelectMany(one => one.Resources).FirstOrDefault(file => Defines(file, manifest)) : null;
+    /// <summary>
+    /// Finds the file of a manifest without a mark, such as an item of a list or one whose annotations a patch has replaced.
+    /// </summary>
+    private string? SearchFile(BuiltManifest manifest)
+    {
+        if (manifest.Kind is "ConfigMap" or "Secret")
+        {
+            return null;
+        }
 
-    private bool Defines(string file, BuiltManifest manifest) =>
-        tree.ReadText(file).Contains(manifest.Kind, StringComparison.Ordinal)
-        && ParseLater(file)
-            .Value[manifest.Kind]
-            .Any(source => manifest.Name.Contains(source.Text("metadata", "name"), StringComparison.Ordinal));
+        if (!_filesByKind.TryGetValue(manifest.Kind, out var files))
+        {
+            var resources = input.Root.All.SelectMany(one => one.Resources).Distinct();
+            _filesByKind[manifest.Kind] = files = [
+                .. resources.Where(file => tree.ReadText(file).Contains(manifest.Kind, StringComparison.Ordinal)),
+            ];
+        }
+
+        var sources = files.SelectMany(
+            file => ParseLater(file).Value[manifest.Kind],
+            (file, source) => (File: file, Score: Score(source, manifest))
+        );
+        return sources.Where(source => source.Score.NameLength >= 0).OrderByDescending(source => source.Score).FirstOrDefault().File;
+    }
 
     /// <summary>Returns the kustomizations and components that edit a file's manifests, from the innermost to the outermost.</summary>
     private List<Kustomization> FindChain(string? file, BuiltManifest manifest)
@@ -111,13 +127,15 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         static bool IsNoCrd(string text) => !text.Contains("\nkind: CustomResourceDefinition", StringComparison.Ordinal);
     }
 
-    private static YamlMapping? FindSource(IEnumerable<YamlMapping> sameKind, BuiltManifest manifest) =>
-        sameKind.MaxBy(source =>
-            (
-                source.Text("metadata", "name") is var name && manifest.Name.Contains(name, StringComparison.Ordinal) ? name.Length : -1,
-                source.Text("metadata", "namespace") == manifest.Namespace
-            )
+    /// <summary>Ranks a source of the same kind. The built name contains the source's name, between any prefixes and suffixes.</summary>
+    private static (int NameLength, bool HasNamespace) Score(YamlMapping source, BuiltManifest manifest)
+    {
+        var name = source.Text("metadata", "name");
+        return (
+            manifest.Name.Contains(name, StringComparison.Ordinal) ? name.Length : -1,
+            source.Text("metadata", "namespace") == manifest.Namespace
         );
+    }
 
     /// <summary>Returns what one kustomization sets: its patches, then its namespace, labels and annotations.</summary>
     private static IEnumerable<YamlNode> ToLayers(YamlMapping fields, IEnumerable<Patch> patches)
@@ -131,21 +149,5 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         return patches
             .SelectMany(patch => patch.ToLayers())
             .Concat(metadata.Select(set => YamlTrees.Mapping(fields.Location, ("metadata", set))));
-    }
-
-    private static YamlNode WithoutOrigin(YamlNode built, YamlMapping? source)
-    {
-        if (
-            built is not YamlMapping root
-            || root.At("metadata") is not YamlMapping metadata
-            || metadata.At("annotations") is not YamlMapping all
-        )
-        {
-            return built;
-        }
-
-        var annotations = all.With(BuildOutput.OriginAnnotation, null);
-        var isKept = annotations.Entries.Count > 0 || source.At("metadata", "annotations") is YamlMapping { Entries.Count: 0 };
-        return root.With("metadata", metadata.With("annotations", isKept ? annotations : null));
     }
 }

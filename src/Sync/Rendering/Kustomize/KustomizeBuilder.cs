@@ -1,18 +1,10 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>Runs the builds of one reading, or takes their results from the cache.</summary>
-internal sealed class KustomizeBuilder(
-    SourceTree tree,
-    ManifestFilter filter,
-    KustomizeProgram program,
-    BuildCache cache,
-    BuildBudget budget,
-    TimeProvider time
-)
+internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program, BuildCache cache, BuildBudget budget, TimeProvider time)
 {
     /// <summary>Without a pause, every poll would repeat a failed build.</summary>
     private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(5);
@@ -75,7 +67,7 @@ internal sealed class KustomizeBuilder(
             var exit = program.Run(Path.Combine(files, input.Root.Folder), output, budget);
             return exit switch
             {
-                { Error: null } => new(BuildOutput.Read(output, filter, () => tree.Spend(0)), Error: null),
+                { Error: null } => new(BuildOutput.Read(output, tree.Filter, () => tree.Spend(0)), Error: null),
                 { IsAborted: true } => new([], exit.Error) { IsAborted = true },
                 _ => new([], BuildErrors.Shorten(exit.Error, files, tree.IsRootUnknown)),
             };

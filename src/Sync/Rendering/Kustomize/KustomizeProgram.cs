@@ -75,7 +75,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
 
         // Thread stacks count against the memory limit, and a build is single-threaded apart from garbage collection.
         start.Environment["GOMAXPROCS"] = "2";
-        start.Environment["GOGC"] = "200";
+        start.Environment["GOGC"] = "400";
         start.Environment["GOMEMLIMIT"] = $"{limits.MaxMemoryBytes / 2}";
         return start;
     }

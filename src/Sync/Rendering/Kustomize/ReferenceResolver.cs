@@ -204,7 +204,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
     private YamlNode? SkipChart(YamlNode chart)
     {
         target.IsIncomplete = true;
-        target.Warnings.Add(HelmCharts.Warn(chart.Location, chart.Text("name") + chart.Text("chartName")));
+        target.Warnings.Add(HelmCharts.Warn(chart.Location, chart.Text("name") + chart.Text("chartName"), tree.Filter));
         return null;
     }
 

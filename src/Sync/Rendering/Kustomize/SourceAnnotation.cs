@@ -1,0 +1,103 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Sync.Rendering.Kustomize;
+
+/// <summary>
+/// Marks each relevant manifest with its file before a build, so that the output can be traced back. Kustomize's own
+/// <c>originAnnotations</c> copy every resource for every patch, which makes a build with 20 patches seven times slower.
+/// </summary>
+internal static partial class SourceAnnotation
+{
+    private const string Key = "gitops-operator.dev/source-file";
+
+    /// <summary>Inserts the annotation as text, so that Kustomize parses everything else exactly as it is written.</summary>
+    /// <param name="isWanted">Selects the YAML documents to mark, by their text.</param>
+    public static string Add(string text, string file, Func<string, bool> isWanted)
+    {
+        var marked = new StringBuilder(text.Length);
+        var position = 0;
+        foreach (var part in DocumentSplitter.Split(text))
+        {
+            var start = text.IndexOf(part.Text, position, StringComparison.Ordinal);
+            marked.Append(text, position, start - position).Append(isWanted(part.Text) ? AddToManifest(part.Text, file) : part.Text);
+            position = start + part.Text.Length;
+        }
+
+        return marked.Append(text, position, text.Length - position).ToString();
+    }
+
+    /// <returns>An empty string if the manifest has no mark.</returns>
+    public static string Read(YamlNode? manifest) => Uri.UnescapeDataString(manifest.Text("metadata", "annotations", Key));
+
+    /// <param name="source">The manifest as it is written. An empty <c>annotations</c> field is kept only if the source has one.</param>
+    public static YamlNode Remove(YamlNode built, YamlMapping? source)
+    {
+        if (
+            built is not YamlMapping root
+            || root.At("metadata") is not YamlMapping metadata
+            || metadata.At("annotations") is not YamlMapping all
+        )
+        {
+            return built;
+        }
+
+        var annotations = all.With(Key, null);
+        var isKept = annotations.Entries.Count > 0 || source.At("metadata", "annotations") is YamlMapping { Entries.Count: 0 };
+        return root.With("metadata", metadata.With("annotations", isKept ? annotations : null));
+    }
+
+    /// <summary>A manifest that cannot be marked safely, such as one whose metadata has an anchor, is later found by its name.</summary>
+    private static string AddToManifest(string text, string file)
+    {
+        var root = YamlTrees.ParseHeader(text);
+        if (root.At("metadata") is not YamlMapping metadata || root.Text("kind").EndsWith("List", StringComparison.Ordinal))
+        {
+            return text;
+        }
+
+        var entry = $"\"{Key}\": \"{Uri.EscapeDataString(file)}\"";
+        var (mapping, inserted) = metadata["annotations"] is { } annotations
+            ? (annotations, entry)
+            : (metadata, $"\"annotations\": {{{entry}}}");
+        if (
+            mapping is not YamlMapping
+            || mapping.At(Key) is not null
+            || SharedNode().IsMatch(text)
+            || FindOffset(text, mapping) is not { } offset
+        )
+        {
+            return text;
+        }
+
+        return text[offset] == '{'
+            ? text.Insert(offset + 1, $"{inserted}, ")
+            : text.Insert(offset, $"{inserted}\n{new string(' ', mapping.Location.Column - 1)}");
+    }
+
+    /// <summary>Returns the offset of a flow mapping's brace or a block mapping's first key. Null if something else is there.</summary>
+    private static int? FindOffset(string text, YamlNode mapping)
+    {
+        var lineStart = 0;
+        for (var line = 1; line < mapping.Location.Line && lineStart >= 0; line++)
+        {
+            lineStart = text.IndexOf('\n', lineStart) is >= 0 and var end ? end + 1 : -1;
+        }
+
+        var offset = lineStart + mapping.Location.Column - 1;
+        if (lineStart < 0 || offset >= text.Length)
+        {
+            return null;
+        }
+
+        var isFirstKey =
+            !text.AsSpan(lineStart, offset - lineStart).ContainsAnyExcept(' ') && (char.IsAsciiLetter(text[offset]) || text[offset] == '"');
+        return text[offset] == '{' || isFirstKey ? offset : null;
+    }
+
+    /// <summary>Matches metadata or annotations that are an alias. The mark would then change the anchored node too.</summary>
+    [GeneratedRegex(@"(?:metadata|annotations|<<): *\*", RegexOptions.CultureInvariant)]
+    private static partial Regex SharedNode();
+}
