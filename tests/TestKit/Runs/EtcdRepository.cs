@@ -51,7 +51,9 @@ internal sealed class EtcdRepository(DesiredStateClone clone, string initialVers
         return await clone.PushAsync(file, cancellationToken);
     }
 
-    /// <summary>Removes the cluster's manifest. A manifest of another kind is added, because the operator rejects an empty folder.</summary>
+    /// <summary>
+    /// Removes the cluster's manifest. A manifest of another kind is added, because the operator rejects an empty folder.
+    /// </summary>
     public async Task<string> WithdrawAsync(CancellationToken cancellationToken)
     {
         File.Delete(PathOf(ClusterFile));

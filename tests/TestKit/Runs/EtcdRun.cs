@@ -8,14 +8,16 @@ namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>
 /// An end-to-end run of the etcd cluster <c>orders</c>: a Git repository over HTTP, the operator process, real etcd processes and a client
-/// that writes. This class starts and connects the parts. The <c>EtcdRun…</c> extension classes hold the operations on them, one class for
-/// each topic.
+/// that writes. This class starts and connects the parts. The <c>EtcdRun…</c> extension classes hold the operations on them, one class
+/// for each topic.
 /// </summary>
 internal sealed class EtcdRun : IAsyncDisposable
 {
     public const string StatusPath = "status/default/orders.yaml";
 
-    /// <summary>With four connections, this yields a write about every 40 ms and leaves most of the CPU to the programs under test.</summary>
+    /// <summary>
+    /// With four connections, this yields a write about every 40 ms and leaves most of the CPU to the programs under test.
+    /// </summary>
     private static readonly TimeSpan WriterPause = TimeSpan.FromMilliseconds(150);
 
     /// <summary>Starts the operator in the root of its image. Null if the operator uses the files of this machine.</summary>

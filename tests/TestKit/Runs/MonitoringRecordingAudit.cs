@@ -12,7 +12,9 @@ internal sealed class MonitoringRecordingAudit(string recording)
 
     private static readonly string[] Refusals = ["roll-back", "refused-by-prometheus", "refused-by-alertmanager"];
 
-    /// <summary>Asserts that the model agrees with the recording. This holds only if the test has not changed the operator's objects.</summary>
+    /// <summary>
+    /// Asserts that the model agrees with the recording. This holds only if the test has not changed the operator's objects.
+    /// </summary>
     public async Task AssertModelAgreesAsync(CancellationToken cancellationToken)
     {
         var recorded = await RecordedPrometheus.ReadAsync(recording, cancellationToken);

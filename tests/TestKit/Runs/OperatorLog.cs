@@ -16,7 +16,9 @@ internal sealed partial class OperatorLog
 
     public IEnumerable<string> Lines => _entries.Select(entry => entry.Line);
 
-    /// <summary>The number of distinct lines, ignoring timestamps and durations. A step that is retried forever does not raise it.</summary>
+    /// <summary>
+    /// The number of distinct lines, ignoring timestamps and durations. A step that is retried forever does not raise it.
+    /// </summary>
     public int DistinctMessages => _messages.Count;
 
     /// <summary>The last lines, for failure messages.</summary>

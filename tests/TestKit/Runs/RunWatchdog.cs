@@ -1,6 +1,8 @@
 namespace GitOpsOperator.TestKit.Runs;
 
-/// <summary>Aborts a wait that can no longer succeed: a process has exited, the run makes no progress, or the test's time is over.</summary>
+/// <summary>
+/// Aborts a wait that can no longer succeed: a process has exited, the run makes no progress, or the test's time is over.
+/// </summary>
 /// <param name="findExit">Describes a process that has exited unexpectedly. Returns null while all processes run.</param>
 /// <param name="readProgress">Returns a value that changes whenever the run makes progress.</param>
 /// <param name="describe">Returns the last status and log lines for the failure message.</param>

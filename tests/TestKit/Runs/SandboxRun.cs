@@ -4,7 +4,9 @@ using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.TestKit.Runs;
 
-/// <summary>The parts that all end-to-end runs share: a temporary folder, the sandbox, a clone of the repository and the operator's log.</summary>
+/// <summary>
+/// The parts that all end-to-end runs share: a temporary folder, the sandbox, a clone of the repository and the operator's log.
+/// </summary>
 internal sealed class SandboxRun : IAsyncDisposable
 {
     /// <summary>The files of the status branch that the test has waited for. Failure messages show them.</summary>
