@@ -40,6 +40,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task What_golden_documents_and_examples_lead_to_is_accepted()
     {
         await kubernetes.StartAsync(Token);
@@ -70,6 +71,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [MemberData(nameof(Kinds))]
     public async Task What_generated_documents_lead_to_is_accepted(string kind)
     {
