@@ -18,6 +18,7 @@ Binaries.AddToolsToPath();
     ("drift", Now(DriftBench.Run)),
     ("plan", Now(PlanBench.Run)),
     ("read", Now(ReadBench.Run)),
+    ("overlay", OverlayBench.RunAsync),
     ("prometheus", PrometheusBench.RunAsync),
     ("status", Now(StatusBench.Run)),
     ("load", LoadBench.RunAsync),
