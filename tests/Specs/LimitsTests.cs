@@ -98,8 +98,11 @@ public sealed class LimitsTests
     {
         Assert.Equal(
             "too-many-documents",
-            Assert.Single(Small.Reader().Read([Documents.File("a.yaml", "---\n---\n---\n---\n")]).Findings).Rule
+            Assert
+                .Single(Small.Reader().Read([Documents.File("a.yaml", $"---\n---\n---\n---\n{Documents.Minimal("orders")}")]).Findings)
+                .Rule
         );
+        Assert.Empty(Small.Reader().Read([Documents.File("foreign.yaml", "---\n---\n---\n---\n")]).Findings);
         Assert.Empty(Small.Reader().Read([Documents.File("a.yaml", "---\n---\n---\n")]).Findings);
     }
 
@@ -139,11 +142,11 @@ public sealed class LimitsTests
     }
 
     [Fact]
-    public void Only_YAML_files_are_looked_at()
+    public void Only_YAML_and_JSON_files_are_read()
     {
         var state = Documents.Read(
             Documents.File("README.md", "{{"),
-            Documents.File("x.json", "{"),
+            Documents.File("x.jsonnet", "{"),
             Documents.File("a.yml", Documents.Minimal("orders"))
         );
         Assert.Empty(state.Findings);

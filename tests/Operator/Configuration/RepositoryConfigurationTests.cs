@@ -103,7 +103,7 @@ public sealed partial class RepositoryConfigurationTests
         );
 
         var repository = Assert.Single(configuration.Repositories);
-        Assert.Equal(new RepositoryConfiguration { Url = "/srv/a" }.Remote, repository.Remote);
+        Assert.Equivalent(new RepositoryConfiguration { Url = "/srv/a" }.Remote, repository.Remote, strict: true);
         Assert.Equal(new LimitsConfiguration().ClustersChangedAtOnce, configuration.Limits.ClustersChangedAtOnce);
     }
 
@@ -160,6 +160,9 @@ public sealed partial class RepositoryConfigurationTests
             .SelectMany(text => Name().Matches(text))
             .Select(name => name.Value)
             .ToHashSet(StringComparer.Ordinal);
+
+        // These are fields of Flux and Argo CD.
+        named.ExceptWith(["kubeConfig", "postBuild", "sourceHydrator"]);
 
         Assert.Contains("caFile", named);
         Assert.Contains("limits.maxMemoryBytes", named);

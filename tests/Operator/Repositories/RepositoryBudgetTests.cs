@@ -111,7 +111,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
 
     [Theory]
     [InlineData("/var/lib/gitops-operator", 2048 * Mebibyte)]
-    [InlineData("/tmp/state", 256 * Mebibyte)]
+    [InlineData("/tmp/state", 1024 * Mebibyte)]
     [InlineData("/var/lib/gitops-operator-2", null)]
     public void The_disk_is_what_the_pod_of_deploy_is_evicted_at(string stateDirectory, long? expected)
     {

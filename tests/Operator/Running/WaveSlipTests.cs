@@ -26,6 +26,7 @@ public sealed class WaveSlipTests
                 ]
         );
         await OperatorWorld.UntilAsync(async () => await AcceptedAsync(client, "stock") is not null, "both clusters are begun");
+        await FollowedAsync(world, host);
         Assert.Contains(
             OperatorWorld.State(host).Repositories["platform"].Report.Findings,
             finding =>

@@ -44,7 +44,7 @@ public sealed class BusyPrometheusTests
                 request.Response.Close();
             }
         }
-        catch (Exception e) when (e is HttpListenerException or ObjectDisposedException)
+        catch (Exception e) when (e is HttpListenerException or ObjectDisposedException || !server.IsListening)
         {
             // It was stopped, or its client has given up.
         }

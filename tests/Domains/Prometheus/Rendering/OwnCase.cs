@@ -18,7 +18,12 @@ internal static class OwnCase
     {
         var content = File.ReadAllBytes(Path.Combine(Folder, name, "input.yaml"));
         var state = new DocumentReader(MonitoringKind.All).Read([new("input.yaml", name, content)]);
-        Assert.Empty(state.Findings);
+
+        // One case checks how each release expands an environment variable in an external label.
+        Assert.All(
+            state.Findings,
+            finding => Assert.Equal(("unresolved-variable", "spec.externalLabels.cluster"), (finding.Rule, finding.Field))
+        );
         var whole = Assert.IsType<PrometheusDocument>(Assert.Single(state.Documents));
         var prometheus = whole.Prometheus;
         var others = whole.Objects;
