@@ -5,6 +5,7 @@ using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -44,6 +45,13 @@ internal sealed record FolderDocuments(
             .ToImmutableArray();
         var defined = folder.Read(configuration, place: null).Interpret(new(kinds)).Documents;
         var place = FolderPlace.Find(folder.Path, configuration.Repositories, defined, known);
+        if (place is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
+        {
+            // Clusters that run from a plain reading may have other names in a build.
+            var plain = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain).Read().Interpret(new(kinds)).Documents;
+            place = FolderPlace.Find(folder.Path, configuration.Repositories, plain, known);
+        }
+
         var (followed, outside) = Divide(folder.Read(configuration, place), place, kinds);
         var state = followed.Interpret(kinds, configuration, place);
         var source = new DocumentSource(folder.Path, "the working folder") { Approvals = state.Approvals, IsDraft = true };

@@ -50,8 +50,8 @@ public sealed class RepositoryConfiguration
     public RenderMode Render { get; set; } = RenderMode.Auto;
 
     /// <summary>
-    /// The name or server URL of this Kubernetes cluster in Argo CD. Applications with this destination are followed, in addition to
-    /// Applications for <c>in-cluster</c>.
+    /// The name or server URL of this Kubernetes cluster in Argo CD. Only Applications with this destination are followed.
+    /// Empty: the cluster that runs Argo CD (<c>in-cluster</c>).
     /// </summary>
     public string ArgoDestination { get; set; } = "";
 

@@ -120,6 +120,7 @@ internal static class RepositoryServices
             repository.Name,
             mirror,
             new(repository.Name, mirror, reader, clusters, provider.GetRequiredService<RepositoryRecords>()),
+            new(repository.Name, mirror, provider.GetRequiredService<RepositoryRecords>()),
             new(
                 mirror,
                 reader,

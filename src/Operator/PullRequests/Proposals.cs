@@ -90,6 +90,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     private Proposal Compare(string target, string head, string tree, RevisionFiles files, IReadingMeter? meter)
     {
+        files = files.RejectLostSource(Read(target).Sources);
         var blocker = files switch
         {
             RevisionFiles.PathMissing missing => new ReviewBlocker(
@@ -265,7 +266,13 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             var files = ReadLastBuildable(revision, meter is null ? null : meter.Spend) as RevisionFiles.Read;
             var state = _reader.Read(files?.Files ?? [], files?.Refused, meter: meter);
             state = state with { Findings = (files?.Findings ?? []).AddRange(state.Findings) };
-            _target = new(revision, state, new(state.Findings, files?.Files ?? []), new(files ?? new([], [], [])));
+            _target = new(
+                revision,
+                state,
+                new(state.Findings, files?.Files ?? []),
+                new(files ?? new([], [], [])),
+                files?.Sources ?? SourceSummary.Empty
+            );
         }
 
         return _target;
@@ -321,5 +328,11 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return new(key, becomes.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, document) { Former = was };
     }
 
-    private sealed record TargetState(string Revision, DesiredState State, ExistingFindings Existing, RevisionPaths Paths);
+    private sealed record TargetState(
+        string Revision,
+        DesiredState State,
+        ExistingFindings Existing,
+        RevisionPaths Paths,
+        SourceSummary Sources
+    );
 }

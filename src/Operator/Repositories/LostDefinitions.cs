@@ -63,11 +63,6 @@ internal static class LostDefinitions
                 return Truncated(cluster, includer);
             }
 
-            if (files.IsWithheld(file))
-            {
-                return NotFollowed(cluster, origin?.Entry ?? new(file, 1, 1));
-            }
-
             var cause =
                 unclear.Find(finding => $"{file}/".StartsWith($"{finding.Location.Path}/", StringComparison.Ordinal))
                 ?? findings.FirstOrDefault(finding =>
@@ -128,17 +123,6 @@ internal static class LostDefinitions
             "",
             $"the file defined {cluster} and defines no cluster any more; {cluster} is kept as it was accepted. Put its document back, or "
                 + "delete the file to let the cluster go",
-            RepositoryRules.NothingDefined.Id,
-            cluster
-        );
-
-    private static Finding NotFollowed(ClusterKey cluster, SourceLocation entry) =>
-        new(
-            FindingSeverity.Error,
-            entry,
-            "",
-            $"the Flux Kustomization or Application that applies {cluster} is no longer followed, so the cluster keeps its last accepted "
-                + "manifest. See the warning source-skipped. To release the cluster, remove its manifest from the folder",
             RepositoryRules.NothingDefined.Id,
             cluster
         );

@@ -23,7 +23,9 @@ internal static class RenamedClusters
         }
 
         var gone = made.Where(cluster => cluster.Key.Domain == document.Key.Domain && !defined.Contains(cluster.Key))
-            .Where(cluster => IsSameFile(cluster.Value.Path, document.Entry.Path))
+            .Where(cluster =>
+                document.Origin is null ? IsSameFile(cluster.Value.Path, document.Location.Path) : cluster.Value.Path == document.Entry.Path
+            )
             .Select(cluster => cluster.Key)
             .ToList();
         return gone.Count == 0 ? null : gone.Min();
@@ -38,7 +40,10 @@ internal static class RenamedClusters
     public static Finding Warn(ClusterDocument added, ClusterKey former) =>
         new(FindingSeverity.Warning, added.Location, "metadata.name", Explain(added.Key, former), RepositoryRules.NotRenamed.Id, added.Key);
 
-    /// <summary>Clusters remember the path from the repository's root; a command may have been given a folder or the file alone.</summary>
+    /// <summary>
+    /// Clusters remember the path from the repository's root; a command may have been given a folder or the file alone. That is too vague
+    /// for a build, because every overlay has a file of the same name.
+    /// </summary>
     private static bool IsSameFile(string made, string path) =>
         made.Length > 0
         && (made == path || made.EndsWith($"/{path}", StringComparison.Ordinal) || path.EndsWith($"/{made}", StringComparison.Ordinal));

@@ -17,6 +17,7 @@ internal sealed partial class RepositoryFollower(
     string name,
     GitMirror mirror,
     RenderChoice rendering,
+    LostSourceGuard sources,
     RepositoryDocuments documents,
     RevisionHandover handover,
     ClusterSupervisor clusters,
@@ -69,6 +70,7 @@ internal sealed partial class RepositoryFollower(
             try
             {
                 await rendering.DecideAsync(revision, cancellationToken);
+                await sources.RecallAsync(revision, cancellationToken);
                 (after, var unusable) = await ApplyAsync(before, revision, cancellationToken);
 
                 // A rewrite comes first: it may be the attempt to take the unusable revision back.
@@ -140,7 +142,8 @@ internal sealed partial class RepositoryFollower(
         await ReadStatusesAsync(cancellationToken);
         var revision = mirror.Revision!;
         await rendering.DecideAsync(revision, cancellationToken);
-        var files = mirror.ReadFiles(revision);
+        await sources.RecallAsync(revision, cancellationToken);
+        var files = sources.Check(mirror.ReadFiles(revision));
         if (files is not RevisionFiles.Read read)
         {
             throw new IOException(((RevisionFiles.Unusable)files).Message);
@@ -214,7 +217,7 @@ internal sealed partial class RepositoryFollower(
         try
         {
             using var meter = memory?.BeginReading(revision);
-            return mirror.ReadFiles(revision, meter is null ? null : meter.Spend) switch
+            return sources.Check(mirror.ReadFiles(revision, meter is null ? null : meter.Spend)) switch
             {
                 RevisionFiles.Empty empty => (before with { Report = before.Report with { Findings = empty.Findings } }, empty.Message),
                 RevisionFiles.Unusable unusable => (before, unusable.Message),
@@ -240,6 +243,7 @@ internal sealed partial class RepositoryFollower(
         var said = documents.Interpret(revision, read, meter);
         var difference = ReportRendering(revision);
         var findings = await handover.ApplyAsync(revision, read, said, documents, rendering.PreviousMode, cancellationToken);
+        sources.MarkApplied(read);
         if (!findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id) || rendering.PreviousMode is null)
         {
             await rendering.RememberAsync(cancellationToken);

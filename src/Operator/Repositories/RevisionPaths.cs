@@ -8,7 +8,6 @@ internal sealed class RevisionPaths(RevisionFiles.Read read)
 {
     private readonly ILookup<string, string> _byEntry = read.Files.ToLookup(file => file.EntryPath, file => file.Path);
     private readonly ImmutableHashSet<string> _entries = read.Entries;
-    private readonly ImmutableHashSet<string> _withheld = read.Withheld;
     private readonly HashSet<string> _used = [.. read.Files.Select(file => file.Path), .. read.Inputs];
 
     private readonly HashSet<string> _whole =
@@ -20,9 +19,6 @@ internal sealed class RevisionPaths(RevisionFiles.Read read)
     /// Returns true if all manifests of the file were read. That is not known of a built file, because a patch can delete a manifest.
     /// </summary>
     public bool IsReadWhole(string file) => _whole.Contains(file);
-
-    /// <summary>Returns true if the file belongs to a Flux or Argo CD source that is not followed.</summary>
-    public bool IsWithheld(string file) => _withheld.Contains(file);
 
     /// <summary>Returns the files of the revision that can contain a manifest that was last seen in a file.</summary>
     /// <param name="searchesIncluded">

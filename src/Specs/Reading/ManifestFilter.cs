@@ -15,6 +15,7 @@ public sealed partial class ManifestFilter
     private readonly DocumentRecognizer _recognizer;
     private readonly ImmutableArray<string> _groups;
     private readonly ImmutableHashSet<string> _kinds;
+    private readonly ImmutableHashSet<string> _clusterKinds;
     private readonly ImmutableArray<string> _markers;
 
     public ManifestFilter(ImmutableArray<DocumentKind> kinds)
@@ -26,11 +27,14 @@ public sealed partial class ManifestFilter
             .. kinds.Select(kind => kind.ApiGroup).Concat(kinds.SelectMany(kind => kind.Related, (_, other) => other.Group)).Distinct(),
         ];
         _kinds = [.. kinds.Select(kind => kind.Name)];
+        _clusterKinds = [.. kinds.Where(kind => kind.DefinesCluster).Select(kind => kind.Name)];
         _markers = [.. _groups, .. kinds.Where(kind => kind.ApiGroup == DocumentKind.Group).Select(kind => kind.Name)];
     }
 
     /// <summary>The Helm charts that install software which this operator can take over.</summary>
     public ImmutableArray<string> MigratableCharts { get; }
+
+    public bool IsClusterKind(string kind) => _clusterKinds.Contains(kind);
 
     /// <summary>Returns true if the text names an API group or a kind of this operator anywhere. The text is not parsed.</summary>
     public bool MentionsOwnKind(string text) => _markers.Any(marker => text.Contains(marker, StringComparison.Ordinal));

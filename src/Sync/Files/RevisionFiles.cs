@@ -8,20 +8,21 @@ public abstract record RevisionFiles
 {
     private RevisionFiles() { }
 
+    /// <summary>
+    /// Returns a failure instead of these files if they lack manifests because a source is skipped that was followed before.
+    /// </summary>
+    public RevisionFiles RejectLostSource(SourceSummary before) =>
+        this is Read read && read.Sources.FindLostSource(before) is { } error ? new BuildFailed(error) : this;
+
     /// <param name="Findings">An error at a path says that nothing was read from it.</param>
     /// <param name="Refused">Paths of files and folders that were not read. What was last known of them still counts.</param>
     public sealed record Read(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings, ImmutableArray<string> Refused)
         : RevisionFiles
     {
-        /// <summary>
-        /// The paths in <see cref="Refused"/> that are not errors: <see cref="Withheld"/>, and most links and submodules.
-        /// </summary>
-        public ImmutableArray<string> Skipped => [.. Findings.Where(IsSkipped).Select(finding => finding.Location.Path), .. Withheld];
+        /// <summary>The paths in <see cref="Refused"/> that are links and submodules without the name of a manifest file.</summary>
+        public ImmutableArray<string> Skipped => [.. Findings.Where(IsSkipped).Select(finding => finding.Location.Path)];
 
-        /// <summary>
-        /// The files of Flux and Argo CD sources that are not followed. Their manifests keep their last accepted version.
-        /// </summary>
-        public ImmutableHashSet<string> Withheld { get; init; } = [];
+        public SourceSummary Sources { get; init; } = SourceSummary.Empty;
 
         /// <summary>The files and folders that builds, Flux Kustomizations and Applications have used.</summary>
         public ImmutableHashSet<string> Inputs { get; init; } = [];

@@ -38,7 +38,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         }
         else
         {
-            AddDelivery(traced, result, variables);
+            AddDelivery(traced, variables is null ? result : WithoutUntrustedDefaults(manifest.Text, result, variables), variables);
         }
     }
 
@@ -77,6 +77,24 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
                 FluxVariables.Report(original, result.Problems, variables, manifest.Findings);
             }
         }
+    }
+
+    /// <summary>Keeps a variable in the text if its default must not be used, so that the manifests that depend on it report it.</summary>
+    private static SubstitutionResult WithoutUntrustedDefaults(string text, SubstitutionResult result, VariableSet variables)
+    {
+        var untrusted = result
+            .Problems.Where(problem => problem.Kind == VariableProblemKind.DefaultUsed && FluxVariables.IsError(problem, variables))
+            .ToList();
+        if (untrusted.Count == 0)
+        {
+            return result;
+        }
+
+        var required = untrusted.Aggregate(
+            text,
+            (edited, problem) => edited.Replace(problem.Expression, $"${{{problem.Name}}}", StringComparison.Ordinal)
+        );
+        return VariableSubstitution.Apply(required, variables.Values.GetValueOrDefault);
     }
 
     private void AddDelivery(ManifestSources traced, SubstitutionResult result, VariableSet? variables)

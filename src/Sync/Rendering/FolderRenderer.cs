@@ -63,12 +63,7 @@ internal sealed class FolderRenderer(
             {
                 return walk.Failure is { } failure
                     ? new RevisionFiles.BuildFailed(failure)
-                    : new RenderedFiles(tree).Combine(
-                        plain,
-                        [.. own, .. walk.Followed.Values],
-                        walk.Warnings,
-                        walk.WithheldFolders.SelectMany(sources.ListManifestFiles)
-                    );
+                    : new RenderedFiles(tree).Combine(plain, [.. own, .. walk.Followed.Values], walk.Warnings, walk.Skipped);
             }
 
             previous = walk;

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using System.Text;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Files;
@@ -12,12 +14,12 @@ internal sealed class RenderedFiles(SourceTree tree)
     private readonly Dictionary<(ReachedSource Source, IReadOnlyList<string> Inputs), (ManifestOrigin Origin, string Digest)> _origins = [];
 
     /// <param name="scanned">The plain files of the followed folder, including those that a source has replaced.</param>
-    /// <param name="withheld">The files of the sources that are not followed.</param>
+    /// <param name="skipped">The Flux and Argo CD sources that are not followed.</param>
     public RevisionFiles.Read Combine(
         RevisionFiles.Read scanned,
         List<ReachedSource> sources,
         IEnumerable<Finding> warnings,
-        IEnumerable<string> withheld
+        IEnumerable<SkippedSource> skipped
     )
     {
         var inputs = sources.SelectMany(source => source.Rendered.Inputs).ToHashSet();
@@ -38,18 +40,34 @@ internal sealed class RenderedFiles(SourceTree tree)
             .Findings.Where(finding => !inputs.Contains(finding.Location.Path))
             .Select(tree.Show)
             .Concat(sources.SelectMany(source => source.Rendered.Findings))
+            .Concat(sources.SelectMany(source => source.Rendered.Skipped, (_, one) => one.Warning))
             .Concat(warnings);
         var refused = scanned.Refused.Where(path => !inputs.Contains(path)).Concat(sources.SelectMany(source => source.Rendered.Refused));
-        var read = inputs.Concat(sources.Select(source => source.Rendered.PlainFile?.Path).OfType<string>());
-        var unread = withheld.Except(read).Select(tree.Show).ToList();
-        var including = sources.Where(source => source.Rendered.PlainFile is null).Select(source => source.Entry.Path);
-        return new([.. plain, .. rendered], [.. HelmCharts.WithoutRepeatedAdvice(findings)], [.. refused.Select(tree.Show).Union(unread)])
+        var including = sources
+            .Where(source =>
+                source.Rendered.PlainFile is null || source.Rendered.DeliveryManifests.Exists(one => DeliveryManifests.IsOne(one.Manifest))
+            )
+            .Select(source => source.Entry.Path);
+        return new([.. plain, .. rendered], [.. HelmCharts.WithoutRepeatedAdvice(findings)], [.. refused.Distinct().Select(tree.Show)])
         {
             Inputs = [.. inputs.Select(tree.Show)],
             Entries = [.. including],
-            Withheld = [.. unread],
+            Sources = new(CountManifests(sources), [.. skipped, .. sources.SelectMany(source => source.Rendered.Skipped)]),
         };
     }
+
+    private ImmutableDictionary<string, int> CountManifests(List<ReachedSource> sources) =>
+        (
+            from source in sources
+            from file in source.Rendered.Files
+            where file.IsBuilt || tree.Filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span))
+            from owner in source.Owners.Concat(source.Inputs.Union(file.Inputs).Where(IsKustomization))
+            select owner
+        )
+            .CountBy(owner => owner)
+            .ToImmutableDictionary();
+
+    private static bool IsKustomization(string path) => Kustomization.FileNames.Contains(TreePath.Name(path));
 
     private SourceFile ToSourceFile(ReachedSource source, RenderedFile file)
     {

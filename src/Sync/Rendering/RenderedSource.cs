@@ -1,5 +1,6 @@
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering;
@@ -15,6 +16,8 @@ internal sealed class RenderedSource
     public List<DeliveryManifest> DeliveryManifests { get; } = [];
 
     public List<Finding> Findings { get; } = [];
+
+    public List<SkippedSource> Skipped { get; } = [];
 
     /// <summary>The files whose manifests are unknown because of an error or warning in <see cref="Findings"/>.</summary>
     public List<string> Refused { get; } = [];

@@ -54,30 +54,22 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         return rendered;
     }
 
-    /// <summary>Lists the files that a folder would take its manifests from, without building it.</summary>
-    public IEnumerable<string> ListManifestFiles(string folder)
-    {
-        var scan = scanner.ScanForFlux(folder);
-        var resources = scan.BuildFolders.SelectMany(build => TryLoad(build)?.All ?? []).SelectMany(one => one.Resources);
-        var files = (scan.Files as RevisionFiles.Read)?.Files.Select(file => file.Path) ?? [];
-        return files.Concat(resources).Where(relevance.MentionsOwnKind);
-    }
-
     /// <summary>Finds the manifests of Flux and Argo CD in a file that is read as it is.</summary>
     /// <exception cref="BuildException">Such a manifest is malformed, so some of its settings would be lost.</exception>
     public List<DeliveryManifest> FindDeliveryManifests(SourceFile file, YamlScalar? defaultNamespace)
     {
         var text = Encoding.UTF8.GetString(file.Content.Span).TrimStart('\uFEFF');
-        if (!MayBeNeeded(text) || tree.Filter.IsForeignHelmTemplate(file.Path, text))
+        if (!MayBeNeeded(text))
         {
             return [];
         }
 
+        var isTemplate = tree.Filter.IsForeignHelmTemplate(file.Path, text);
         return
         [
             .. from part in DocumentSplitter.Split(text)
             where MayBeNeeded(part.Text)
-            from manifest in YamlTrees.Flatten(DeliveryManifests.Parse(tree.Show(file.Path), part))
+            from manifest in YamlTrees.Flatten(DeliveryManifests.Parse(tree.Show(file.Path), part, isTemplate))
             where DeliveryManifests.IsOne(manifest) || manifest.Text("kind") is "ConfigMap" or "Secret"
             select new DeliveryManifest(DefaultNamespace.Apply(manifest, defaultNamespace), [file.Path], []),
         ];
@@ -94,9 +86,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         {
             throw new BuildException(
                 source.Location,
-                $"cannot follow {Shown.Quoted(tree.Show(source.Folder))}: it is not a folder of this repository. Correct the "
-                    + "path, or add it "
-                    + "to .gitopsignore"
+                $"cannot follow {Shown.Quoted($"/{source.Folder}")}: it is not a folder of this repository. Correct the path, or "
+                    + "add it to the .gitopsignore file in the repository's root"
             );
         }
 
@@ -159,7 +150,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     {
         var resources = root.All.SelectMany(one => one.Resources).Distinct().ToList();
         rendered.Inputs.UnionWith(root.Inputs);
-        rendered.Findings.AddRange(root.All.SelectMany(one => one.Warnings));
+        rendered.Skipped.AddRange(root.All.SelectMany(one => one.Skipped));
         rendered.Files.AddRange(resources.Where(file => !relevance.MentionsOwnKind(file)).Select(RenderedFile.WithoutManifests));
         if (!relevance.IsRelevant(root))
         {

@@ -1,5 +1,6 @@
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Argo;
 using GitOpsOperator.Sync.Rendering.Flux;
 using GitOpsOperator.Sync.Rendering.Inputs;
@@ -9,7 +10,11 @@ namespace GitOpsOperator.Sync.Rendering;
 /// <summary>A rendered folder or file, and the way in which it was reached.</summary>
 /// <param name="Entry">The location in the followed folder that leads to it.</param>
 /// <param name="Inputs">The files of the Flux and Argo CD manifests on the way.</param>
-internal sealed record ReachedSource(RenderedSource Rendered, SourceLocation Entry, IReadOnlyList<string> Inputs);
+internal sealed record ReachedSource(RenderedSource Rendered, SourceLocation Entry, IReadOnlyList<string> Inputs)
+{
+    /// <summary>The IDs of the Flux Kustomizations and Applications on the way.</summary>
+    public IReadOnlyList<string> Owners { get; init; } = [];
+}
 
 /// <summary>One pass that follows Flux Kustomizations and Argo CD Applications, breadth first, from the followed folder.</summary>
 internal sealed class SourceWalk
@@ -47,8 +52,7 @@ internal sealed class SourceWalk
     /// <inheritdoc cref="SourceMatcher.ClaimedFolders"/>
     public IReadOnlySet<string> ClaimedFolders => _matcher.ClaimedFolders;
 
-    /// <inheritdoc cref="SourceMatcher.WithheldFolders"/>
-    public IReadOnlySet<string> WithheldFolders => _matcher.WithheldFolders;
+    public IReadOnlyList<SkippedSource> Skipped => _matcher.Skipped;
 
     /// <summary>The sources that were followed, by their key.</summary>
     public OrderedDictionary<string, ReachedSource> Followed { get; } = [];
@@ -107,7 +111,10 @@ internal sealed class SourceWalk
                         parent.Inputs.Count == 0 && manifest.Manifest.Location.Path == parent.Entry.Path
                             ? manifest.Manifest.Location
                             : parent.Entry;
-                    Followed[source.Key] = new(_renderer.Render(source), entry, [.. parent.Inputs.Union(manifest.Inputs)]);
+                    Followed[source.Key] = new(_renderer.Render(source), entry, [.. parent.Inputs.Union(manifest.Inputs)])
+                    {
+                        Owners = [.. parent.Owners, SourceMatcher.IdOf(manifest.Manifest)],
+                    };
                     reached.Add(Followed[source.Key]);
                 }
             }
@@ -133,6 +140,7 @@ internal sealed class SourceWalk
         {
             _matcher.Skip(
                 manifest,
+                path: "",
                 "its controller generates the sources at run time. If they contain manifests for this operator, add a "
                     + "repository entry for each folder"
             );

@@ -71,10 +71,28 @@ public sealed class ArgoTests : IDisposable
     }
 
     [Fact]
-    public void Application_for_the_configured_destination_is_followed()
+    public void Configured_destination_replaces_the_cluster_that_runs_Argo_CD()
     {
-        _folder.Write(("root/app.yaml", Application("app", server: RenderedFolder.ArgoDestination)));
+        _folder.ArgoDestination = "https://west.example";
+        _folder.Write(("root/west.yaml", Application("app", server: _folder.ArgoDestination)), ("root/hub.yaml", Application("app/sub")));
 
         Assert.Equal(["own/b", "shop/a"], _folder.Read("root").Names);
+    }
+
+    [Fact]
+    public void Helm_expression_in_a_quoted_value_does_not_hide_the_other_Applications_of_a_file()
+    {
+        var chart = Application("chart", "helm: {values: 'name: {{ .Release.Name }}'}");
+        _folder.Write(("root/apps.yaml", $"{Application("app")}---\n{chart}"));
+
+        Assert.Equal(["own/b", "shop/a"], _folder.Read("root").Names);
+    }
+
+    [Fact]
+    public void Application_of_another_repository_does_not_hide_a_local_folder_of_the_same_name()
+    {
+        _folder.Write(("root/app.yaml", Application("app/sub", server: "https://other.example", url: "https://git.example/other.git")));
+
+        Assert.Contains("default/c", _folder.Read("").Names);
     }
 }

@@ -76,6 +76,17 @@ public sealed class BuildIsolationTests : IDisposable
     }
 
     [Fact]
+    public void Patch_with_a_misspelled_cluster_name_fails_the_build_despite_a_remote_base()
+    {
+        _folder.Write(
+            ("kustomization.yaml", $"resources: [{ServerUrl}, etcd.yaml]\npatches: [{{path: size.yaml}}]"),
+            ("size.yaml", EtcdPatch("size: 5", "odrers"))
+        );
+
+        Assert.EndsWith(" build-failed", Assert.Single(_folder.Read("").Errors), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Helm_chart_and_generator_plugin_are_skipped_with_a_warning()
     {
         _folder.Write(
@@ -146,19 +157,10 @@ public sealed class BuildIsolationTests : IDisposable
     [Fact]
     public void Kustomize_is_aborted_when_it_exceeds_the_memory_limit()
     {
-        // Each layer includes the previous one twice, so the last one has 512 copies of a large ConfigMap.
-        _folder.Write(("0/kustomization.yaml", "resources: [a.yaml]"), ("0/a.yaml", ConfigMap("a", $"{{a: {new string('x', 900_000)}}}")));
-        for (var layer = 1; layer < 10; layer++)
-        {
-            _folder.Write(
-                ($"{layer}/kustomization.yaml", $"resources: [../{layer}a, ../{layer}b]"),
-                ($"{layer}a/kustomization.yaml", $"resources: [../{layer - 1}]\nnamePrefix: a"),
-                ($"{layer}b/kustomization.yaml", $"resources: [../{layer - 1}]\nnamePrefix: b")
-            );
-        }
+        _folder.Write(("kustomization.yaml", "resources: [a.yaml]"), ("a.yaml", ConfigMap("a", $"{{a: {new string('x', 40_000_000)}}}")));
 
-        var budget = new BuildBudget(new RepositoryLimits { MaxMemoryBytes = 160 << 20 }, share: null, isPullRequest: false);
-        var exit = KustomizeProgram.FromPath().Run(Path.Combine(_folder.Root, "9"), Path.Combine(_folder.Root, "output"), budget);
+        var budget = new BuildBudget(new RepositoryLimits { MaxMemoryBytes = 128 << 20 }, share: null, isPullRequest: false);
+        var exit = KustomizeProgram.FromPath().Run(_folder.Root, Path.Combine(_folder.Root, "output"), budget);
 
         Assert.Contains("limits.maxMemoryBytes", exit.Error, StringComparison.Ordinal);
     }

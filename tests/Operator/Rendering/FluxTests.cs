@@ -142,6 +142,18 @@ public sealed class FluxTests : IDisposable
     }
 
     [Fact]
+    public void Nested_Kustomization_does_not_pass_on_a_default_that_the_cluster_may_override()
+    {
+        _folder.Write(
+            ("cluster/apps.yaml", Flux("apps", "./apps", "postBuild: {substituteFrom: [{kind: ConfigMap, name: only-in-the-cluster}]}")),
+            ("apps/store.yaml", Flux("store", "./store", "postBuild: {substitute: {SIZE: '${SIZE:=3}'}}")),
+            ("store/etcd.yaml", Etcd(size: "${SIZE}"))
+        );
+
+        Assert.Equal(["store/etcd.yaml:6 unresolved-variable"], _folder.Read("cluster").Errors);
+    }
+
+    [Fact]
     public void Manifest_can_opt_out_of_substitution()
     {
         var rule = Rule(expression: "up{a=\"${A}\"}")
@@ -205,6 +217,7 @@ public sealed class FluxTests : IDisposable
 
     [Theory]
     [InlineData(" prune: true\ntargetNamespace: shop")]
+    [InlineData("targetNamspace: shop")]
     [InlineData("patchesJson6902: [{target: {kind: EtcdCluster}}]")]
     public void Kustomization_whose_settings_cannot_be_read_fails_the_reading(string settings)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Tests.Repositories;
 using GitOpsOperator.Reconcile.Modules;
@@ -140,30 +141,64 @@ public sealed class FollowedOverlayTests : IDisposable
         Assert.Empty(broken.Changes);
     }
 
-    [Theory]
-    [InlineData("pinned to a tag")]
-    [InlineData("truncated")]
-    public async Task Clusters_are_kept_if_their_Application_is(string accident)
+    [Fact]
+    public async Task Clusters_are_kept_if_the_file_with_their_Application_is_truncated()
     {
         var first = Application("other", url: _git.FileUrl);
-        var applications = $"{first}---\n{Application("base", url: _git.FileUrl)}";
-        _git.Commit(
-            "Argo CD",
-            ("live/kustomization.yaml", null),
-            ("live/size.yaml", null),
-            ("other/a.yaml", ""),
-            ("live/apps.yaml", applications)
-        );
+        CommitApplications($"{first}---\n{Application("base", url: _git.FileUrl)}");
         await using var repository = Follow(new());
         Assert.Equal(["etcd/shop/a with size 3", "etcd/shop/b with size 3"], await repository.PassAsync());
 
-        var changed =
-            accident == "truncated" ? $"{first}---\napiVer" : $"{first}---\n{Application("base", "targetRevision: v1", url: _git.FileUrl)}";
-        _git.Commit("Accident", ("live/apps.yaml", changed));
+        CommitApplications($"{first}---\napiVer");
         Assert.Equal(["etcd/shop/a kept", "etcd/shop/b kept"], await repository.PassAsync());
 
-        _git.Commit("Remove the Application", ("live/apps.yaml", first));
+        CommitApplications(first);
         Assert.Equal(["etcd/shop/a let go", "etcd/shop/b let go"], await repository.PassAsync());
+    }
+
+    [Theory]
+    [InlineData("targetRevision: v1", "https://kubernetes.default.svc")]
+    [InlineData("", "https://renamed.example")]
+    public async Task Nothing_changes_while_a_parent_Application_is_no_longer_followed(string pin, string server)
+    {
+        await using var kept = await KeptRecords.StartAsync();
+        _git.Commit(
+            "Child",
+            ("apps/child.yaml", Application("base", url: _git.FileUrl).Replace("name: app", "name: child", StringComparison.Ordinal))
+        );
+        CommitApplications(Application("apps", url: _git.FileUrl));
+        await using (var first = Follow(new(), records: kept.Open()))
+        {
+            Assert.Equal(2, (await first.PassAsync()).Length);
+            CommitApplications(Application("apps", pin, server, _git.FileUrl));
+            Assert.Empty(await first.PassAsync());
+        }
+
+        await using var restarted = Follow(new(), records: kept.Open());
+        await restarted.PassAsync();
+        Assert.StartsWith("live/apps.yaml:1", restarted.Follower.Report.Error, StringComparison.Ordinal);
+
+        CommitApplications("# Nothing is deployed.");
+        await restarted.PassAsync();
+        Assert.Null(restarted.Follower.Report.Error);
+    }
+
+    [Fact]
+    public async Task Pull_request_is_blocked_if_it_replaces_a_base_with_a_remote_one_but_not_if_it_adds_one()
+    {
+        const string Remote = "https://git.example/platform.git//base?ref=v1";
+        using var mirror = await OpenMirrorAsync("live");
+
+        var pinned = await ProposeAsync(mirror, "1", ("live/kustomization.yaml", $"resources: ['{Remote}']"));
+        var added = await ProposeAsync(
+            mirror,
+            "2",
+            ("live/kustomization.yaml", Overlay.Replace("../base", $"../base, '{Remote}'", StringComparison.Ordinal))
+        );
+
+        Assert.NotNull(pinned.Blocker);
+        Assert.Null(added.Blocker);
+        Assert.Empty(added.Changes);
     }
 
     [Fact]
@@ -177,7 +212,17 @@ public sealed class FollowedOverlayTests : IDisposable
         Assert.Equal(["etcd/live/b Removed"], fix.Changes.Select(change => $"{change.Cluster} {change.Change}"));
     }
 
-    private FollowedRepository Follow(RecordingDomain domain, int limit = 0) => new("platform", _git, new(domain, Scope), limit, "live");
+    private void CommitApplications(string manifests) =>
+        _git.Commit(
+            "Argo CD",
+            ("live/kustomization.yaml", null),
+            ("live/size.yaml", null),
+            ("other/a.yaml", ""),
+            ("live/apps.yaml", manifests)
+        );
+
+    private FollowedRepository Follow(RecordingDomain domain, int limit = 0, RepositoryRecords? records = null) =>
+        new("platform", _git, new(domain, Scope), limit, "live", records: records);
 
     private async Task<GitMirror> OpenMirrorAsync(string path)
     {

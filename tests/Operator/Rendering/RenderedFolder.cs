@@ -8,9 +8,9 @@ namespace GitOpsOperator.Operator.Tests.Rendering;
 /// <summary>A working copy in a temporary folder, which is rendered with the real Kustomize.</summary>
 internal sealed class RenderedFolder : IDisposable
 {
-    public const string ArgoDestination = "https://west.example";
-
     private readonly DirectoryInfo _parent = Directory.CreateTempSubdirectory("rendering-");
+
+    public string ArgoDestination { get; set; } = "";
 
     public string Root => Path.Combine(_parent.FullName, "repository");
 

@@ -103,6 +103,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
             name,
             mirror,
             new(name, mirror, reader ?? new(Modules.AllKinds), clusters, records),
+            new(name, mirror, records),
             new(
                 mirror,
                 reader ?? new(Modules.AllKinds),

@@ -10,6 +10,8 @@ namespace GitOpsOperator.Sync.Rendering.Argo;
 /// </summary>
 internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 {
+    private const string HelmObstacle = "it is rendered by Helm, which the operator does not run";
+    private const string InCluster = "in-cluster";
     private const string InClusterServer = "https://kubernetes.default.svc";
 
     public List<ManifestSource> ToSources(YamlMapping application)
@@ -25,40 +27,32 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         return [.. folders.Select(source => ToSource(application, source)).OfType<ManifestSource>()];
     }
 
-    /// <returns>Null if the source is not followed. A warning then gives the reason.</returns>
-    private string? FindFolder(YamlMapping application, YamlNode source)
+    private string? FindObstacle(YamlMapping application, YamlNode source)
     {
-        var path = source.Text("path");
         var destination = application.Text("spec", "destination", "server") + application.Text("spec", "destination", "name");
         if (!IsThisCluster(destination))
         {
-            return matcher.SkipOtherCluster(
-                application,
-                path,
-                $"its destination is {Shown.Quoted(destination)}. If that is this cluster, set the repository's argoDestination to it"
-            );
+            return $"its destination is {Shown.Quoted(destination)}. If that is this cluster, set the repository's argoDestination to it";
         }
 
         if (application.At("spec", "sourceHydrator") is not null)
         {
-            return matcher.Withhold(application, path, "spec.sourceHydrator is not supported. Follow the hydrated branch instead");
+            return "spec.sourceHydrator is not supported. Follow the hydrated branch instead";
         }
 
-        if (HasSettings(source.At("helm")) || source.At("plugin") is not null)
+        if (source.At("plugin") is not null)
         {
-            return SkipRendered(application, path, source.At("plugin") is null ? "Helm" : "a plugin");
+            return "it is rendered by a plugin, which the operator does not run";
         }
 
-        return matcher.FindFolder(application, path, source.Text("repoURL"), source.Text("targetRevision"));
+        return HasSettings(source.At("helm")) ? HelmObstacle : null;
     }
 
+    /// <summary>An operator in a spoke cluster must not follow the Applications for the cluster that runs Argo CD.</summary>
     private bool IsThisCluster(string destination) =>
-        destination == "in-cluster"
-        || destination.StartsWith(InClusterServer, StringComparison.Ordinal)
-        || (destination.Length > 0 && destination == matcher.Identity.ArgoDestination);
-
-    private string? SkipRendered(YamlMapping application, string path, string tool) =>
-        matcher.Withhold(application, path, $"it is rendered by {tool}, which the operator does not run");
+        matcher.Identity.ArgoDestination is { Length: > 0 } configured and not InCluster
+            ? destination == configured
+            : destination == InCluster || destination.StartsWith(InClusterServer, StringComparison.Ordinal);
 
     /// <summary>Argo CD discards a block that has only default values, such as <c>directory: {recurse: false}</c>.</summary>
     private static bool HasSettings(YamlNode? block) =>
@@ -66,7 +60,9 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 
     private ManifestSource? ToSource(YamlMapping application, YamlNode source)
     {
-        if (FindFolder(application, source) is not { } folder)
+        var path = source.Text("path");
+        var obstacle = FindObstacle(application, source);
+        if (matcher.FindFolder(application, path, source.Text("repoURL"), source.Text("targetRevision"), obstacle) is not { } folder)
         {
             return null;
         }
@@ -76,7 +72,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         var isDirectory = HasSettings(source.At("directory"));
         if (!hasKustomization && !isDirectory && entry?.FindChild("Chart.yaml") is not null)
         {
-            SkipRendered(application, source.Text("path"), "Helm");
+            matcher.Claim(application, path, HelmObstacle);
             return null;
         }
 

@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Rendering.Inputs;
 
@@ -12,6 +13,19 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     /// <summary>The fields of a GitRepository's <c>ref</c>, in order of precedence.</summary>
     private static readonly string[] RefFields = ["commit", "name", "semver", "tag", "branch"];
 
+    private static readonly string[] AppliedFields =
+    [
+        "path",
+        "targetNamespace",
+        "namePrefix",
+        "nameSuffix",
+        "patches",
+        "images",
+        "components",
+        "commonMetadata",
+        "postBuild",
+    ];
+
     /// <returns>Null if the Kustomization does not apply this repository to this cluster. A warning then gives the reason.</returns>
     public ManifestSource? ToSource(DeliveryManifest kustomization)
     {
@@ -21,6 +35,7 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
             return null;
         }
 
+        RejectMisplacedFields(manifest);
         if ((manifest.At("spec", "patchesStrategicMerge") ?? manifest.At("spec", "patchesJson6902")) is { } removed)
         {
             throw new BuildException(
@@ -45,26 +60,47 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
     {
         var manifest = kustomization.Manifest;
         var reference = manifest.At("spec", "sourceRef");
-        var path = manifest.Text("spec", "path");
-        if (manifest.At("spec", "kubeConfig") is not null)
-        {
-            return matcher.SkipOtherCluster(manifest, path, "spec.kubeConfig applies it to another cluster");
-        }
-
-        if (reference.Text("kind") != "GitRepository")
-        {
-            return matcher.Withhold(
-                manifest,
-                path,
-                $"its source has the kind {Shown.Quoted(reference.Text("kind"))}, not GitRepository. If the folder is in this repository "
-                    + "and you need its manifests, add a repository entry for the folder"
-            );
-        }
-
         var sourceNamespace = reference.Text("namespace") is { Length: > 0 } given ? given : kustomization.Namespace;
         var source = catalog.Find("GitRepository", sourceNamespace, reference.Text("name")).FirstOrDefault()?.Manifest;
         var revision = RefFields.Select(field => source.Text("spec", "ref", field)).FirstOrDefault(text => text.Length > 0) ?? "";
-        return matcher.FindFolder(manifest, path, source?.Text("spec", "url"), revision, reference.Text("name") == BootstrapSource);
+        var isBootstrapSource = reference.Text("name") == BootstrapSource;
+        return matcher.FindFolder(
+            manifest,
+            manifest.Text("spec", "path"),
+            source?.Text("spec", "url"),
+            revision,
+            FindObstacle(manifest),
+            isBootstrapSource
+        );
+    }
+
+    private static string? FindObstacle(YamlMapping manifest)
+    {
+        if (manifest.At("spec", "kubeConfig") is not null)
+        {
+            return "spec.kubeConfig applies it to another cluster";
+        }
+
+        var kind = manifest.Text("spec", "sourceRef", "kind");
+        return kind == "GitRepository"
+            ? null
+            : $"its source has the kind {Shown.Quoted(kind)}, not GitRepository. If the folder is in this repository and you need its "
+                + "manifests, add a repository entry for the folder";
+    }
+
+    /// <summary>The API server rejects such a manifest. Following it without the field could move or shrink a cluster.</summary>
+    private static void RejectMisplacedFields(YamlMapping manifest)
+    {
+        var misindented = manifest.Entries.Select(entry => entry.Key).Where(key => AppliedFields.Contains(key.Text));
+        var misspelled = manifest
+            .Entries("spec")
+            .Select(entry => entry.Key)
+            .Where(key => key.Text.Length > 6 && !AppliedFields.Contains(key.Text))
+            .Where(key => AppliedFields.Any(field => NearestName.Distance(key.Text, field) <= 2));
+        if (misindented.Concat(misspelled).FirstOrDefault() is { } field)
+        {
+            throw new BuildException(field.Location, $"unknown field {Shown.Quoted(field.Text)}. Check its spelling and indentation");
+        }
     }
 
     private YamlMapping ReadOverrides(YamlMapping manifest, string folder)

@@ -23,11 +23,21 @@ internal static partial class DeliveryManifests
     /// <summary>
     /// Parses a YAML document. A manifest that decides what is applied must be well formed, or some settings would be lost.
     /// </summary>
+    /// <param name="isTemplate">True if the file has Helm expressions. A document with an unquoted expression is then ignored.</param>
     /// <exception cref="BuildException">Such a manifest has a syntax error.</exception>
-    public static YamlNode? Parse(string path, DocumentSplitter.Part part)
+    public static YamlNode? Parse(string path, DocumentSplitter.Part part, bool isTemplate)
     {
         var document = YamlTrees.Parse(path, part);
         var error = document.Findings.Take(null, 1).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
+        if (
+            isTemplate
+            && error is not null
+            && (error.Rule == DocumentRules.Template.Id || path.Contains("templates/", StringComparison.Ordinal))
+        )
+        {
+            return null;
+        }
+
         var isMalformed = error is not null && (!document.IsWhole || error.Rule == DocumentRules.DuplicateKey.Id);
         return isMalformed && DecidingKind().IsMatch(part.Text)
             ? throw new BuildException(error!.Location, $"cannot follow the manifest: {error.Message}", error.Field)

@@ -1,5 +1,6 @@
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
+using GitOpsOperator.Sync.Files;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
@@ -9,40 +10,49 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     /// <summary>The folders that a skipped source applies with settings of its own. They must not be read without those settings.</summary>
     public HashSet<string> ClaimedFolders { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The folders that a skipped source may still apply to this cluster. Their manifests must not count as deleted.</summary>
-    public HashSet<string> WithheldFolders { get; } = new(StringComparer.Ordinal);
+    public List<SkippedSource> Skipped { get; } = [];
 
     public RepositoryIdentity Identity => identity;
 
-    /// <summary>Returns the folder that a manifest applies, or null if the manifest refers to another repository or revision.</summary>
+    /// <summary>Returns the folder that a manifest applies, or null if the manifest is not followed.</summary>
     /// <param name="url">Null if the source's definition is not in the repository.</param>
+    /// <param name="obstacle">A reason not to follow the manifest even if it refers to this repository. Null if there is none.</param>
     /// <param name="isBootstrapSource">True if the source is this repository by convention, unless its URL proves otherwise.</param>
-    public string? FindFolder(YamlMapping manifest, string path, string? url, string revision, bool isBootstrapSource = false)
+    public string? FindFolder(
+        YamlMapping manifest,
+        string path,
+        string? url,
+        string revision,
+        string? obstacle,
+        bool isBootstrapSource = false
+    )
     {
-        if (url is not null && identity.HasUrl(url))
+        var hasOwnUrl = url is not null && identity.HasUrl(url);
+        if (url is not null && !hasOwnUrl && identity.HasRemoteUrl)
         {
-            return identity.HasRevision(revision)
-                ? FindOwnFolder(manifest, path)
-                : Withhold(manifest, path, $"it applies revision {Shown.Quoted(revision)}, but the operator follows {identity.Ref}");
+            var advice = $"it refers to another repository, {ShowUrl(url)}. If that is this repository, add the URL to formerUrls";
+            return Skip(manifest, path, obstacle ?? advice);
         }
 
-        if (url is not null && identity.HasRemoteUrl)
+        var isOwn = hasOwnUrl || isBootstrapSource;
+        if (hasOwnUrl && !identity.HasRevision(revision))
         {
-            WithheldFolders.UnionWith(FindSubfolder(path));
-            return Skip(
-                manifest,
-                $"it refers to another repository, {ShowUrl(url)}. If that is this repository, add the URL to formerUrls"
-            );
+            obstacle ??= $"it applies revision {Shown.Quoted(revision)}, but the operator follows {identity.Ref}";
         }
 
-        if (isBootstrapSource)
+        if (obstacle is not null)
+        {
+            return isOwn ? Claim(manifest, path, obstacle) : Skip(manifest, path, obstacle);
+        }
+
+        if (isOwn)
         {
             return FindOwnFolder(manifest, path);
         }
 
-        if (FindSubfolder(path) is not [var folder])
+        if (FindSubfolder(path) is not { } folder)
         {
-            return Skip(manifest, "its source cannot be identified as this repository");
+            return Skip(manifest, path, "its source cannot be identified as this repository");
         }
 
         var source = url is null ? "its GitRepository" : ShowUrl(url);
@@ -50,25 +60,23 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         return folder;
     }
 
-    /// <summary>Skips a source that applies a folder to this cluster in a way that the operator cannot reproduce.</summary>
+    /// <summary>
+    /// Skips a source of this repository. A manifest inside the folder claims nothing, because that would hide the manifest.
+    /// </summary>
     /// <returns>Always null.</returns>
-    public string? Withhold(YamlMapping manifest, string path, string reason)
+    public string? Claim(YamlMapping manifest, string path, string reason)
     {
-        WithheldFolders.UnionWith(FindSubfolder(path));
-        return SkipOtherCluster(manifest, path, reason);
-    }
+        if (FindSubfolder(path) is { } folder && !TreePath.IsWithin(TreePath.Join(tree.ShownFrom, manifest.Location.Path) ?? "", folder))
+        {
+            ClaimedFolders.Add(folder);
+        }
 
-    /// <summary>Skips a source whose folder is not meant for this cluster.</summary>
-    /// <returns>Always null.</returns>
-    public string? SkipOtherCluster(YamlMapping manifest, string path, string reason)
-    {
-        ClaimedFolders.UnionWith(FindSubfolder(path));
-        return Skip(manifest, reason);
+        return Skip(manifest, path, reason);
     }
 
     /// <summary>Every repository has a root folder, so only a subfolder is evidence that a source refers to this repository.</summary>
-    private List<string> FindSubfolder(string path) =>
-        ResolveFromRoot(path) is { } folder && TreePath.Join("", path.TrimStart('/')) != "" && tree.IsFolder(folder) ? [folder] : [];
+    private string? FindSubfolder(string path) =>
+        ResolveFromRoot(path) is { } folder && TreePath.Join("", path.TrimStart('/')) != "" && tree.IsFolder(folder) ? folder : null;
 
     /// <summary>Returns the folder that a manifest applies from this repository.</summary>
     /// <exception cref="BuildException">The path leaves the repository.</exception>
@@ -94,11 +102,15 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
 
     /// <summary>Warns that a manifest is not followed.</summary>
     /// <returns>Always null.</returns>
-    public string? Skip(YamlMapping manifest, string reason)
+    public string? Skip(YamlMapping manifest, string path, string reason)
     {
         warnings.Add(RenderRules.Warn(RenderRules.SourceSkipped, manifest.Location, $"{Describe(manifest)} is not followed: {reason}"));
+        Skipped.Add(new(IdOf(manifest), path, warnings[^1]));
         return null;
     }
+
+    public static string IdOf(YamlMapping manifest) =>
+        $"{manifest.Text("kind")} {manifest.Text("metadata", "namespace")}/{manifest.Text("metadata", "name")}";
 
     public void Warn(YamlMapping manifest, string predicate) =>
         warnings.Add(RenderRules.Warn(RenderRules.SourceDiffers, manifest.Location, $"{Describe(manifest)} {predicate}"));

@@ -25,7 +25,7 @@ internal sealed class BuildInput
             _files[staged] = file;
         }
 
-        var isIncomplete = root.All.Any(one => one.IsIncomplete);
+        var isIncomplete = root.All.Any(one => one.Skipped.Count > 0);
         _kustomizations = root.All.ToDictionary(one => one.Path, Write);
 
         string Write(Kustomization one)
@@ -119,7 +119,7 @@ internal sealed class BuildInput
         var patches = Patch
             .ReadAll(_tree, kustomization)
             .Where(patch => patch.Field != "patchesJson6902")
-            .Select(patch => patch.Target is null ? AddTarget(patch) : patch.Entry)
+            .Select(patch => patch.Target is null ? Rewrite(patch, isOptional: !MustMatch(patch.Content.Text("kind"))) : patch.Entry)
             .Distinct();
         fields = fields.With("patchesStrategicMerge", null).With("patches", YamlTrees.Sequence(fields.Location, patches));
         foreach (var field in (string[])["configMapGenerator", "secretGenerator"])
@@ -141,7 +141,18 @@ internal sealed class BuildInput
             .ParseManifests(file, _tree.ReadText(file), text => text.Contains(name, StringComparison.Ordinal))
             .Any(manifest => manifest.Text("kind") is "ConfigMap" or "Secret" && manifest.Text("metadata", "name") == name);
 
-    private static YamlMapping AddTarget(Patch patch)
+    /// <summary>
+    /// If the repository defines such an object itself, a patch without a match is more likely a typo that would revert it.
+    /// </summary>
+    private bool MustMatch(string kind) =>
+        (_tree.Filter.IsClusterKind(kind) || kind is "Kustomization" or "Application")
+        && _resources.Any(file =>
+            YamlTrees
+                .ParseManifests(file, _tree.ReadText(file), text => text.Contains(kind, StringComparison.Ordinal))
+                .Any(one => one.Text("kind") == kind)
+        );
+
+    private static YamlMapping Rewrite(Patch patch, bool isOptional)
     {
         var at = patch.Entry.Location;
         var target = YamlTrees.Mapping(
@@ -154,7 +165,7 @@ internal sealed class BuildInput
         return YamlTrees.Mapping(
             at,
             ("patch", YamlTrees.Scalar(at, patch.Text)),
-            ("target", target.Entries.Count > 0 ? target : null),
+            ("target", isOptional && target.Entries.Count > 0 ? target : null),
             ("options", patch.Entry.At("options"))
         );
 

@@ -1,4 +1,3 @@
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Inputs;
@@ -36,10 +35,8 @@ internal sealed class Kustomization(string path, YamlMapping fields)
     /// <summary>The folders that are listed as generators or transformers.</summary>
     public List<Kustomization> PluginFolders { get; } = [];
 
-    public List<Finding> Warnings { get; } = [];
-
-    /// <summary>True if a remote base, Helm chart or generator plugin was left out.</summary>
-    public bool IsIncomplete { get; set; }
+    /// <summary>The remote bases, Helm charts and generator plugins that were left out.</summary>
+    public List<SkippedSource> Skipped { get; } = [];
 
     /// <summary>
     /// An unusable patch, generator or plugin. It only matters if the folder has to be built, and the build must not run then.

@@ -71,7 +71,8 @@ internal static class KustomizationFile
             );
         }
 
-        if (text.TrimEnd().EndsWith("\nresources:", StringComparison.Ordinal))
+        var hasOtherContent = root.Entries.Exists(entry => entry.Value.Items().Count > 0);
+        if (!hasOtherContent && text.TrimEnd().EndsWith("\nresources:", StringComparison.Ordinal))
         {
             throw new BuildException(
                 root.Entries[^1].Key.Location,

@@ -203,16 +203,13 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
 
     private YamlNode? SkipChart(YamlNode chart)
     {
-        target.IsIncomplete = true;
-        target.Warnings.Add(HelmCharts.Warn(chart.Location, chart.Text("name") + chart.Text("chartName"), tree.Filter));
+        var name = chart.Text("name") + chart.Text("chartName");
+        target.Skipped.Add(new(target.Path, name, HelmCharts.Warn(chart.Location, name, tree.Filter)));
         return null;
     }
 
-    private void Skip(Rule rule, YamlNode entry, string message)
-    {
-        target.IsIncomplete = true;
-        target.Warnings.Add(RenderRules.Warn(rule, entry.Location, message));
-    }
+    private void Skip(Rule rule, YamlNode entry, string message) =>
+        target.Skipped.Add(new(target.Path, entry.Text(), RenderRules.Warn(rule, entry.Location, message)));
 
     private (PathKind Kind, string Path) Locate(YamlNode entry) =>
         entry.Text() is { Length: > 0 } reference
