@@ -13,10 +13,9 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="memory">Null if it shares memory with no other repository, as in a command.</param>
 internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> kinds, DocumentPolicy policy, ProposalMemory? memory = null)
 {
-    private const int MaxFailedCommits = 20;
-
     private readonly DocumentReader _reader = new(kinds, policy: policy);
-    private TargetState? _target;
+
+    private TargetRevisions Targets => field ??= new(mirror, _reader, memory);
 
     /// <summary>Records the bytes of the proposals that are kept, beside which the next one needs room.</summary>
     public void CountKept(long bytes) => memory?.Count(bytes);
@@ -76,7 +75,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     private Proposal CompareWithinBudget(string target, string head, string tree)
     {
         // First, so that the head is charged only for the files that it changes.
-        Read(target);
+        Targets.Read(target);
         try
         {
             using var meter = memory?.BeginHead();
@@ -90,7 +89,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     private Proposal Compare(string target, string head, string tree, RevisionFiles files, IReadingMeter? meter)
     {
-        files = files.RejectLostSource(Read(target).Sources);
+        files = files.RejectLostSource(Targets.Read(target).Sources);
         var blocker = files switch
         {
             RevisionFiles.PathMissing missing => new ReviewBlocker(
@@ -127,7 +126,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         var truncations = new ProposedTruncations(mirror, _reader, target, tree);
         truncations.AddKeptClusters(places);
         findings = findings.AddRange(Lost(places, after, findings, new(read), truncations.AfterMerge, before));
-        var introduced = Read(target).Existing.FindIntroduced(findings, read.Files);
+        var introduced = Targets.Read(target).Existing.FindIntroduced(findings, read.Files);
 
         // An unreadable file that the target has already only postpones that a cluster is let go.
         var deciding = findings.RemoveAll(finding => finding.Subject is null && !introduced.Contains(finding));
@@ -135,7 +134,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             target,
             head,
             places.Keys.Union(after.Documents.Select(document => document.Key)).Count(),
-            Changes(before, after with { Findings = deciding }, places),
+            ProposedChanges.Between(before, after with { Findings = deciding }, places),
             introduced,
             findings.Except(introduced).Count(finding => finding.Severity == FindingSeverity.Error),
             null
@@ -171,7 +170,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             ],
             Findings = target.Findings.RemoveAll(finding => finding.Subject is not { } subject || changed.Contains(subject)),
         };
-        return proposal with { Changes = Changes(before, after, FindPlaces(before)) };
+        return proposal with { Changes = ProposedChanges.Between(before, after, FindPlaces(before)) };
     }
 
     /// <summary>Returns those of a merge's errors that a later revision still has, as it has them.</summary>
@@ -194,7 +193,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             (finding.Rule == RepositoryRules.NothingDefined.Id || finding.Rule == RepositoryRules.FileTruncated.Id)
             && finding is { Subject: { } cluster, Location.Path: var file }
             && mirror.Has(revision, file)
-            && Lost(new() { [cluster] = file }, now, now.Findings, Read(revision).Paths, truncated).Any();
+            && Lost(new() { [cluster] = file }, now, now.Findings, Targets.Read(revision).Paths, truncated).Any();
     }
 
     private static bool IsOfSameDocument(Finding one, Finding other) =>
@@ -255,84 +254,5 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     private static ReviewBlocker TooLarge(string message) => new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Make it smaller", []);
 
-    private DesiredState Target(string revision) => Read(revision).State;
-
-    private TargetState Read(string revision)
-    {
-        if (_target?.Revision != revision)
-        {
-            // A target that cannot be read says nothing: then everything in the head is new, and is shown as such.
-            using var meter = memory?.BeginTarget(revision);
-            var files = ReadLastBuildable(revision, meter is null ? null : meter.Spend) as RevisionFiles.Read;
-            var state = _reader.Read(files?.Files ?? [], files?.Refused, meter: meter);
-            state = state with { Findings = (files?.Findings ?? []).AddRange(state.Findings) };
-            _target = new(
-                revision,
-                state,
-                new(state.Findings, files?.Files ?? []),
-                new(files ?? new([], [], [])),
-                files?.Sources ?? SourceSummary.Empty
-            );
-        }
-
-        return _target;
-    }
-
-    /// <summary>While a build fails, the clusters follow the last commit that could be built. A fix is compared with that commit.</summary>
-    private RevisionFiles ReadLastBuildable(string revision, Action<long>? spend)
-    {
-        var files = mirror.ReadFiles(revision, spend);
-        for (
-            var skipped = 0;
-            files is RevisionFiles.BuildFailed && skipped < MaxFailedCommits && mirror.ParentOf(revision) is { } parent;
-            skipped++
-        )
-        {
-            revision = parent;
-            files = mirror.ReadFiles(revision, spend);
-        }
-
-        return files;
-    }
-
-    private static ImmutableArray<ProposedChange> Changes(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> places)
-    {
-        var were = before.Documents.ToDictionary(document => document.Key);
-        var remaining = after.Documents.Select(document => document.Key).ToHashSet();
-        var changed = after.Documents.Select(document => Change(were.GetValueOrDefault(document.Key), document, places));
-
-        // A document that the merge breaks keeps its cluster as it is; its findings say so.
-        var removed = places
-            .Where(place => !remaining.Contains(place.Key) && after.IsWithdrawn(place.Key))
-            .Select(place => new ProposedChange(place.Key, place.Value, DocumentChange.Removed, [], null));
-        return [.. changed.OfType<ProposedChange>().Concat(removed).OrderBy(change => change.Cluster)];
-    }
-
-    private static ProposedChange? Change(ClusterDocument? was, ClusterDocument becomes, Dictionary<ClusterKey, string> places)
-    {
-        var key = becomes.Key;
-
-        // Parts that the merge would break stay as they are.
-        var followed = was is null ? becomes : becomes.After(was);
-        var fields = FieldChange.Between(was?.Fields ?? ImmutableSortedDictionary<string, string>.Empty, followed.Fields);
-        if (fields.IsEmpty)
-        {
-            return null;
-        }
-
-        // A document that is mended is no new cluster.
-        var isNew = !places.ContainsKey(key);
-
-        // A Prometheus has the fields of all its monitors, and a proposal is kept for as long as it is open.
-        var document = was is null ? becomes : becomes.ShareFieldsWith(was);
-        return new(key, becomes.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, document) { Former = was };
-    }
-
-    private sealed record TargetState(
-        string Revision,
-        DesiredState State,
-        ExistingFindings Existing,
-        RevisionPaths Paths,
-        SourceSummary Sources
-    );
+    private DesiredState Target(string revision) => Targets.Read(revision).State;
 }

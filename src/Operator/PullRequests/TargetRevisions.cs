@@ -1,0 +1,55 @@
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Git.Mirror;
+
+namespace GitOpsOperator.Operator.PullRequests;
+
+/// <summary>The manifests and findings of a revision that pull requests are compared with.</summary>
+internal sealed record TargetRevision(
+    string Revision,
+    DesiredState State,
+    ExistingFindings Existing,
+    RevisionPaths Paths,
+    SourceSummary Sources
+);
+
+/// <summary>Reads revisions of the target branch, and keeps the last one for the next pull request.</summary>
+/// <param name="memory">Null in a command, which shares memory with no other repository.</param>
+internal sealed class TargetRevisions(GitMirror mirror, DocumentReader reader, ProposalMemory? memory)
+{
+    private const int MaxFailedCommits = 20;
+
+    private TargetRevision? _last;
+
+    /// <summary>A revision that cannot be read counts as empty, so every cluster of a pull request is shown as new.</summary>
+    /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
+    public TargetRevision Read(string revision)
+    {
+        if (_last?.Revision == revision)
+        {
+            return _last;
+        }
+
+        using var meter = memory?.BeginTarget(revision);
+        var files = ReadLastBuildable(revision, meter is null ? null : meter.Spend) as RevisionFiles.Read ?? new([], [], []);
+        var state = reader.Read(files.Files, files.Refused, meter: meter);
+        state = state with { Findings = files.Findings.AddRange(state.Findings) };
+        return _last = new(revision, state, new(state.Findings, files.Files), new(files), files.Sources);
+    }
+
+    /// <summary>While a build fails, the clusters follow the last commit that could be built. A fix is compared with that commit.</summary>
+    private RevisionFiles ReadLastBuildable(string revision, Action<long>? spend)
+    {
+        for (var skipped = 0; ; skipped++)
+        {
+            var files = mirror.ReadFiles(revision, spend);
+            if (files is not RevisionFiles.BuildFailed || skipped == MaxFailedCommits || mirror.ParentOf(revision) is not { } parent)
+            {
+                return files;
+            }
+
+            revision = parent;
+        }
+    }
+}
