@@ -21,7 +21,7 @@ public sealed class DowngradeProcessTests
     public async Task A_downgrade_is_enabled_once_and_to_the_minor_before_whether_or_not_that_is_answered()
     {
         await using var member = (await EtcdProcess.StartClusterAsync(Release(5), 1, Token))[0];
-        using var endpoint = member.Connect(TimeSpan.FromSeconds(1));
+        using var endpoint = member.Connect();
 
         // The cluster has a version a moment after its founding.
         await Eventually.SucceedsAsync(
@@ -29,12 +29,12 @@ public sealed class DowngradeProcessTests
             () => member.Log,
             Token
         );
-        await UnansweredAsync(endpoint.EnableDowngradeAsync(new(3, 4, 45), Token));
+        await UnansweredAsync(member, other => other.EnableDowngradeAsync(new(3, 4, 45), Token));
         await RefusedAsync(endpoint, new(3, 4, 45), "cluster has a downgrade job in progress");
         var status = await endpoint.StatusAsync(Token);
         Assert.Equal((null, null), (status.StorageVersion, status.DowngradeTarget));
 
-        await UnansweredAsync(endpoint.CancelDowngradeAsync(Token));
+        await UnansweredAsync(member, other => other.CancelDowngradeAsync(Token));
         await endpoint.CancelDowngradeAsync(Token);
     }
 
@@ -43,13 +43,13 @@ public sealed class DowngradeProcessTests
     public async Task A_member_of_3_5_does_not_start_again_once_somebody_has_enabled_a_downgrade()
     {
         await using var member = (await EtcdProcess.StartClusterAsync(Release(5), 1, Token))[0];
-        using var endpoint = member.Connect(TimeSpan.FromSeconds(1));
+        using var endpoint = member.Connect();
         await Eventually.SucceedsAsync(
             () => RefusedAsync(endpoint, new(3, 3, 10), "invalid downgrade target version"),
             () => member.Log,
             Token
         );
-        await UnansweredAsync(endpoint.EnableDowngradeAsync(new(3, 4, 45), Token));
+        await UnansweredAsync(member, other => other.EnableDowngradeAsync(new(3, 4, 45), Token));
 
         await member.KillAsync();
         member.Start("existing", $"{member.Name}={member.PeerUrl}");
@@ -90,8 +90,13 @@ public sealed class DowngradeProcessTests
         return release!;
     }
 
-    private static async Task UnansweredAsync(Task call) =>
-        Assert.Equal(EtcdFailure.TimedOut, (await Assert.ThrowsAsync<EtcdCallException>(() => call)).Failure);
+    /// <summary>Only this call has a short deadline. It leaves a busy machine enough time to connect and deliver the request.</summary>
+    private static async Task UnansweredAsync(EtcdProcess member, Func<EtcdEndpoint, Task> call)
+    {
+        using var endpoint = member.Connect(TimeSpan.FromSeconds(4));
+        await Eventually.SucceedsAsync(() => endpoint.StatusAsync(Token), () => member.Log, Token);
+        Assert.Equal(EtcdFailure.TimedOut, (await Assert.ThrowsAsync<EtcdCallException>(() => call(endpoint))).Failure);
+    }
 
     private static async Task RefusedAsync(EtcdEndpoint endpoint, EtcdVersion to, string why)
     {
