@@ -93,7 +93,8 @@ public sealed partial class RestoreTests
     [Fact]
     public async Task A_cluster_without_a_majority_comes_back_wherever_the_operator_is_killed()
     {
-        await using var run = await EtcdRun.StartAsync(Version, Token);
+        // Each of the many restarts waits for one grace period before it trusts that the quorum is lost.
+        await using var run = await EtcdRun.StartAsync(Version, Token, grace: TimeSpan.FromSeconds(6));
         await run.ResizeAsync(3, Token);
         await run.EtcdctlAsync(["put", "before", "the loss"], Token);
         await run.WipeAsync("orders-1", Token);
