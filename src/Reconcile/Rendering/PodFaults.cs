@@ -63,10 +63,9 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
 
     /// <summary>Whether an entry only changes a container of prometheus-operator that does not run here, and is left out.</summary>
     internal static bool IsLeftOut(YamlMapping container, string[] running) =>
-        container["image"] is not YamlScalar { Text.Length: > 0 }
-        && container["name"] is YamlScalar { Text: var name }
-        && OfUpstream.Contains(name)
-        && !running.Contains(name);
+        !HasImage(container) && container["name"] is YamlScalar { Text: var name } && OfUpstream.Contains(name) && !running.Contains(name);
+
+    private static bool HasImage(YamlMapping container) => container["image"] is YamlScalar { Type: not ScalarType.Null, Text.Length: > 0 };
 
     /// <summary>Whether the container has a port by the name of the document, which its own <c>ports</c> may change.</summary>
     private bool HasWebPort(SpecNode spec) =>
@@ -114,7 +113,7 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
                     DocumentRules.FieldValue
                 );
             }
-            else if (container["image"] is YamlScalar { Text.Length: > 0 })
+            else if (HasImage(container))
             {
                 continue;
             }

@@ -31,7 +31,7 @@ internal static class KeyedLists
         var known = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (index, entry) in list.Items.Index())
         {
-            if (entry is YamlMapping mapping && !known.Add(string.Join('\n', fields.Select(field => (mapping[field] as YamlScalar)?.Text))))
+            if (entry is YamlMapping mapping && !known.Add(string.Join('\n', fields.Select(field => mapping[field].TextOf()))))
             {
                 yield return (index, entry, string.Join(" and ", fields));
             }

@@ -27,11 +27,7 @@ internal static partial class KubernetesText
             text => text.Length <= LongestKey && Key().IsMatch(text),
             $"give at most {LongestKey} letters, digits, '-', '_' and '.'"
         ),
-        new(
-            "namespace",
-            text => text.Length <= 63 && IsHost(text) && !text.Contains('.', StringComparison.Ordinal),
-            "give the name of a namespace"
-        ),
+        new("namespace", IsDnsLabel, "give the name of a namespace"),
         new("label", IsLabelKey, "give the key of a label, such as disk or example.com/disk"),
         new("search", IsSearchDomain, "give a domain such as svc.cluster.local"),
     ];
@@ -52,9 +48,11 @@ internal static partial class KubernetesText
             && bits <= (address.AddressFamily == AddressFamily.InterNetwork ? 32 : 128);
     }
 
+    public static bool IsDnsLabel(string text) => text.Length <= 63 && IsHost(text) && !text.Contains('.', StringComparison.Ordinal);
+
     public static bool IsLabelValue(string text) => text.Length == 0 || (text.Length <= 63 && LabelName().IsMatch(text));
 
-    private static bool IsLabelKey(string text)
+    public static bool IsLabelKey(string text)
     {
         var name = text[(text.IndexOf('/', StringComparison.Ordinal) + 1)..];
         return name.Length <= 63 && LabelName().IsMatch(name) && (name.Length == text.Length || IsHost(text[..^(name.Length + 1)]));
@@ -66,7 +64,7 @@ internal static partial class KubernetesText
         && !text.Contains('%', StringComparison.Ordinal)
         && (address.AddressFamily == AddressFamily.InterNetworkV6 || FourNumbers().IsMatch(text));
 
-    private static bool IsHost(string text) => text.Length <= 253 && Host().IsMatch(text);
+    public static bool IsHost(string text) => text.Length <= 253 && Host().IsMatch(text);
 
     private static bool IsSearchDomain(string text) => text == "." || (text.Length <= 253 && SearchDomain().IsMatch(text));
 

@@ -26,6 +26,7 @@ internal static class SchedulingFaults
     /// <summary>The API server judges these selectors; those of monitors and rules are the operator's own business.</summary>
     private static bool IsOfKubernetes(string path) =>
         path.Contains("ffinity", StringComparison.Ordinal)
+        || path.Contains("ephemeral.volumeClaimTemplate", StringComparison.Ordinal)
         || path.Contains("networkPolicy", StringComparison.Ordinal)
         || path.Contains("topologySpreadConstraints", StringComparison.Ordinal);
 
@@ -103,12 +104,13 @@ internal static class SchedulingFaults
 
     private static IEnumerable<StructureFault> OfPeer(YamlMapping peer)
     {
-        if (peer.Entries.Count == 0)
+        var fields = peer.GetSetEntries().Count();
+        if (fields == 0)
         {
             return [StructureFault.Value(peer, "podSelector", "nobody is named; give a selector, {} for all, or an ipBlock")];
         }
 
-        return peer["ipBlock"] is YamlMapping && peer.Entries.Count > 1
+        return peer["ipBlock"] is YamlMapping && fields > 1
             ? [StructureFault.Value(peer, "ipBlock", "stands alone; give pods as an entry of their own")]
             : [];
     }
@@ -156,7 +158,11 @@ internal static class SchedulingFaults
         var value = toleration["value"].TextOf() ?? "";
         if (toleration["key"].TextOf() is null or "" && comparison != "Exists")
         {
-            yield return StructureFault.Value(toleration, "operator", "without a key it has to be Exists, which tolerates every taint");
+            yield return StructureFault.Value(
+                toleration,
+                "operator",
+                "must be Exists if the toleration has no key; set key, or set operator: Exists to tolerate every taint"
+            );
         }
 
         if (comparison == "Exists" && value.Length > 0)

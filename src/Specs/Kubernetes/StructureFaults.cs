@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
@@ -21,19 +20,40 @@ internal static class StructureFaults
             _ => SchedulingFaults.Find(type, structure, path) ?? VolumeFaults.Find(type, structure, path),
         };
 
-    /// <summary>The text of a scalar; null for anything else.</summary>
-    public static string? TextOf(this YamlNode? node) => (node as YamlScalar)?.Text;
+    /// <summary>Returns the text of a scalar. Returns null for other nodes and for YAML's null, which the reader drops.</summary>
+    public static string? TextOf(this YamlNode? node) => node is YamlScalar { Type: not ScalarType.Null } scalar ? scalar.Text : null;
+
+    /// <summary>Returns the entries that reach Kubernetes, which are all entries whose value is not null.</summary>
+    public static IEnumerable<YamlEntry> GetSetEntries(this YamlNode? node) =>
+        ((node as YamlMapping)?.Entries ?? []).Where(entry => entry.Value is not YamlScalar { Type: ScalarType.Null });
 
     public static bool HasItems(this YamlNode? node) => node is YamlSequence { Items.Count: > 0 };
 
-    /// <summary>Fields whose number is outside of what is taken.</summary>
-    public static IEnumerable<StructureFault> OfNumbers(YamlMapping structure, int least, int most, params string[] fields) =>
+    /// <summary>Reports each of the integer fields whose value is out of range.</summary>
+    public static IEnumerable<StructureFault> OfNumbers(YamlMapping structure, long least, long most, params string[] fields) =>
         fields
             .Where(field =>
-                long.TryParse(structure[field].TextOf(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+                structure[field] is YamlScalar { Type: ScalarType.Integer, Text: var text }
+                && !CoreSchema.IsAmbiguous(text)
+                && CoreSchema.IntegerOf(text) is var number
                 && (number < least || number > most)
             )
-            .Select(field => StructureFault.Value(structure, field, $"is {structure[field].TextOf()}; give {least} to {most}"));
+            .Select(field =>
+                StructureFault.Value(structure, field, $"{structure[field].TextOf()} is out of range; use a value from {least} to {most}")
+            );
+
+    /// <summary>Reports a field whose text is invalid. Absent and empty fields are not reported.</summary>
+    /// <param name="noun">What the field contains, such as <c>path</c>.</param>
+    public static IEnumerable<StructureFault> OfText(
+        YamlMapping structure,
+        string field,
+        Func<string, bool> isValid,
+        string noun,
+        string fix
+    ) =>
+        structure[field].TextOf() is { Length: > 0 } text && !isValid(text)
+            ? [StructureFault.Value(structure, field, $"invalid {noun} {Shown.Quoted(text)}; {fix}")]
+            : [];
 
     private static IEnumerable<StructureFault> OfResources(YamlMapping resources)
     {

@@ -1,61 +1,194 @@
+using System.Text;
 using GitOpsOperator.Specs.Yaml;
+using static GitOpsOperator.Specs.Kubernetes.StructureFaults;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>What Kubernetes refuses of volumes and of what they are made from.</summary>
+/// <summary>Validates volumes and PVC templates as the API server does.</summary>
 internal static class VolumeFaults
 {
+    public const string DnsLabelFix = "use at most 63 lowercase letters, digits and hyphens, and start and end with a letter or digit";
+
+    private const int LongestIscsiInterface = 64;
+
+    /// <summary>An API server whose feature gate is off drops these sources without validating them.</summary>
+    private static readonly string[] GatedSources = ["image", "clusterTrustBundle", "podCertificate"];
+
     public static IEnumerable<StructureFault> Find(string type, YamlMapping structure, string path) =>
         type switch
         {
-            "AzureDisk" => OfAzure(structure),
-            "ConfigMap" or "ConfigMap2" => OfName(structure),
+            "Volume" => OfVolume(structure, path),
             "KeySelector" when path.EndsWith("KeyRef", StringComparison.Ordinal) => OfName(structure),
-            "Fc" => OfFibreChannel(structure),
-            "VolumeClaimTemplate" => OfClaim(structure, isEphemeral: path.Contains("ephemeral", StringComparison.Ordinal)),
+            "VolumeClaimTemplate" when !IsInVolume(path) => OfClaimSize(structure),
+            "ClusterTrustBundle" or "PodCertificate" => [],
+            _ when IsInVolume(path) => OfEmptyFields(type, structure).Concat(OfSource(type, structure)),
             _ => [],
         };
+
+    private static bool IsInVolume(string path) =>
+        path.Contains(".volumes[", StringComparison.Ordinal) || path.Contains(".ephemeral.", StringComparison.Ordinal);
+
+    private static IEnumerable<StructureFault> OfSource(string type, YamlMapping source) =>
+        type switch
+        {
+            "ConfigMap" or "ConfigMap2" => OfName(source).Concat(VolumeFileFaults.Find(type, source)),
+            "Source" => OfSeveralSources(source),
+            "VolumeClaimTemplate" => OfClaimSize(source).Concat(OfAccessModes(source)),
+            "VolumeClaimMetadata" => OfClaimMetadata(source),
+            "Spec" => OfClaimSpec(source),
+            "DataSource" or "DataSourceRef" => OfDataSource(source),
+            _ => VolumeFileFaults.Find(type, source).Concat(VolumeDriverFaults.Find(type, source)),
+        };
+
+    /// <summary>Kubernetes treats an empty string or list in a required field of a volume source as missing.</summary>
+    private static IEnumerable<StructureFault> OfEmptyFields(string type, YamlMapping source) =>
+        FieldTable
+            .Kubernetes.GetFields(type)
+            .Where(field => field.IsRequired && (source[field.Name].TextOf() is "" || source[field.Name] is YamlSequence { Items: [] }))
+            .Select(field =>
+                StructureFault.Missing(source, field.Name, "Kubernetes requires this field, so set a value that is not empty")
+            );
+
+    private static IEnumerable<StructureFault> OfVolume(YamlMapping volume, string path)
+    {
+        foreach (var fault in OfSeveralSources(volume))
+        {
+            yield return fault;
+        }
+
+        // The other kinds check volume names together with their mounts.
+        var name = volume["name"].TextOf();
+        if (name is not null && path.Contains("podTemplate", StringComparison.Ordinal) && !KubernetesText.IsDnsLabel(name))
+        {
+            yield return StructureFault.Value(volume, "name", $"invalid volume name {Shown.Quoted(name)}; {DnsLabelFix}");
+        }
+
+        if (
+            volume["iscsi"] is YamlMapping iscsi
+            && iscsi["initiatorName"].TextOf() is not null
+            && Encoding.UTF8.GetByteCount($"{name}:{iscsi["targetPortal"].TextOf()}") > LongestIscsiInterface
+        )
+        {
+            yield return StructureFault.Value(
+                volume,
+                "name",
+                $"too long: if iscsi.initiatorName is set, NAME:TARGETPORTAL can have at most {LongestIscsiInterface} characters; "
+                    + "shorten the volume name"
+            );
+        }
+    }
+
+    /// <summary>A volume without a source is valid, because it defaults to emptyDir.</summary>
+    private static IEnumerable<StructureFault> OfSeveralSources(YamlMapping parent)
+    {
+        var known = FieldTable.Kubernetes.GetFields("Volume").Concat(FieldTable.Kubernetes.GetFields("Source")).Select(field => field.Name);
+        var sources = parent
+            .Entries.Where(entry => entry.Value is YamlMapping)
+            .Select(entry => entry.Key.Text)
+            .Intersect(known)
+            .Except(GatedSources)
+            .ToList();
+        return sources
+            .Skip(1)
+            .Select(source =>
+                StructureFault.Value(parent, source, $"cannot be combined with {sources[0]}; move each source into its own list item")
+            );
+    }
 
     private static IEnumerable<StructureFault> OfName(YamlMapping reference) =>
         reference["name"].TextOf() is null or "" ? [StructureFault.Missing(reference, "name", "give the name of the object")] : [];
 
-    private static IEnumerable<StructureFault> OfAzure(YamlMapping disk)
-    {
-        var start = disk["kind"].TextOf() == "Managed" ? "/subscriptions/" : "https://";
-        return disk["diskURI"].TextOf() is { } uri && !uri.StartsWith(start, StringComparison.Ordinal)
-            ? [StructureFault.Value(disk, "diskURI", $"begins with {start} for a disk of this kind")]
+    private static IEnumerable<StructureFault> OfClaimSize(YamlMapping template) =>
+        template["spec"] is YamlMapping spec && GetRequests(spec)?["storage"].TextOf() is null
+            ? [StructureFault.Value(template, "spec", "resources.requests.storage is missing; give a size such as 50Gi")]
             : [];
-    }
 
-    private static IEnumerable<StructureFault> OfFibreChannel(YamlMapping volume)
+    private static YamlMapping? GetRequests(YamlMapping spec) => (spec["resources"] as YamlMapping)?["requests"] as YamlMapping;
+
+    /// <summary>The operator adds no default access mode to the PVC template of an ephemeral volume.</summary>
+    private static IEnumerable<StructureFault> OfAccessModes(YamlMapping template) =>
+        template["spec"] is YamlMapping spec && !spec["accessModes"].HasItems()
+            ? [StructureFault.Value(template, "spec", "accessModes is missing; give [ReadWriteOnce]")]
+            : [];
+
+    private static IEnumerable<StructureFault> OfClaimMetadata(YamlMapping metadata)
     {
-        var byTarget = volume["targetWWNs"].HasItems();
-        if (byTarget == volume["wwids"].HasItems())
+        foreach (var field in ((string[])["name", "namespace"]).Where(field => metadata[field].TextOf() is { Length: > 0 }))
         {
-            yield return StructureFault.Value(volume, "targetWWNs", "give either these, with lun, or wwids");
+            yield return StructureFault.Value(
+                metadata,
+                field,
+                "cannot be set, because Kubernetes derives it from the pod; remove the field"
+            );
         }
-        else if (byTarget && volume["lun"].TextOf() is null)
+
+        foreach (var (key, value) in metadata["labels"].GetSetEntries())
         {
-            yield return StructureFault.Missing(volume, "lun", "targetWWNs need it");
+            if (!KubernetesText.IsLabelKey(key.Text) || !KubernetesText.IsLabelValue(value.TextOf() ?? ""))
+            {
+                yield return new(
+                    "labels",
+                    key,
+                    $"invalid label {Shown.Quoted(key.Text)}; use at most 63 letters, digits, '-', '_' and '.' in its name and its value",
+                    DocumentRules.FieldValue
+                );
+            }
+        }
+
+        foreach (
+            var (key, _) in metadata["annotations"]
+                .GetSetEntries()
+                .Where(entry => !KubernetesText.IsLabelKey(entry.Key.Text.ToLowerInvariant()))
+        )
+        {
+            yield return new(
+                "annotations",
+                key,
+                $"invalid annotation key {Shown.Quoted(key.Text)}; use a key such as example.com/team",
+                DocumentRules.FieldValue
+            );
         }
     }
 
-    /// <param name="isEphemeral">Kubernetes makes it for each pod, and the operator puts nothing into it.</param>
-    private static IEnumerable<StructureFault> OfClaim(YamlMapping template, bool isEphemeral)
+    private static IEnumerable<StructureFault> OfClaimSpec(YamlMapping spec)
     {
-        if (template["spec"] is not YamlMapping spec)
+        var modes = ((spec["accessModes"] as YamlSequence)?.Items ?? []).Select(mode => mode.TextOf()).ToHashSet();
+        if (modes.Contains("ReadWriteOncePod") && modes.Count > 1)
         {
-            yield break;
+            yield return StructureFault.Value(
+                spec,
+                "accessModes",
+                "cannot combine ReadWriteOncePod with other modes; remove it or the others"
+            );
         }
 
-        if (isEphemeral && !spec["accessModes"].HasItems())
+        if (Quantity.TryParse(GetRequests(spec)?["storage"].TextOf(), out var size) && size.Approximate == 0)
         {
-            yield return StructureFault.Value(template, "spec", "accessModes is missing; give [ReadWriteOnce]");
+            yield return StructureFault.Value(spec, "resources", "requests.storage must be greater than zero; set a size such as 50Gi");
         }
 
-        if (((spec["resources"] as YamlMapping)?["requests"] as YamlMapping)?["storage"].TextOf() is null)
+        foreach (
+            var fault in OfText(
+                spec,
+                "storageClassName",
+                KubernetesText.IsHost,
+                "StorageClass name",
+                "use lowercase letters, digits, hyphens and dots"
+            )
+        )
         {
-            yield return StructureFault.Value(template, "spec", "resources.requests.storage is missing; give a size such as 50Gi");
+            yield return fault;
         }
     }
+
+    private static IEnumerable<StructureFault> OfDataSource(YamlMapping source) =>
+        source["apiGroup"].TextOf() is null or ""
+            ? OfText(
+                source,
+                "kind",
+                kind => kind == "PersistentVolumeClaim",
+                "kind",
+                "use PersistentVolumeClaim, or set the kind's apiGroup"
+            )
+            : [];
 }

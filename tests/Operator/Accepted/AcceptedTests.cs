@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Documents;
 using GitOpsOperator.TestKit.Runs;
+using k8s;
+using k8s.Models;
 
 namespace GitOpsOperator.Operator.Tests.Accepted;
 
@@ -90,6 +92,41 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
         );
 
         Property.Holds(generator, count, document => known.GetOrAdd(document.Yaml, FirstRefusal));
+    }
+
+    [Fact]
+    [Tier(Tier.Long)]
+    public async Task Kubernetes_rejects_exactly_the_volume_cases_that_validation_rejects()
+    {
+        await kubernetes.StartAsync(Token);
+        var @namespace = await kubernetes.AddNamespaceAsync("", "", Token);
+        var differences = new List<string>();
+        foreach (var (source, field) in VolumeCases.All)
+        {
+            var manifest = $$"""
+                apiVersion: apps/v1
+                kind: StatefulSet
+                metadata: {name: volumes}
+                spec:
+                  selector: {matchLabels: {app: volumes} }
+                  template:
+                    metadata: {labels: {app: volumes} }
+                    spec:
+                      containers: [{name: a, image: a}]
+                      volumes: [{name: extra, {{source}} }]
+                """;
+            var set = KubernetesJson.Deserialize<V1StatefulSet>(DocumentText.Parse(manifest).ToJsonString());
+            var refusal = await kubernetes.ApplyAsync(set, @namespace, Token);
+
+            // Admission policies run after validation, so a policy's denial means that the volume is valid.
+            var isInvalid = refusal?.Contains("spec.template.spec.volumes[0]", StringComparison.Ordinal) == true;
+            if (isInvalid != (field is not null))
+            {
+                differences.Add($"{source}: {refusal ?? "accepted"}");
+            }
+        }
+
+        Assert.True(differences.Count == 0, string.Join('\n', differences));
     }
 
     [Fact]
