@@ -160,7 +160,7 @@ public sealed class FuzzTests
     private static byte[] Damage(byte[] valid, Random random)
     {
         var bytes = valid.ToList();
-        for (var hits = random.Next(1, 4); hits > 0; hits--)
+        for (var hits = random.Next(1, 4); hits > 0 && bytes.Count > 0; hits--)
         {
             var at = random.Next(bytes.Count);
             var length = Math.Min(random.Next(1, 20), bytes.Count - at);
