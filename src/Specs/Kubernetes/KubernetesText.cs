@@ -19,7 +19,7 @@ internal static partial class KubernetesText
     [
         new("address", IsAddress, "give an IP address such as 10.0.0.1 or 2001:db8::1") { TakesEmpty = false },
         new("image", text => !text.Any(char.IsWhiteSpace), "give the name of an image, without blanks"),
-        new("range", text => TryReadRange(text, out _, out _), "give addresses such as 10.0.0.0/8 or 2001:db8::/32"),
+        new("range", text => TryReadRange(text, out _, out _), "give addresses such as 10.0.0.0/8 or 2001:db8::/32") { TakesEmpty = false },
         new("host", IsHost, HostAllowed),
         new("object", IsHost, HostAllowed) { TakesEmpty = false },
         new(
@@ -27,9 +27,9 @@ internal static partial class KubernetesText
             text => text.Length <= LongestKey && Key().IsMatch(text),
             $"give at most {LongestKey} letters, digits, '-', '_' and '.'"
         ),
-        new("namespace", IsDnsLabel, "give the name of a namespace"),
+        new("namespace", IsDnsLabel, "give the name of a namespace") { TakesEmpty = false },
         new("label", IsLabelKey, "give the key of a label, such as disk or example.com/disk"),
-        new("search", IsSearchDomain, "give a domain such as svc.cluster.local"),
+        new("search", IsSearchDomain, "give a domain such as svc.cluster.local") { TakesEmpty = false },
     ];
 
     /// <summary>Reads <c>ADDRESS/BITS</c>. The address may have more bits set than that.</summary>

@@ -14,11 +14,13 @@ internal static class SchedulingFaults
             "LabelSelector" when IsOfKubernetes(path) => OfLabels(structure),
             "NetworkPolicyPeer" => OfPeer(structure),
             "IPBlock" => OfExceptions(structure),
-            "PodAffinityTerm" => OfLabelKeys(structure),
+            "PodAffinityTerm" => OfLabelKeys(structure).Concat(StructureFaults.OfEmptyFields(type, structure)),
+            "RequiredDuringSchedulingIgnoredDuringExecution" => StructureFaults.OfEmptyFields(type, structure),
             "PreferredDuringSchedulingIgnoredDuringExecution" or "PreferredDuringSchedulingIgnoredDuringExecution2" =>
                 StructureFaults.OfNumbers(structure, 1, 100, "weight"),
             "Toleration" => OfToleration(structure),
             "TopologySpreadConstraint" => OfLabelKeys(structure)
+                .Concat(StructureFaults.OfEmptyFields(type, structure))
                 .Concat(StructureFaults.OfNumbers(structure, 1, int.MaxValue, "maxSkew", "minDomains")),
             _ => null,
         };

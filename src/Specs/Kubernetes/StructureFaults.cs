@@ -11,6 +11,8 @@ internal static class StructureFaults
         type switch
         {
             "Resources" => OfResources(structure),
+            "SecurityContext" or "SecurityContext2" => SecurityContextFaults.OfContext(structure),
+            "WindowsOptions" => SecurityContextFaults.OfWindowsOptions(structure),
             "AppArmorProfile" => OfProfile(structure),
             "Container" when path.Contains("podTemplate.spec.initContainers", StringComparison.Ordinal) => OfInitContainer(structure),
             _ when structure["dnsPolicy"].TextOf() == "None" && !((structure["dnsConfig"] as YamlMapping)?["nameservers"]).HasItems() =>
@@ -32,12 +34,7 @@ internal static class StructureFaults
     /// <summary>Reports each of the integer fields whose value is out of range.</summary>
     public static IEnumerable<StructureFault> OfNumbers(YamlMapping structure, long least, long most, params string[] fields) =>
         fields
-            .Where(field =>
-                structure[field] is YamlScalar { Type: ScalarType.Integer, Text: var text }
-                && !CoreSchema.IsAmbiguous(text)
-                && CoreSchema.IntegerOf(text) is var number
-                && (number < least || number > most)
-            )
+            .Where(field => IsOutOfRange(structure[field], least, most))
             .Select(field =>
                 StructureFault.Value(structure, field, $"{structure[field].TextOf()} is out of range; use a value from {least} to {most}")
             );
@@ -54,6 +51,27 @@ internal static class StructureFaults
         structure[field].TextOf() is { Length: > 0 } text && !isValid(text)
             ? [StructureFault.Value(structure, field, $"invalid {noun} {Shown.Quoted(text)}; {fix}")]
             : [];
+
+    public static bool IsOutOfRange(YamlNode? node, long least, long most) =>
+        node is YamlScalar { Type: ScalarType.Integer, Text: var text }
+        && !CoreSchema.IsAmbiguous(text)
+        && CoreSchema.IntegerOf(text) is var number
+        && (number < least || number > most);
+
+    /// <summary>Reports empty strings in optional fields where Kubernetes distinguishes them from an absent value.</summary>
+    public static IEnumerable<StructureFault> OfEmptyOptions(YamlMapping source, params string[] fields) =>
+        fields
+            .Where(field => source[field].TextOf() is "")
+            .Select(field => StructureFault.Value(source, field, "cannot be empty; set a value, or remove the field"));
+
+    /// <summary>Reports empty strings and lists in required fields, for the types where Kubernetes treats them as missing.</summary>
+    public static IEnumerable<StructureFault> OfEmptyFields(string type, YamlMapping source) =>
+        FieldTable
+            .Kubernetes.GetFields(type)
+            .Where(field => field.IsRequired && (source[field.Name].TextOf() is "" || source[field.Name] is YamlSequence { Items: [] }))
+            .Select(field =>
+                StructureFault.Missing(source, field.Name, "Kubernetes requires this field, so set a value that is not empty")
+            );
 
     private static IEnumerable<StructureFault> OfResources(YamlMapping resources)
     {

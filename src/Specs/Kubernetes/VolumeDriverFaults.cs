@@ -84,7 +84,7 @@ internal static partial class VolumeDriverFaults
             .Select(option => new StructureFault(
                 "options",
                 option.Key,
-                $"invalid option {Shown.Quoted(option.Key.Text)}: Kubernetes reserves kubernetes.io and k8s.io; rename or remove the option",
+                $"invalid option {Shown.Quoted(option.Key.Text)}: Kubernetes reserves kubernetes.io and k8s.io; remove the option",
                 DocumentRules.FieldValue
             ));
 
@@ -136,12 +136,6 @@ internal static partial class VolumeDriverFaults
         source[field] is YamlMapping reference && reference["name"].TextOf() is null or ""
             ? [StructureFault.Value(source, field, $"missing Secret name; set {field}.name, or remove {field}")]
             : [];
-
-    /// <summary>Kubernetes distinguishes an empty string from an absent value in these optional fields.</summary>
-    private static IEnumerable<StructureFault> OfEmptyOptions(YamlMapping source, params string[] fields) =>
-        fields
-            .Where(field => source[field].TextOf() is "")
-            .Select(field => StructureFault.Value(source, field, "cannot be empty; set a value, or remove the field"));
 
     private static bool IsTrue(YamlNode? node) => node is YamlScalar { Type: ScalarType.Boolean, Text: ['t' or 'T', ..] };
 

@@ -19,9 +19,8 @@ internal static class VolumeFaults
         {
             "Volume" => OfVolume(structure, path),
             "KeySelector" when path.EndsWith("KeyRef", StringComparison.Ordinal) => OfName(structure),
-            "VolumeClaimTemplate" when !IsInVolume(path) => OfClaimSize(structure),
             "ClusterTrustBundle" or "PodCertificate" => [],
-            _ when IsInVolume(path) => OfEmptyFields(type, structure).Concat(OfSource(type, structure)),
+            _ when IsInVolume(path) && FieldTable.Kubernetes.Has(type) => OfEmptyFields(type, structure).Concat(OfSource(type, structure)),
             _ => [],
         };
 
@@ -39,15 +38,6 @@ internal static class VolumeFaults
             "DataSource" or "DataSourceRef" => OfDataSource(source),
             _ => VolumeFileFaults.Find(type, source).Concat(VolumeDriverFaults.Find(type, source)),
         };
-
-    /// <summary>Kubernetes treats an empty string or list in a required field of a volume source as missing.</summary>
-    private static IEnumerable<StructureFault> OfEmptyFields(string type, YamlMapping source) =>
-        FieldTable
-            .Kubernetes.GetFields(type)
-            .Where(field => field.IsRequired && (source[field.Name].TextOf() is "" || source[field.Name] is YamlSequence { Items: [] }))
-            .Select(field =>
-                StructureFault.Missing(source, field.Name, "Kubernetes requires this field, so set a value that is not empty")
-            );
 
     private static IEnumerable<StructureFault> OfVolume(YamlMapping volume, string path)
     {

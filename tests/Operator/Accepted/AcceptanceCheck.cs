@@ -24,6 +24,9 @@ internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
         "-4294967295\": must be no more than 63 characters",
         // It depends on the cluster's feature gates.
         "securityContext.seLinuxChangePolicy: Unsupported value: \"MountOption\"",
+        // Tolerations accept Gt and Lt only if the feature gate TaintTolerationComparisonOperators is on.
+        "operator: Unsupported value: \"Gt\": supported values: \"Equal\", \"Exists\"",
+        "operator: Unsupported value: \"Lt\": supported values: \"Equal\", \"Exists\"",
     ];
 
     private int _objects;

@@ -96,12 +96,13 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
 
     [Fact]
     [Tier(Tier.Long)]
-    public async Task Kubernetes_rejects_exactly_the_volume_cases_that_validation_rejects()
+    public async Task Kubernetes_rejects_exactly_the_pod_settings_that_validation_rejects()
     {
         await kubernetes.StartAsync(Token);
         var @namespace = await kubernetes.AddNamespaceAsync("", "", Token);
         var differences = new List<string>();
-        foreach (var (source, field) in VolumeCases.All)
+        var volumes = VolumeCases.All.Select(volume => ($"volumes: [{{name: extra, {volume.Source}}}]", volume.Field));
+        foreach (var (setting, field) in PodSettingCases.All.Concat(volumes))
         {
             var manifest = $$"""
                 apiVersion: apps/v1
@@ -113,16 +114,16 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
                     metadata: {labels: {app: volumes} }
                     spec:
                       containers: [{name: a, image: a}]
-                      volumes: [{name: extra, {{source}} }]
+                      {{setting}}
                 """;
             var set = KubernetesJson.Deserialize<V1StatefulSet>(DocumentText.Parse(manifest).ToJsonString());
             var refusal = await kubernetes.ApplyAsync(set, @namespace, Token);
 
-            // Admission policies run after validation, so a policy's denial means that the volume is valid.
-            var isInvalid = refusal?.Contains("spec.template.spec.volumes[0]", StringComparison.Ordinal) == true;
+            // Admission policies run after validation, so a policy's denial means that the setting is valid.
+            var isInvalid = refusal?.Contains("spec.template.spec.", StringComparison.Ordinal) == true;
             if (isInvalid != (field is not null))
             {
-                differences.Add($"{source}: {refusal ?? "accepted"}");
+                differences.Add($"{setting}: {refusal ?? "accepted"}");
             }
         }
 

@@ -26,6 +26,8 @@ public sealed class PodValidationTests
 
     public static TheoryData<string, string?> Volumes => new(VolumeCases.All);
 
+    public static TheoryData<string, string?> Settings => new(PodSettingCases.All);
+
     [Theory]
     [MemberData(nameof(Volumes))]
     public void Volume_source_is_validated_as_in_Kubernetes(string source, string? field)
@@ -38,6 +40,11 @@ public sealed class PodValidationTests
             FindInvalidFields(Etcd, $"podTemplate: {{spec: {{{volumes}}}}}")
         );
     }
+
+    [Theory]
+    [MemberData(nameof(Settings))]
+    public void Pod_setting_is_validated_as_in_Kubernetes(string setting, string? field) =>
+        Assert.Equal(field is null ? [] : [$"spec.{field}"], FindInvalidFields(Agent, setting));
 
     [Fact]
     public void Volume_name_in_a_pod_template_must_be_a_DNS_label() =>

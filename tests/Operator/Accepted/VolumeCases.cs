@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Operator.Tests.Accepted;
 
-/// <summary>Volume sources, each with the field that makes Kubernetes reject it. The field is null if Kubernetes accepts the source.</summary>
+/// <summary>Volume sources, each with the field that makes Kubernetes reject it. Valid sources have no field.</summary>
 internal static class VolumeCases
 {
     private const string Iscsi = "targetPortal: portal, iqn: 'iqn.2001-04.com.example:disk'";
