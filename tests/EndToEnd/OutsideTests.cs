@@ -77,7 +77,7 @@ public sealed class OutsideTests
 
         string[] sync = ["sync", "--timeout", "5"];
         var without = await scene.Commands.RunOnRepositoryAsync(await scene.Commands.OperatorAccountAsync(Token), sync, Token, Settings);
-        Assert.Equal(3, without.ExitCode);
+        Assert.True(without.ExitCode == 3, $"exit code {without.ExitCode}: {without.Output}{without.Error}");
         Assert.Contains("this account may not forward ports of pods in namespace default", without.Output, StringComparison.Ordinal);
 
         var pass = await scene.Commands.RunOnRepositoryAsync(scene.Commands.Administrator, ["sync"], Token, Settings);
