@@ -75,9 +75,10 @@ public sealed class OutsideTests
         await scene.PushAsync("Three members");
         const string Settings = "etcd: {tls: true, networkPolicies: true}";
 
-        string[] sync = ["sync", "--timeout", "5"];
+        // A missing permission needs a person, so the cluster is blocked after a few failed passes.
+        string[] sync = ["sync", "--timeout", "20"];
         var without = await scene.Commands.RunOnRepositoryAsync(await scene.Commands.OperatorAccountAsync(Token), sync, Token, Settings);
-        Assert.True(without.ExitCode == 3, $"exit code {without.ExitCode}: {without.Output}{without.Error}");
+        Assert.True(without.ExitCode == 4, $"exit code {without.ExitCode}: {without.Output}{without.Error}");
         Assert.Contains("this account may not forward ports of pods in namespace default", without.Output, StringComparison.Ordinal);
 
         var pass = await scene.Commands.RunOnRepositoryAsync(scene.Commands.Administrator, ["sync"], Token, Settings);
