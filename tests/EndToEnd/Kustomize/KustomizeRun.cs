@@ -58,20 +58,31 @@ internal sealed class KustomizeRun : IAsyncDisposable
 
     public void StartOperator() => _sandbox.StartOperator();
 
-    /// <param name="withoutSetting">A line to remove from the operator's configuration.</param>
-    public async Task RestartOperatorAsync(string? withoutSetting = null)
+    /// <summary>Kills the operator and starts it again.</summary>
+    /// <param name="whileStopped">Runs while no operator is running.</param>
+    public async Task RestartOperatorAsync(Func<Task>? whileStopped = null)
     {
         await _sandbox.KillOperatorAsync();
-        if (withoutSetting is not null)
+        if (whileStopped is not null)
         {
-            var file = Path.Combine(_folder, "environment", "operator.yaml");
-            var lines = (await File.ReadAllLinesAsync(file, Token)).ToList();
-            Assert.Equal(1, lines.RemoveAll(line => line.Trim() == withoutSetting));
-            await File.WriteAllLinesAsync(file, lines, Token);
+            await whileStopped();
         }
 
         _log.Clear();
         StartOperator();
+    }
+
+    /// <summary>Removes the <c>render</c> setting and the stored choice. A release without Kustomize has neither.</summary>
+    public async Task RemoveRenderChoiceAsync()
+    {
+        var file = Path.Combine(_folder, "environment", "operator.yaml");
+        var lines = (await File.ReadAllLinesAsync(file, Token)).ToList();
+        Assert.Equal(1, lines.RemoveAll(line => line.Trim().StartsWith("render:", StringComparison.Ordinal)));
+        await File.WriteAllLinesAsync(file, lines, Token);
+
+        const string Record = "configmap/gitops-operator-default-revisions";
+        const string Patch = """[{"op": "remove", "path": "/data/clusters.render"}]""";
+        await KubectlAsync("-n", "gitops-operator-system", "patch", Record, "--type", "json", "-p", Patch);
     }
 
     /// <summary>Writes files, with paths from the repository's root, and pushes them.</summary>

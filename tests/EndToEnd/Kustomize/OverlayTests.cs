@@ -99,7 +99,7 @@ public sealed class OverlayTests
         await run.WaitForConvergedAsync(PrometheusStatus, first, members: 1);
         var workloads = await run.ListWorkloadsAsync();
 
-        await run.RestartOperatorAsync(withoutSetting: "render: plain");
+        await run.RestartOperatorAsync(whileStopped: run.RemoveRenderChoiceAsync);
         await run.WaitForLogAsync($"revision {first}");
 
         // Only a build sees these patches, and neither of them needs a restart.
