@@ -104,7 +104,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         (Silent, "restart etcd/orders OPERATOR", 2, "does not answer"),
         (Silent, "suspend OPERATOR", 3, "does not answer"),
         (Silent, "resume OPERATOR", 3, "does not answer"),
-        (Silent, "snapshot etcd/orders --kubeconfig KUBECONFIG", 2, "etcd/orders"),
+        (Silent, "snapshot etcd/orders --timeout 2 --kubeconfig KUBECONFIG", 2, "etcd/orders"),
         (Silent, "plan FOLDER OPERATOR", 1, "Assumed instead"),
         (Silent, "sync --config CONFIG --timeout 2", 3, "etcd/orders"),
         (Silent, "run --config EMPTY/none.yaml", 2, "none.yaml"),
