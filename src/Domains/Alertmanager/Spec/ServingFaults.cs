@@ -10,6 +10,9 @@ internal static class ServingFaults
 {
     private const string Name = "Alertmanager";
 
+    /// <summary>The longest duration that Go can represent.</summary>
+    private const long MaxTimeoutSeconds = long.MaxValue / 1_000_000_000;
+
     /// <summary>Before it no release knows <c>--cluster.tls-config</c>.</summary>
     private static readonly AlertmanagerVersion FirstWithClusterTls = new(0, 24, 0);
 
@@ -30,6 +33,15 @@ internal static class ServingFaults
                 "web",
                 $"httpConfig.headers: {Name} {version} does not know them, and would not start; remove them, or give version "
                     + $"v{FirstWithHeaders} or later",
+                AlertmanagerRules.RefusedByAlertmanager
+            );
+        }
+
+        if (read["web"]["timeout"].WholeNumber is > MaxTimeoutSeconds or < -MaxTimeoutSeconds)
+        {
+            spec.Error(
+                "web",
+                $"timeout: the value is out of range, so {Name} would not start. Use a value from 0 to {MaxTimeoutSeconds} seconds",
                 AlertmanagerRules.RefusedByAlertmanager
             );
         }

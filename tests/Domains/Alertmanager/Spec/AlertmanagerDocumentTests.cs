@@ -92,6 +92,8 @@ public sealed class AlertmanagerDocumentTests
     [InlineData("logLevel: debug\nadditionalArgs: [{name: log.level, value: warn}]", "spec.additionalArgs[0].name", "give spec.logLevel")]
     [InlineData("additionalArgs: [{name: version}]", "spec.additionalArgs[0].name", "writes something and ends")]
     [InlineData("enableFeatures: ['classic-mode,utf8-strict-mode']", "spec.enableFeatures", "remove one of them")]
+    [InlineData("web: {timeout: 9223372037}", "spec.web", "out of range")]
+    [InlineData("web: {timeout: -9223372037}", "spec.web", "out of range")]
     [InlineData("portName: mesh-tcp", "spec.portName", "are taken")]
     [InlineData("externalUrl: alerts.example.org", "spec.externalUrl", "give a URL")]
     [InlineData("externalUrl: https://alerts example.org", "spec.externalUrl", "give a URL")]
