@@ -163,7 +163,7 @@ internal static class SchedulingFaults
             yield return StructureFault.Value(
                 toleration,
                 "operator",
-                "must be Exists if the toleration has no key; set key, or set operator: Exists to tolerate every taint"
+                "must be Exists if the toleration has no key. Set key, or set operator: Exists to tolerate every taint"
             );
         }
 

@@ -29,7 +29,7 @@ internal static partial class SecurityContextFaults
             .Select(group => new StructureFault(
                 "supplementalGroups",
                 group,
-                $"invalid group ID {group.TextOf()}; use a value from 0 to {int.MaxValue}",
+                $"invalid group ID {group.TextOf()}. Use a value from 0 to {int.MaxValue}",
                 DocumentRules.FieldValue
             ));
 
@@ -48,7 +48,7 @@ internal static partial class SecurityContextFaults
                 yield return new(
                     "sysctls",
                     sysctl,
-                    $"invalid sysctl name {Shown.Quoted(name)}; use a name such as net.core.somaxconn",
+                    $"invalid sysctl name {Shown.Quoted(name)}. Use a name such as net.core.somaxconn",
                     DocumentRules.FieldValue
                 );
             }
@@ -57,7 +57,7 @@ internal static partial class SecurityContextFaults
                 yield return new(
                     "sysctls",
                     sysctl,
-                    $"duplicate sysctl {Shown.Quoted(name)}; remove one of the entries",
+                    $"duplicate sysctl {Shown.Quoted(name)}. Remove one of the entries",
                     DocumentRules.FieldValue
                 );
             }

@@ -36,7 +36,7 @@ internal static class StructureFaults
         fields
             .Where(field => IsOutOfRange(structure[field], least, most))
             .Select(field =>
-                StructureFault.Value(structure, field, $"{structure[field].TextOf()} is out of range; use a value from {least} to {most}")
+                StructureFault.Value(structure, field, $"{structure[field].TextOf()} is out of range. Use a value from {least} to {most}")
             );
 
     /// <summary>Reports a field whose text is invalid. Absent and empty fields are not reported.</summary>
@@ -62,7 +62,7 @@ internal static class StructureFaults
     public static IEnumerable<StructureFault> OfEmptyOptions(YamlMapping source, params string[] fields) =>
         fields
             .Where(field => source[field].TextOf() is "")
-            .Select(field => StructureFault.Value(source, field, "cannot be empty; set a value, or remove the field"));
+            .Select(field => StructureFault.Value(source, field, "cannot be empty. Set a value, or remove the field"));
 
     /// <summary>Reports empty strings and lists in required fields, for the types where Kubernetes treats them as missing.</summary>
     public static IEnumerable<StructureFault> OfEmptyFields(string type, YamlMapping source) =>

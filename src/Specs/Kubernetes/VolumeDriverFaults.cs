@@ -84,13 +84,13 @@ internal static partial class VolumeDriverFaults
             .Select(option => new StructureFault(
                 "options",
                 option.Key,
-                $"invalid option {Shown.Quoted(option.Key.Text)}: Kubernetes reserves kubernetes.io and k8s.io; remove the option",
+                $"invalid option {Shown.Quoted(option.Key.Text)}: Kubernetes reserves kubernetes.io and k8s.io. Remove the option",
                 DocumentRules.FieldValue
             ));
 
     private static IEnumerable<StructureFault> OfFlocker(YamlMapping volume) =>
         string.IsNullOrEmpty(volume["datasetName"].TextOf()) == string.IsNullOrEmpty(volume["datasetUUID"].TextOf())
-            ? [StructureFault.Value(volume, "datasetName", "cannot identify the dataset; set exactly one of datasetName and datasetUUID")]
+            ? [StructureFault.Value(volume, "datasetName", "cannot identify the dataset. Set exactly one of datasetName and datasetUUID")]
             : OfText(volume, "datasetName", name => !name.Contains('/', StringComparison.Ordinal), "dataset name", "remove the slashes");
 
     private static List<StructureFault> OfIscsi(YamlMapping iscsi)
@@ -134,7 +134,7 @@ internal static partial class VolumeDriverFaults
 
     private static IEnumerable<StructureFault> OfSecretReference(YamlMapping source, string field) =>
         source[field] is YamlMapping reference && reference["name"].TextOf() is null or ""
-            ? [StructureFault.Value(source, field, $"missing Secret name; set {field}.name, or remove {field}")]
+            ? [StructureFault.Value(source, field, $"missing Secret name. Set {field}.name, or remove {field}")]
             : [];
 
     private static bool IsTrue(YamlNode? node) => node is YamlScalar { Type: ScalarType.Boolean, Text: ['t' or 'T', ..] };

@@ -81,7 +81,7 @@ internal static class VolumeFaults
         return sources
             .Skip(1)
             .Select(source =>
-                StructureFault.Value(parent, source, $"cannot be combined with {sources[0]}; move each source into its own list item")
+                StructureFault.Value(parent, source, $"cannot be combined with {sources[0]}. Move each source into its own list item")
             );
     }
 
@@ -90,7 +90,7 @@ internal static class VolumeFaults
 
     private static IEnumerable<StructureFault> OfClaimSize(YamlMapping template) =>
         template["spec"] is YamlMapping spec && GetRequests(spec)?["storage"].TextOf() is null
-            ? [StructureFault.Value(template, "spec", "resources.requests.storage is missing; give a size such as 50Gi")]
+            ? [StructureFault.Value(template, "spec", "resources.requests.storage is missing. Give a size such as 50Gi")]
             : [];
 
     private static YamlMapping? GetRequests(YamlMapping spec) => (spec["resources"] as YamlMapping)?["requests"] as YamlMapping;
@@ -98,7 +98,7 @@ internal static class VolumeFaults
     /// <summary>The operator adds no default access mode to the PVC template of an ephemeral volume.</summary>
     private static IEnumerable<StructureFault> OfAccessModes(YamlMapping template) =>
         template["spec"] is YamlMapping spec && !spec["accessModes"].HasItems()
-            ? [StructureFault.Value(template, "spec", "accessModes is missing; give [ReadWriteOnce]")]
+            ? [StructureFault.Value(template, "spec", "accessModes is missing. Give [ReadWriteOnce]")]
             : [];
 
     private static IEnumerable<StructureFault> OfClaimMetadata(YamlMapping metadata)
@@ -108,7 +108,7 @@ internal static class VolumeFaults
             yield return StructureFault.Value(
                 metadata,
                 field,
-                "cannot be set, because Kubernetes derives it from the pod; remove the field"
+                "cannot be set, because Kubernetes derives it from the pod. Remove the field"
             );
         }
 
@@ -119,7 +119,7 @@ internal static class VolumeFaults
                 yield return new(
                     "labels",
                     key,
-                    $"invalid label {Shown.Quoted(key.Text)}; use at most 63 letters, digits, '-', '_' and '.' in its name and its value",
+                    $"invalid label {Shown.Quoted(key.Text)}. Use at most 63 letters, digits, '-', '_' and '.' in its name and its value",
                     DocumentRules.FieldValue
                 );
             }
@@ -134,7 +134,7 @@ internal static class VolumeFaults
             yield return new(
                 "annotations",
                 key,
-                $"invalid annotation key {Shown.Quoted(key.Text)}; use a key such as example.com/team",
+                $"invalid annotation key {Shown.Quoted(key.Text)}. Use a key such as example.com/team",
                 DocumentRules.FieldValue
             );
         }
@@ -148,13 +148,13 @@ internal static class VolumeFaults
             yield return StructureFault.Value(
                 spec,
                 "accessModes",
-                "cannot combine ReadWriteOncePod with other modes; remove it or the others"
+                "cannot combine ReadWriteOncePod with other modes. Remove it or the others"
             );
         }
 
         if (Quantity.TryParse(GetRequests(spec)?["storage"].TextOf(), out var size) && size.Approximate == 0)
         {
-            yield return StructureFault.Value(spec, "resources", "requests.storage must be greater than zero; set a size such as 50Gi");
+            yield return StructureFault.Value(spec, "resources", "requests.storage must be greater than zero. Set a size such as 50Gi");
         }
 
         foreach (

@@ -58,7 +58,7 @@ internal static partial class VolumeFileFaults
                 yield return new(
                     "sources",
                     file,
-                    $"duplicate file path {Shown.Quoted(path)}; use a different path for each item",
+                    $"duplicate file path {Shown.Quoted(path)}. Use a different path for each item",
                     DocumentRules.FieldValue
                 );
             }
@@ -74,7 +74,7 @@ internal static partial class VolumeFileFaults
                 StructureFault.Value(
                     file,
                     "fieldRef",
-                    "cannot determine the file's content; set exactly one of fieldRef and resourceFieldRef"
+                    "cannot determine the file's content. Set exactly one of fieldRef and resourceFieldRef"
                 ),
             ]
             : [];
