@@ -5,9 +5,8 @@ using GitOpsOperator.Sandbox.Launch;
 namespace GitOpsOperator.TestKit.Runs;
 
 /// <summary>
-/// A walk along the boundaries of a change: every write of the operator about a cluster stands still in the API server. At those that are
-/// chosen the operator is killed with SIGKILL before the write takes effect, started again, and killed once more when the write has taken
-/// effect and before it has the answer. What comes again after that, since a step of several writes begins again, is let go.
+/// Kills the operator with SIGKILL twice at every write of a change: before the write takes effect, and after it has taken effect but
+/// before the operator receives the response. A restarted step repeats its earlier writes, and the walk lets these pass.
 /// </summary>
 internal sealed class BoundaryWalk : IDisposable
 {
@@ -21,20 +20,20 @@ internal sealed class BoundaryWalk : IDisposable
     private BoundaryWalk(SandboxRun sandbox, HeldWrite hold) =>
         (_environment, _watchdog, _hold) = (sandbox.Environment, sandbox.Watchdog, hold);
 
-    /// <summary>Writes so far; one that was asked for again after a kill counts once.</summary>
+    /// <summary>The number of writes so far. A write that is repeated after a kill counts once.</summary>
     public int Writes { get; private set; }
 
     public int Kills { get; private set; }
 
-    /// <summary>From now on writes stand still; begin it before what sets the operator off.</summary>
+    /// <summary>Starts to hold writes in the API server. Call this before you trigger the change.</summary>
     public static async Task<BoundaryWalk> BeginAsync(SandboxRun sandbox, CancellationToken cancellationToken)
     {
         RealApiServer.SkipHeldWrites(sandbox.Environment);
         return new(sandbox, await sandbox.Environment.HoldAsync(HoldPoint.Before, Any, cancellationToken));
     }
 
-    /// <summary>Goes on until the change is over.</summary>
-    /// <param name="over">Waits for that; asked anew after each write, so its deadline is one for a single step.</param>
+    /// <summary>Continues until the change is complete.</summary>
+    /// <param name="over">Waits for the end of the change. It is called again after each write.</param>
     public async Task<T> UntilAsync<T>(Func<CancellationToken, Task<T>> over, CancellationToken cancellationToken)
     {
         while (true)
@@ -45,7 +44,7 @@ internal sealed class BoundaryWalk : IDisposable
             var first = await Task.WhenAny(held, ended);
             await stop.CancelAsync();
 
-            // The other one is given up just now.
+            // The other task was just canceled.
             await (first == held ? ended : (Task)held).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (first == ended)
             {
@@ -68,13 +67,11 @@ internal sealed class BoundaryWalk : IDisposable
 
     private async Task KillTwiceAsync(string before, CancellationToken cancellationToken)
     {
-        await _environment.KillOperatorAsync();
-        await ArmAsync(HoldPoint.After, cancellationToken);
-        _environment.StartOperator();
+        await RestartOperatorAsync(HoldPoint.After, cancellationToken);
         var after = await _watchdog.GuardAsync("the restarted operator's next write", _hold.UntilHeldAsync, cancellationToken);
         while (after != before && !_crossed.Add(after))
         {
-            // Done again on the way to the write that was not let through.
+            // The operator repeated an earlier write on its way to the dropped write.
             await ArmAsync(HoldPoint.After, cancellationToken);
             after = await _watchdog.GuardAsync("the restarted operator's next write", _hold.UntilHeldAsync, cancellationToken);
         }
@@ -82,13 +79,32 @@ internal sealed class BoundaryWalk : IDisposable
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"write {Writes}: killed before {before}{(after == before ? ", and after it" : $", and after {after}")}"
         );
-        await _environment.KillOperatorAsync();
-        await ArmAsync(HoldPoint.Before, cancellationToken);
-        _environment.StartOperator();
+        await RestartOperatorAsync(HoldPoint.Before, cancellationToken);
         Kills += 2;
     }
 
-    /// <summary>The next one before the last is let go, so that no write slips through between them.</summary>
+    /// <summary>
+    /// A walk restarts the operator dozens of times, so it releases the killed operator's Lease instead of waiting for it to expire.
+    /// <c>OperatorKilledTests</c> covers the expiry.
+    /// </summary>
+    private async Task RestartOperatorAsync(HoldPoint next, CancellationToken cancellationToken)
+    {
+        await _environment.KillOperatorAsync();
+        await ArmAsync(next, cancellationToken);
+        await _environment.KubectlAsync(
+            [
+                "patch",
+                "lease/gitops-operator-default",
+                $"--namespace={OperatorAccess.Namespace}",
+                "--type=merge",
+                """--patch={"spec":{"holderIdentity":""}}""",
+            ],
+            cancellationToken
+        );
+        _environment.StartOperator();
+    }
+
+    /// <summary>Registers the next hold before it releases the previous hold, so that no write is missed.</summary>
     private async Task ArmAsync(HoldPoint point, CancellationToken cancellationToken)
     {
         var next = await _environment.HoldAsync(point, Any, cancellationToken);

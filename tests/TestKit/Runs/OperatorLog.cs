@@ -17,7 +17,7 @@ internal sealed partial class OperatorLog
     public IEnumerable<string> Lines => _entries.Select(entry => entry.Line);
 
     /// <summary>
-    /// The number of distinct lines, ignoring timestamps and durations. A step that is retried forever does not raise it.
+    /// The number of distinct lines, ignoring timestamps, durations and replica IDs. Endless retries or restarts do not raise it.
     /// </summary>
     public int DistinctMessages => _messages.Count;
 
@@ -31,7 +31,7 @@ internal sealed partial class OperatorLog
     public void Add(string line)
     {
         _entries.Enqueue((TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), line));
-        _messages[TimeOrDuration().Replace(line, "")] = true;
+        _messages[VaryingText().Replace(line, "")] = true;
         LineAdded?.Invoke(line);
     }
 
@@ -62,6 +62,6 @@ internal sealed partial class OperatorLog
         }
     }
 
-    [GeneratedRegex(@"\d\d:\d\d:\d\d(\.\d+)?|\b\d+(\.\d+)? ?(ms|s|m)\b")]
-    private static partial Regex TimeOrDuration();
+    [GeneratedRegex(@"\d\d:\d\d:\d\d(\.\d+)?|\b\d+(\.\d+)? ?(ms|s|m)\b|_[0-9a-f]{8}\b")]
+    private static partial Regex VaryingText();
 }
