@@ -62,6 +62,9 @@ public sealed class LeaseHistory
         private long? _revoked;
         private (ulong Number, long Since) _term;
 
+        // The start of the latest call that needed a quorum. The next leader is elected after this time.
+        private long _leaderConfirmedAt;
+
         public bool HadKey { get; private set; }
 
         /// <summary>Reads that had to find the key.</summary>
@@ -73,9 +76,17 @@ public sealed class LeaseHistory
 
         public void Hear(LeaseEvent one)
         {
-            if (one.Term != 0 && one.Term != _term.Number)
+            if (one.Term > _term.Number)
             {
+                // etcd renews leases without a quorum, so a deposed leader may have acknowledged the latest renewal
+                // (https://github.com/etcd-io/etcd/issues/15247). The new leader restarts the TTL at its election.
+                _surelyUntil = Math.Min(_surelyUntil, _leaderConfirmedAt + (one.Seconds * 1000));
                 _term = (one.Term, one.Ended);
+            }
+
+            if (one is { Outcome: LeaseOutcome.Ok, Call: not LeaseCall.Renew })
+            {
+                _leaderConfirmedAt = one.Sent;
             }
 
             switch (one.Call)
@@ -86,12 +97,12 @@ public sealed class LeaseHistory
                 case LeaseCall.Attach when one.Outcome == LeaseOutcome.Ok:
                     (HadKey, _attached) = (true, one.Ended <= _surelyUntil);
                     break;
-                case LeaseCall.Renew when one.Outcome == LeaseOutcome.Ok:
+                case LeaseCall.Renew when one.Outcome == LeaseOutcome.Ok && one.Term == _term.Number:
                     // One that comes too late may be answered while the lease is being revoked (etcd's issue 14758).
                     _attached &= one.Ended <= _surelyUntil;
                     Extend(one);
                     break;
-                case LeaseCall.Renew when one.Outcome == LeaseOutcome.Unknown:
+                case LeaseCall.Renew when one.Outcome is LeaseOutcome.Ok or LeaseOutcome.Unknown:
                     _lastGranted = null;
                     break;
                 case LeaseCall.Revoke:

@@ -65,6 +65,17 @@ public sealed class LeaseHistoryTests
     public void A_renewal_without_an_answer_may_be_carried_out_at_any_time() =>
         Assert.True(Verify(At(0, Grant), At(1, Attach), At(4, Renew, Unknown), At(60, Read)).Holds);
 
+    [Fact]
+    public void Renewal_that_a_deposed_leader_may_have_acknowledged_does_not_extend_the_lease()
+    {
+        Assert.True(Verify(At(0, Grant), At(1, Attach), At(2, Read), At(8, Renew), At(13, Read, Gone, term: 3)).Holds);
+        Assert.True(Verify(At(0, Grant), At(1, Attach), At(3, Read, term: 3), At(8, Renew), At(14, Read, Gone, term: 3)).Holds);
+    }
+
+    [Fact]
+    public void Election_does_not_shorten_a_lease_that_was_renewed_under_a_confirmed_leader() =>
+        Assert.Equal([Key], Verify(At(0, Grant), At(1, Attach), At(8, Renew), At(9, Read), At(17, Read, Gone, term: 3)).EndedEarly);
+
     private static LeaseEvent At(double seconds, LeaseCall call, LeaseOutcome outcome = Ok, ulong term = 2) =>
         new(1, call, outcome, (long)(seconds * 1000), (long)(seconds * 1000) + 100, 10, outcome == Unknown ? 0 : term);
 
