@@ -114,11 +114,7 @@ internal sealed record EtcdPlanningContext(
     public bool IsDisruptionLeft => Voters.Length > Size || Voters.Any(IsOutdated);
 
     /// <summary>It has applied as much as the leader, but for what goes by between two answers.</summary>
-    public bool IsCaughtUp(MemberLive member) =>
-        Leader is { } leader
-        && MemberHealth.Status(leader) is { } leading
-        && MemberHealth.Status(member) is { } own
-        && own.AppliedIndex + CaughtUpWithin >= leading.RaftIndex;
+    public bool IsCaughtUp(MemberLive member) => Leader is { } leader && IsCaughtUpWith(MemberHealth.Status(leader), member);
 
     /// <summary>
     /// Whom of them leadership goes to: one that has caught up, and the first of those, since the last leave first. By how little each is
@@ -127,7 +123,9 @@ internal sealed record EtcdPlanningContext(
     public MemberLive? Heir(IEnumerable<MemberLive> voters) =>
         voters
             .Where(MemberHealth.IsHealthyVoter)
-            .OrderByDescending(m => IsCaughtUp(m) ? ulong.MaxValue : MemberHealth.Status(m)!.RaftIndex)
+            .OrderByDescending(m =>
+                IsCaughtUp(m) || IsCaughtUpWith(ForeignLeader?.Status, m) ? ulong.MaxValue : MemberHealth.Status(m)!.RaftIndex
+            )
             .ThenBy(m => m.Index)
             .FirstOrDefault();
 
@@ -184,4 +182,7 @@ internal sealed record EtcdPlanningContext(
             EtcdIntent.Update => true,
             _ => false,
         };
+
+    private static bool IsCaughtUpWith(EndpointStatus? leader, MemberLive member) =>
+        leader is not null && MemberHealth.Status(member) is { } own && own.AppliedIndex + CaughtUpWithin >= leader.RaftIndex;
 }

@@ -66,6 +66,23 @@ public sealed class ImportTests
         Assert.Contains(why, blocked.By.Reason, StringComparison.Ordinal);
     }
 
+    /// <summary>Under write load, the member that is queried last reports the highest Raft index.</summary>
+    [Fact]
+    public void Leadership_moves_to_the_planned_member_although_raft_indexes_differ_slightly()
+    {
+        var live = Scene.Until(
+            Three,
+            Scene.Foreign(3),
+            seen => Scene.Next(Three, seen) is Decision<EtcdStep>.Act { Step: EtcdStep.TakeLeadership }
+        );
+        var status = MemberHealth.Status(live.Members[2])!;
+        var ahead = live.With(2, m => m with { Endpoint = new EndpointLive.Reachable(status with { RaftIndex = status.RaftIndex + 2 }) });
+
+        var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(Three, ahead)).Step;
+
+        Assert.Equal("move leadership from shop-0 to orders-0", step.Describe(ahead).Sentence);
+    }
+
     [Fact]
     public void All_of_ours_join_before_any_of_its_own_leaves_and_the_leader_leaves_last()
     {
