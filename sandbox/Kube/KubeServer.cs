@@ -201,6 +201,9 @@ public sealed class KubeServer : IApiServer
                 {
                     // The first namespace is made by the server itself, at the end of its start.
                     await client.CoreV1.ReadNamespaceAsync("default", cancellationToken: either.Token);
+
+                    // kube-controller-manager exits if the API server's startup hooks are unfinished after ten seconds.
+                    await client.HttpClient.GetStringAsync(new Uri($"{Url}/healthz"), either.Token);
                     return;
                 }
                 catch (Exception e) when (e is HttpRequestException or HttpOperationException && !either.IsCancellationRequested)
