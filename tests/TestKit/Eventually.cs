@@ -7,12 +7,14 @@ namespace GitOpsOperator.TestKit;
 public static class Eventually
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
 
     public static async Task SucceedsAsync(Func<Task> attempt, Func<string> context, CancellationToken cancellationToken)
     {
         var deadline = new Deadline();
         while (true)
         {
+            var start = TimeProvider.System.GetTimestamp();
             try
             {
                 await attempt();
@@ -25,7 +27,7 @@ public static class Eventually
                     throw new TimeoutException(failure, e);
                 }
 
-                await Task.Delay(Interval, cancellationToken);
+                await Task.Delay(PauseAfter(start, Interval), cancellationToken);
             }
         }
     }
@@ -52,6 +54,7 @@ public static class Eventually
         var deadline = new Deadline();
         while (true)
         {
+            var start = TimeProvider.System.GetTimestamp();
             var answer = await ask();
             if (desired(answer))
             {
@@ -63,9 +66,17 @@ public static class Eventually
                 throw new TimeoutException(failure);
             }
 
-            await Task.Delay(Interval, cancellationToken);
+            await Task.Delay(PauseAfter(start, Interval), cancellationToken);
         }
     }
+
+    /// <summary>
+    /// Returns the pause before the next poll. Many polls start a process, so a slow poll is followed by a longer pause. Otherwise the
+    /// polls would take the CPU from the programs that they wait for.
+    /// </summary>
+    /// <param name="start">The timestamp at which the last poll started.</param>
+    public static TimeSpan PauseAfter(long start, TimeSpan shortest) =>
+        TimeSpan.FromTicks(Math.Clamp(3 * TimeProvider.System.GetElapsedTime(start).Ticks, shortest.Ticks, LongestPause.Ticks));
 
     private sealed class Deadline
     {

@@ -54,13 +54,14 @@ internal sealed class RunWatchdog(Func<string?> findExit, Func<string> readProgr
             {
                 while (true)
                 {
+                    var start = TimeProvider.System.GetTimestamp();
                     var value = await read(token);
                     if (accepts(value))
                     {
                         return value;
                     }
 
-                    await Task.Delay(Interval, token);
+                    await Task.Delay(Eventually.PauseAfter(start, Interval), token);
                 }
             },
             cancellationToken
