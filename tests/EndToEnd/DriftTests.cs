@@ -20,7 +20,12 @@ public sealed class DriftTests
         await run.StartWriterAsync(cancellationToken);
         Assert.Contains("as desired", await run.OperatorAsync(["diff"], cancellationToken), StringComparison.Ordinal);
 
-        await ChangeMembersAsync(run, ["add", "stray", "--learner", "--peer-urls", "http://stray.example:2380"], cancellationToken);
+        await ChangeMembersAsync(
+            run,
+            "orders-0",
+            ["add", "stray", "--learner", "--peer-urls", "http://stray.example:2380"],
+            cancellationToken
+        );
         await run.KubectlAsync(["scale", "statefulset", "orders-1", "--replicas=0"], cancellationToken);
         await run.KubectlAsync(["label", "service", "orders-client", "app.kubernetes.io/managed-by-"], cancellationToken);
 
@@ -99,8 +104,10 @@ public sealed class DriftTests
             (await run.MembersAsync(cancellationToken)).Select(member => member.Name).Order()
         );
 
+        // The restarted member has only new connections. Another member may still consider it inactive, because a request to the pod's
+        // previous address failed late, and would then reject the removal forever.
         var removed = (await run.MembersAsync(cancellationToken)).Single(member => member.Name == followers[1]);
-        await ChangeMembersAsync(run, ["remove", removed.Id], cancellationToken);
+        await ChangeMembersAsync(run, followers[0], ["remove", removed.Id], cancellationToken);
         await run.FileUntilAsync(
             Report,
             "the member",
@@ -125,21 +132,26 @@ public sealed class DriftTests
         entry.Contains("unknown (not recorded by the API), first seen ", StringComparison.Ordinal)
         && !entry.Contains("manager:", StringComparison.Ordinal);
 
-    /// <summary>etcd refuses changes of its members while one of them has been connected for less than five seconds.</summary>
-    private static async Task ChangeMembersAsync(EtcdRun run, string[] change, CancellationToken cancellationToken)
+    /// <summary>Retries the change, because etcd rejects it until the member has been connected to its peers for five seconds.</summary>
+    private static Task ChangeMembersAsync(EtcdRun run, string member, string[] change, CancellationToken cancellationToken)
     {
-        while (true)
-        {
-            try
+        run.Audit.MarkDisturbed();
+        return run.Watchdog.UntilAsync(
+            $"etcdctl member {change[0]} on {member}",
+            async token =>
             {
-                await run.EtcdctlAsync(["member", .. change], cancellationToken);
-                return;
-            }
-            catch (DemoFailedException fault) when (fault.Message.Contains("unhealthy cluster", StringComparison.Ordinal))
-            {
-                await Task.Delay(200, cancellationToken);
-            }
-        }
+                try
+                {
+                    await run.Client.RunOnMemberAsync(member, ["member", .. change], token);
+                    return true;
+                }
+                catch (DemoFailedException fault) when (fault.Message.Contains("unhealthy cluster", StringComparison.Ordinal))
+                {
+                    return false;
+                }
+            },
+            cancellationToken
+        );
     }
 
     private static string First(string yaml, string target) => Entry(yaml, target, "").Split(FirstSeen)[1].Split('\n')[0];

@@ -76,7 +76,7 @@ public sealed class FaultsToldTests
     }
 
     [Fact]
-    public async Task Five_faults_that_need_a_person_are_told_the_same_at_every_place()
+    public async Task Lost_quorum_and_emergency_stop_are_reported_consistently_in_every_output()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen);
         await run.CommitAsync(3, Version, Token, Options);
@@ -117,6 +117,15 @@ public sealed class FaultsToldTests
         await run.UntilAsync("the reverted size", status => status.Revision == reverted, Token);
         await run.KubectlAsync([.. shared, "annotate", "configmap", "gitops-operator-default", "gitops-operator.dev/stop-"], Token);
         await WellAsync(run);
+        await run.KeptItsPlansAsync(Token);
+    }
+
+    [Fact]
+    public async Task Lost_node_failed_update_and_full_quota_are_reported_consistently_in_every_output()
+    {
+        await using var run = await EtcdRun.StartAsync(Version, Token, listen: SeenPlaces.Listen);
+        await run.CommitAsync(3, Version, Token, Options);
+        await WellAsync(run);
 
         var node = await run.NodeAsync("orders-1", Token);
         await run.LoseNodeAsync(node, Token);
@@ -132,7 +141,7 @@ public sealed class FaultsToldTests
 
         // The version stays the same. The operator would try a new version on a copy of the data, and no member would fail.
         await run.CommitAsync(3, Version, Token, $"{Options[..^1]}, extraFlags: {{cipher-suites: NONE}}}}");
-        seen = await BlockedAsync(
+        var seen = await BlockedAsync(
             run,
             "update-failed",
             "2/3 healthy, blocked",

@@ -5,29 +5,28 @@ using GitOpsOperator.Demo.Environments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>
-/// Three replicas of deploy/ as pods, killed, paused past their lease and cut off from the API server at random while they change a
-/// cluster. Judged by the API server's audit: nothing may arrive from a replica after another has taken over. <c>make test-long</c> plays
-/// fifty rounds by a printed seed (TEST_SEED gives one).
+/// Runs three operator pods from deploy/, and randomly kills, pauses and partitions them while they change a cluster. The API server's
+/// audit log must show no write from a replica after another replica has taken over.
 /// </summary>
 public sealed class FencingTests
 {
     private const string ClientFile = "clusters/orders.yaml";
     private const int LeaseSeconds = 6;
 
-    private const int Rounds = 50;
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task Nothing_arrives_from_a_replica_after_another_has_taken_over()
+    [Theory]
+    [InlineData(10)]
+    [InlineData(50, Traits = [Tier.Trait, Tier.Storm])]
+    public async Task Nothing_arrives_from_a_replica_after_another_has_taken_over(int rounds)
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         var folder = Directory.CreateTempSubdirectory("fencing-").FullName;
-        await PlayAsync(folder);
+        await PlayAsync(folder, rounds);
         Directory.Delete(folder, recursive: true);
     }
 
-    private static async Task PlayAsync(string folder)
+    private static async Task PlayAsync(string folder, int rounds)
     {
         await using var environment = await SandboxEnvironment.StartAsync(
             new(DemoPrograms.Beside, Path.Combine(folder, "environment"), Binaries.Folder, null),
@@ -62,7 +61,7 @@ public sealed class FencingTests
 
         var random = new Random(TestSeed.Choose());
         var size = 3;
-        for (var round = 0; round < Rounds; round++)
+        for (var round = 0; round < rounds; round++)
         {
             var next = size == 3 ? 5 : 3;
             await clone.ReplaceAsync(ClientFile, $"size: {size}", $"size: {next}", Token);
@@ -86,7 +85,7 @@ public sealed class FencingTests
             out var leaders
         );
         TestContext.Current.TestOutputHelper?.WriteLine(
-            $"rounds {Rounds}, writes {writes}, leaders {leaders}, under way when the network broke and harmless afterwards "
+            $"rounds {rounds}, writes {writes}, leaders {leaders}, under way when the network broke and harmless afterwards "
                 + $"{guarded}, too late {late.Count}"
         );
         Assert.True(leaders > 1, "nobody ever took over, so nothing was judged");

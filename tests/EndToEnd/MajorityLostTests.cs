@@ -22,7 +22,7 @@ public sealed class MajorityLostTests
         Assert.Contains("orders-1, orders-2 have not answered", blocked.Blocked!.Reason, StringComparison.Ordinal);
         Assert.Contains("Bring enough members back", blocked.Blocked.Remediation, StringComparison.Ordinal);
 
-        // What git says meanwhile is read and not begun, by a new life of the operator neither.
+        // The operator accepts a new manifest, because it could be the cure. It changes no member, even after a restart.
         var commit = await run.CommitSizeAsync(5, cancellationToken);
         await run.UntilAsync("the commit read, and nothing done", status => Lost(status) && status.Revision == commit, cancellationToken);
         await run.KillOperatorAsync();
@@ -30,6 +30,10 @@ public sealed class MajorityLostTests
         run.StartOperator();
         await run.UntilAsync("blocked again", _ => run.TimesOf("blocked by quorum-lost").Count > told, cancellationToken);
         Assert.Equal(objects, await ObjectsAsync());
+        Assert.Equal(
+            "3",
+            await run.KubectlAsync(["get", "pdb", "orders-voters", "-o", "jsonpath={.spec.minAvailable}"], cancellationToken)
+        );
 
         await run.FaultAsync("heal", "orders-1", cancellationToken);
         await run.FaultAsync("continue", "orders-2", cancellationToken);
@@ -53,7 +57,8 @@ public sealed class MajorityLostTests
             run.KubectlAsync(
                 [
                     "get",
-                    "statefulsets,persistentvolumeclaims,configmaps,services,poddisruptionbudgets",
+                    "statefulsets,persistentvolumeclaims,configmaps,services",
+                    "--field-selector=metadata.name!=orders-record",
                     "-l",
                     "gitops-operator.dev/cluster=orders",
                     "-o",
