@@ -2,8 +2,9 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>The running etcd that git has this operator ask for a cluster.</summary>
+/// <summary>The running etcd cluster that the manifest in Git specifies for import.</summary>
 /// <param name="MayCall">
-/// Whether the operator may call an address for it. An etcd lists whatever addresses it likes as those of its members.
+/// Returns whether the operator may connect to an address. This check is needed because the imported cluster can list arbitrary addresses
+/// for its members.
 /// </param>
 public sealed record AskedImport(OtherEtcd From, Predicate<string> MayCall);

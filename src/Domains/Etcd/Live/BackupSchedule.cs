@@ -2,10 +2,10 @@ using System.Globalization;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Makes the time a fact: a snapshot is due, and has a name, or it is not.</summary>
+/// <summary>Determines whether a scheduled snapshot is due, so that the planner does not need a clock.</summary>
 internal static class BackupSchedule
 {
-    /// <summary>After that long one that failed is tried again.</summary>
+    /// <summary>The delay before a failed snapshot is retried.</summary>
     private static readonly TimeSpan Retry = TimeSpan.FromMinutes(10);
 
     private const string Prefix = "scheduled-";
@@ -13,11 +13,13 @@ internal static class BackupSchedule
     private const string Format = "yyyyMMdd-HHmm";
 
     /// <summary>
-    /// The snapshot that is due; null where none is. However many were missed while nobody could take them, one makes up for them.
+    /// Returns the file name of the snapshot that is due, or null if no snapshot is due. A single snapshot makes up for any number of
+    /// missed snapshots.
     /// </summary>
-    /// <param name="underWay">File of one that is being taken; null where none is.</param>
+    /// <param name="underWay">The file name of the snapshot in progress, or null if no snapshot is in progress.</param>
     /// <param name="isClaimGone">
-    /// There is no claim of snapshots. Where the last one failed that may have been the cure, and another one is made at once.
+    /// Whether the snapshot PVC is missing. A user may have deleted the PVC to fix a failure, so a failed snapshot is then retried
+    /// immediately.
     /// </param>
     public static string? Due(EtcdRecord? record, string? underWay, DateTimeOffset now, bool isClaimGone = false)
     {
@@ -26,7 +28,7 @@ internal static class BackupSchedule
             return null;
         }
 
-        // One that was begun is finished, whatever has changed since.
+        // Always finish a snapshot that has started, even if the schedule has changed.
         if (underWay is not null && TimeOf(underWay) is { } begun && begun != record.Scheduled?.Tried)
         {
             return underWay;
@@ -36,7 +38,7 @@ internal static class BackupSchedule
         {
             null => now,
 
-            // By a clock that was ahead. Until that time comes there would be none.
+            // The clock was ahead when this time was recorded. Waiting for that time would suspend backups.
             { Tried: var tried } when tried > now => now,
             { Fault: not null } failed => isClaimGone ? now : failed.Tried + Retry,
             var kept => backup.Next(kept.Tried, record.Incarnation),
@@ -44,7 +46,7 @@ internal static class BackupSchedule
         return due is null || due > now ? null : $"{Prefix}{now.UtcDateTime.ToString(Format, CultureInfo.InvariantCulture)}{Suffix}";
     }
 
-    /// <summary>When a scheduled snapshot was begun; null for the name of any other.</summary>
+    /// <summary>Parses the start time from the file name of a scheduled snapshot. Returns null for any other file name.</summary>
     public static DateTimeOffset? TimeOf(string file) =>
         file.StartsWith(Prefix, StringComparison.Ordinal)
         && file.EndsWith(Suffix, StringComparison.Ordinal)

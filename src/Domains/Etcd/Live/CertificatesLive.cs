@@ -3,112 +3,120 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>What the Secrets of a cluster hold of certificates: no private key is among it.</summary>
+/// <summary>The certificates in a cluster's Secrets. This record never contains private keys.</summary>
 public sealed record CertificatesLive
 {
-    /// <summary>Null where there is none, nor a member that trusts one.</summary>
+    /// <summary>The cluster's CA, or null if there is no CA and no member trusts one.</summary>
     public AuthorityLive? Authority { get; init; }
 
-    /// <summary>Who is to sign once a successor takes over by another document. Null if none is to.</summary>
+    /// <summary>The CA that the successor cluster's manifest specifies, or null if no successor with TLS is pending.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AuthorityLive? OfSuccessor { get; init; }
 
-    /// <summary>Null if the operator has made no authority, or nobody can use it any more.</summary>
+    /// <summary>The CA that the operator generated, or null if that CA is missing or unusable.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public StoredAuthority? Stored { get; init; }
 
     /// <summary>
-    /// What members serve with, and connect to each other, by their indexes; also of members that are gone or yet to come.
+    /// The members' server and peer certificates, by member index. May include removed members and members that have not been created yet.
     /// </summary>
     public ImmutableSortedDictionary<int, CertificateLive> Members { get; init; } = ImmutableSortedDictionary<int, CertificateLive>.Empty;
 
-    /// <summary>What applications connect with.</summary>
+    /// <summary>The client certificate for applications.</summary>
     public CertificateLive? Clients { get; init; }
 
-    /// <summary>What users of etcd's authentication connect with, by their names.</summary>
+    /// <summary>The client certificates of etcd users, by user name.</summary>
     public ImmutableSortedDictionary<string, CertificateLive> Users { get; init; } =
         ImmutableSortedDictionary<string, CertificateLive>.Empty;
 
-    /// <summary>What whoever is outside the cluster connects with; a member's is not among them.</summary>
+    /// <summary>All client certificates, which belong to etcd users, applications and the operator.</summary>
     [JsonIgnore]
     public IEnumerable<CertificateLive> Others => Users.Values.Append(Clients).Append(Operator).OfType<CertificateLive>();
 
-    /// <summary>What this operator connects with.</summary>
+    /// <summary>The operator's client certificate.</summary>
     public CertificateLive? Operator { get; init; }
 
-    /// <summary>What somebody else gives members to serve with; null where this operator makes it, and where it cannot be used.</summary>
+    /// <summary>
+    /// The externally provided certificate for members. Null if the operator issues the certificates or the provided certificate is
+    /// unusable.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CertificateLive? GivenToMembers { get; init; }
 
-    /// <summary>What somebody else gives this operator to connect with, as <see cref="GivenToMembers"/>.</summary>
+    /// <summary>
+    /// The externally provided client certificate for the operator. Null in the same cases as <see cref="GivenToMembers"/>.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CertificateLive? GivenToOperator { get; init; }
 }
 
-/// <summary>Who signs the cluster's certificates.</summary>
-/// <param name="KeyId">Of its key, in hexadecimal digits.</param>
-/// <param name="Trusted">Keys of all authorities that members are to trust, this one first, separated by commas.</param>
-/// <param name="Bundle">Their certificates in the same order, in PEM.</param>
+/// <summary>The CA that signs the cluster's certificates.</summary>
+/// <param name="KeyId">The hexadecimal ID of the CA's key.</param>
+/// <param name="Trusted">The comma-separated key IDs of all CAs that members should trust, starting with this CA.</param>
+/// <param name="Bundle">The PEM certificates of the trusted CAs, in the same order.</param>
 public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
 {
     /// <summary>The last line of each certificate in <see cref="Bundle"/>.</summary>
     internal const string EndOfCertificate = "-----END CERTIFICATE-----\n";
 
-    /// <summary>The <see cref="Fault"/> on the way to plain text.</summary>
+    /// <summary>The value of <see cref="Fault"/> while the cluster migrates from TLS to plain text.</summary>
     internal const string NotNamed = "git names no authority any more";
 
     /// <summary>
-    /// Keys of former authorities, as in <see cref="Trusted"/>, whose overlap is over: they are trusted only until nothing that they have
-    /// signed is in use. Null if there are none.
+    /// The comma-separated key IDs of previous CAs whose overlap period has ended, or null if there are no such CAs. Each CA remains
+    /// trusted only while a certificate that it signed is in use.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Leaving { get; init; }
 
-    /// <summary>When each former authority that is still trusted was replaced, by its key.</summary>
+    /// <summary>The time at which each previous CA was replaced, by key ID. Contains only CAs that are still trusted.</summary>
     public ImmutableSortedDictionary<string, DateTimeOffset> Replaced { get; init; } =
         ImmutableSortedDictionary<string, DateTimeOffset>.Empty;
 
     /// <summary>
-    /// Keys that some members still trust, as in <see cref="Trusted"/>, and that are trusted no more once these are restarted. Null if
-    /// there are none.
+    /// The comma-separated key IDs of retired CAs, or null if there are no such CAs. Some members still trust these CAs until they restart.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Retired { get; init; }
 
     /// <summary>
-    /// When the next overlap ends, so that members are restarted without that former authority. Null if none is under way.
+    /// The end of the next overlap period, or null if no overlap is in progress. Members are then restarted to stop trusting the previous
+    /// CA.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? OverlapEnds { get; init; }
 
-    /// <summary>Why it can sign nothing; null where it can. Members go on with what they have.</summary>
+    /// <summary>
+    /// The reason why the CA cannot sign certificates, or null if it can. Members keep their current certificates in the meantime.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fault { get; init; }
 
     public DateTimeOffset Expires { get; init; }
 
-    /// <summary>When it is time for another one.</summary>
+    /// <summary>The time at which the CA is due for renewal.</summary>
     public DateTimeOffset Renews { get; init; }
 
-    /// <summary>What <c>spec.tls.rotate</c> said when it was made; null where it said nothing.</summary>
+    /// <summary>The value of <c>spec.tls.rotate</c> when the CA was created, or null if the field was not set.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rotation { get; init; }
 
-    /// <summary>Two thirds of its life are over: it is time for another one.</summary>
+    /// <summary>Whether the CA is due for renewal, because two thirds of its lifetime have passed or it is not valid yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDue { get; init; }
 
-    /// <summary>Members trust others, and the operator has not made its own authority yet.</summary>
+    /// <summary>Whether the operator has yet to create its own CA, while members still trust other CAs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAbsent { get; init; }
 
     /// <summary>
-    /// Key of another authority that can still sign, for members that join before all others trust this one. Null if there is none.
+    /// The key ID of another CA that can still sign, or null if there is no such CA. That CA signs for members that join before all
+    /// existing members trust the current CA.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Former { get; init; }
 
-    /// <summary>Returns the same authority with fewer others beside it.</summary>
+    /// <summary>Returns a copy with the specified CAs removed from the trust bundle.</summary>
     internal AuthorityLive Without(IReadOnlyCollection<string> keys)
     {
         var certificates = Bundle.Split(EndOfCertificate, StringSplitOptions.RemoveEmptyEntries);
@@ -124,35 +132,36 @@ public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
     }
 }
 
-/// <summary>The authority in the operator's own Secret, whoever signs now.</summary>
-/// <param name="Certificate">In PEM.</param>
-/// <param name="Rotation">As <see cref="AuthorityLive.Rotation"/>.</param>
+/// <summary>The CA in the operator's own Secret, which is not necessarily the current signer.</summary>
+/// <param name="Certificate">The CA certificate in PEM format.</param>
+/// <param name="Rotation">See <see cref="AuthorityLive.Rotation"/>.</param>
 public sealed record StoredAuthority(string KeyId, string Certificate, string? Rotation);
 
-/// <summary>A certificate that an authority has signed.</summary>
-/// <param name="Serial">In hexadecimal digits.</param>
-/// <param name="Issuer">Key of the authority, as <see cref="AuthorityLive.KeyId"/>.</param>
-/// <param name="Names">Names and addresses that it is valid for, in order, separated by commas.</param>
-/// <param name="Trusted">Whom its holder is told to trust beside it, as <see cref="AuthorityLive.Trusted"/>.</param>
+/// <summary>A certificate that a CA has signed.</summary>
+/// <param name="Serial">The hexadecimal serial number.</param>
+/// <param name="Issuer">The <see cref="AuthorityLive.KeyId"/> of the signing CA.</param>
+/// <param name="Names">The sorted, comma-separated DNS names and IP addresses for which the certificate is valid.</param>
+/// <param name="Trusted">The CAs in the trust bundle of the same Secret, in the format of <see cref="AuthorityLive.Trusted"/>.</param>
 public sealed record CertificateLive(string Serial, string Issuer, string Names, string Trusted)
 {
     public DateTimeOffset Expires { get; init; }
 
-    /// <summary>When it is time for another one.</summary>
+    /// <summary>The time at which the certificate is due for renewal.</summary>
     public DateTimeOffset Renews { get; init; }
 
-    /// <summary>Two thirds of its life are over, or it cannot be used: another one would be better.</summary>
+    /// <summary>Whether the certificate should be renewed, because two thirds of its lifetime have passed or it is unusable.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDue { get; init; }
 
     /// <summary>
-    /// What is remembered beside the operator's own of <see cref="AuthorityLive.Rotation"/>, for when the authority's Secret is lost.
+    /// A copy of <see cref="AuthorityLive.Rotation"/>, in case the CA's Secret is lost. Set only for the operator's certificate.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rotation { get; init; }
 
     /// <summary>
-    /// Its holder has taken it up: a member shows it, and whoever else mounts the Secret has had time to be given it.
+    /// Whether the certificate is in use. A member's certificate is in use once the member presents it. Other certificates are assumed to
+    /// be in use once kubelets have had time to update the mounted Secret.
     /// </summary>
     public bool IsTakenUp { get; init; }
 }

@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>An alarm as etcd keeps it, until somebody disarms it.</summary>
-/// <param name="MemberId">0 where etcd does not know whose it is.</param>
+/// <summary>An etcd alarm, which remains active until it is disarmed.</summary>
+/// <param name="MemberId">The ID of the affected member, or 0 if etcd cannot identify the member.</param>
 /// <param name="Name"><c>NOSPACE</c> or <c>CORRUPT</c>.</param>
 public sealed record MemberAlarm(ulong MemberId, string Name)
 {
@@ -13,29 +13,30 @@ public sealed record MemberAlarm(ulong MemberId, string Name)
     public const string Corrupt = "CORRUPT";
 
     /// <summary>
-    /// The members' data differs, and etcd does not say who is wrong: 3.4 and 3.5 never do, and later ones only where a majority agrees.
+    /// The alarm that etcd raises when the members' data differs but it cannot identify the corrupt member. etcd 3.4 and 3.5 never identify
+    /// the member. Later releases identify it only if a majority has matching data.
     /// </summary>
     public static readonly MemberAlarm CorruptSomewhere = new(0, Corrupt);
 }
 
-/// <summary>What a member has stored, from its compaction to its newest revision.</summary>
+/// <summary>The hash of a member's data, from the last compacted revision to the latest revision.</summary>
 public sealed record DataHash(long Revision, long CompactRevision, uint Hash);
 
-/// <summary>What the member's own client endpoint answered.</summary>
+/// <summary>The result of querying a member at its own client endpoint.</summary>
 [JsonDerivedType(typeof(Unreachable), "unreachable")]
 [JsonDerivedType(typeof(Reachable), "reachable")]
 [JsonDerivedType(typeof(Closed), "closed")]
 public abstract record EndpointLive
 {
     /// <param name="BeyondGrace">
-    /// It has not answered for longer than the grace period, and for all of that time its container ran or had ended by itself, on a node
-    /// that is ready. Measured on a monotonic clock from when that was first seen.
+    /// Whether the member has been unresponsive for longer than the grace period. Time counts only while the node is ready and the
+    /// container is running or has crashed. It is measured on the monotonic clock, starting at the first such observation.
     /// </param>
     public sealed record Unreachable(bool BeyondGrace) : EndpointLive
     {
         /// <summary>
-        /// It has not answered for longer than the grace period, but could not have for all of it, since Kubernetes did not run it.
-        /// People are told; nothing is concluded from it about the member.
+        /// Whether the member has been unresponsive for longer than the grace period, but Kubernetes did not run it for all of that time.
+        /// The operator reports this state but does not consider the member lost.
         /// </summary>
         public bool CannotStart { get; init; }
     }
@@ -43,15 +44,15 @@ public abstract record EndpointLive
     public sealed record Reachable(EndpointStatus Status) : EndpointLive;
 
     /// <summary>
-    /// It answers, and tells only who has a user of etcd how it is: authentication is on, and this operator has no user.
+    /// The member responds but refuses to report its status, because authentication is enabled and the operator has no etcd user.
     /// </summary>
-    /// <param name="HasQuorum">A linearizable read came as far as to that question, which is asked after it.</param>
+    /// <param name="HasQuorum">Whether a linearizable read reached the permission check, which etcd performs after the quorum read.</param>
     public sealed record Closed(bool HasQuorum) : EndpointLive;
 }
 
-/// <param name="LeaderId">0: the member knows no leader.</param>
-/// <param name="LinearizableRead">A linearizable read through this member succeeded; always false for a learner.</param>
-/// <param name="Alarms">Alarms raised for this member, such as <c>NOSPACE</c>.</param>
+/// <param name="LeaderId">The ID of the leader, or 0 if the member does not know of a leader.</param>
+/// <param name="LinearizableRead">Whether a linearizable read through this member succeeded. Always false for a learner.</param>
+/// <param name="Alarms">The alarms raised for this member, such as <c>NOSPACE</c>.</param>
 public sealed record EndpointStatus(
     ulong ClusterId,
     ulong MemberId,
@@ -66,34 +67,36 @@ public sealed record EndpointStatus(
     ImmutableArray<string> Alarms
 )
 {
-    /// <summary>Alarms of other members, as far as this one has heard of them.</summary>
+    /// <summary>The alarms of other members that this member knows about.</summary>
     public ImmutableArray<MemberAlarm> OtherAlarms { get; init; } = [];
 
-    /// <summary>So much of <see cref="DbSizeBytes"/> holds data; the rest is given back where the member is defragmented.</summary>
+    /// <summary>The portion of <see cref="DbSizeBytes"/> that contains data. Defragmentation releases the remainder.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long DbSizeInUseBytes { get; init; }
 
-    /// <summary>etcd's revision, as the member has it.</summary>
+    /// <summary>The latest etcd revision on this member.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long Revision { get; init; }
 
-    /// <summary>Serial number of the certificate that it showed; null where it was asked in plain text.</summary>
+    /// <summary>The serial number of the certificate that the member presented, or null for a plain-text connection.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Certificate { get; init; }
 
-    /// <summary>etcd's authentication is on, and this operator has no user: it may look and change nothing.</summary>
+    /// <summary>
+    /// Whether authentication is enabled and the operator has no etcd user. The operator can then observe the cluster but cannot change it.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeedsUser { get; init; }
 
     /// <summary>
-    /// The minor release that the member's data is made for, which no older one starts on; null before 3.6, and where nothing of that is in
-    /// the data yet.
+    /// The minor release that the member's storage format requires. Older releases cannot start with this data. Null before etcd 3.6, or if
+    /// the data does not record a storage version yet.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdVersion? StorageVersion { get; init; }
 
     /// <summary>
-    /// The minor release that the cluster goes back to, since somebody has enabled a downgrade; null where nobody has, and before 3.6.
+    /// The minor release to which the cluster is being downgraded. Null if no downgrade is enabled, and always null before etcd 3.6.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdVersion? DowngradeTarget { get; init; }

@@ -7,8 +7,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Finds out who signs a cluster's certificates, and whom members, clients and the operator are to trust beside it: each former authority
-/// until its overlap is over and nothing that it has signed is in use.
+/// Determines which CA signs a cluster's certificates and which other CAs must be trusted. A previous CA remains trusted until its overlap
+/// period has ended and its certificates are no longer in use.
 /// </summary>
 internal sealed class EtcdAuthorities
 {
@@ -19,9 +19,9 @@ internal sealed class EtcdAuthorities
     private readonly V1Secret? _own;
     private readonly OpenedAuthority? _stored;
 
-    /// <param name="own">The Secret with the operator's own authority. Null if it does not exist.</param>
-    /// <param name="tls">What the accepted document says. Null for plain text.</param>
-    /// <param name="outside">The Secrets that it names. Null if the operator makes all certificates.</param>
+    /// <param name="own">The Secret that contains the operator's own CA, or null if the Secret does not exist.</param>
+    /// <param name="tls">The TLS settings of the accepted manifest, or null for plain text.</param>
+    /// <param name="outside">The Secrets that the manifest references, or null if the operator issues all certificates.</param>
     public EtcdAuthorities(EtcdNames names, V1Secret? own, EtcdTls? tls, OutsideSecrets? outside, DateTimeOffset now)
     {
         _names = names;
@@ -33,15 +33,15 @@ internal sealed class EtcdAuthorities
         Signer = outside is null ? _stored : OpenIssuer(outside, now);
     }
 
-    /// <summary>Who signs new certificates. Null if somebody else makes them, or the Secret is missing.</summary>
+    /// <summary>The CA that signs new certificates. Null if certificates are provided externally or the CA's Secret is missing.</summary>
     public OpenedAuthority? Signer { get; }
 
-    /// <summary>The operator's own authority, whoever signs now. Null if there is none that can be used.</summary>
+    /// <summary>The operator's own CA, which is not necessarily the current signer. Null if that CA is missing or unusable.</summary>
     public StoredAuthority? Stored =>
         _stored is { Fault: null, KeyId: var key, Pem: var pem } ? new(key, pem, _own!.GetAnnotation(EtcdNames.RotationAnnotation)) : null;
 
-    /// <param name="use">What members and clients have now.</param>
-    /// <returns>Null if there is no authority, and nobody who trusts one.</returns>
+    /// <param name="use">The CAs that members and clients currently use.</param>
+    /// <returns>The cluster's CA, or null if there is no CA and no member or client trusts one.</returns>
     public AuthorityLive? Read(TrustInUse use)
     {
         if (_outside is { Issuer: { } issuer })
@@ -73,7 +73,10 @@ internal sealed class EtcdAuthorities
     private static OpenedAuthority? OpenIssuer(OutsideSecrets outside, DateTimeOffset now) =>
         outside.Issuer?.Secret is { } issuer ? OpenedAuthority.Open(issuer, now) : null;
 
-    /// <summary>Members need certificates until the last address is plain text, and are restarted for nothing else until then.</summary>
+    /// <summary>
+    /// Returns the CA state while TLS is being disabled. Members need certificates until the last peer URL uses plain text. Until then, the
+    /// trust bundle is kept unchanged to avoid additional restarts.
+    /// </summary>
     private AuthorityLive? OnTheWayToPlainText(TrustInUse use)
     {
         if (use.Known.Count == 0)
@@ -87,7 +90,9 @@ internal sealed class EtcdAuthorities
         };
     }
 
-    /// <summary>The operator's own Secret is missing: it was lost if certificates that are in use were signed by that authority.</summary>
+    /// <summary>
+    /// Returns the CA state when the operator's CA Secret is missing. The CA is considered lost if it signed certificates that are in use.
+    /// </summary>
     private AuthorityLive? Missing(TrustInUse use)
     {
         if (use.Known.Count == 0)
@@ -121,7 +126,9 @@ internal sealed class EtcdAuthorities
                 Former = former == signer.KeyId ? null : former,
             };
 
-    /// <summary>Somebody else makes the certificates, and nobody here has the key of the authority.</summary>
+    /// <summary>
+    /// Returns the CA state for externally provided certificates. The operator does not have the CA's private key in this case.
+    /// </summary>
     private AuthorityLive Given(TrustInUse use, OutsideSecrets given)
     {
         var member = Check(given.Member!.Value, serves: true);
@@ -144,10 +151,10 @@ internal sealed class EtcdAuthorities
     private (string? Authority, string? Fault) Check((V1Secret? Secret, string? Fault) read, bool serves) =>
         read.Secret is { } secret ? GivenCertificate.Check(secret, serves, _now) : (null, read.Fault);
 
-    /// <summary>Nobody can sign anything new, so members go on trusting whom they trust.</summary>
+    /// <summary>Returns the CA state when new certificates cannot be signed. Members keep their current trust bundle.</summary>
     private AuthorityLive Faulty(TrustInUse use, string? fault) => Beside(use, []) with { Fault = fault };
 
-    /// <param name="current">Who signs now, or has signed what is given. Empty if nobody can.</param>
+    /// <param name="current">The current signing CA, or the CAs of externally provided certificates. Empty if no CA is usable.</param>
     private AuthorityLive Beside(TrustInUse use, IReadOnlyList<(string KeyId, string Pem)> current)
     {
         var others = use.Known.ExceptBy(current.Select(one => one.KeyId), one => one.KeyId).ToArray();
@@ -170,8 +177,8 @@ internal sealed class EtcdAuthorities
     private static bool IsRetired(TrustInUse use, string key) => use.History?.Retired?.Contains(key) == true && !use.Issuers.Contains(key);
 
     /// <summary>
-    /// Secrets of the first release have no history. There the Secret of who signs lists whom to trust beside it, and one from outside was
-    /// trusted for as long as something that it had signed was in use.
+    /// Returns whether a previous CA is still trusted. Secrets from the operator's first release have no trust history. In that case, a CA
+    /// is trusted if the signer's Secret lists it or if its certificates may still be in use.
     /// </summary>
     private bool IsTrusted(TrustInUse use, string key) =>
         use.History is not null
@@ -183,7 +190,10 @@ internal sealed class EtcdAuthorities
     private static bool IsListed(V1Secret? secret, string key) =>
         secret is not null && TrustBundle.Read(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey)).Any(one => one.KeyId == key);
 
-    /// <summary>Without a history it was replaced when the operator made the present authority, or just now.</summary>
+    /// <summary>
+    /// Returns the time at which a CA was replaced. Without a trust history, this is the creation time of the operator's current CA or,
+    /// failing that, the current time.
+    /// </summary>
     private DateTimeOffset ReplacedAt(TrustInUse use, string key)
     {
         if (use.History?.Replaced?.TryGetValue(key, out var since) == true)
@@ -204,11 +214,11 @@ internal sealed class EtcdAuthorities
         string.Concat(authorities.Select(one => one.Pem + "\n"));
 }
 
-/// <summary>What members and clients of a cluster have now.</summary>
-/// <param name="Known">The authorities that members were started with, or that clients were told of where no member runs.</param>
-/// <param name="Issuers">Keys of the authorities that have signed the present certificates.</param>
-/// <param name="AreTakenUp">No holder still uses the certificate before.</param>
-/// <param name="History">What is remembered of them. Null if nothing is.</param>
+/// <summary>The CAs that the members and clients of a cluster currently use.</summary>
+/// <param name="Known">The CAs that members were started with. If no member is running, the CAs that clients trust.</param>
+/// <param name="Issuers">The key IDs of the CAs that signed the current certificates.</param>
+/// <param name="AreTakenUp">Whether all members and clients have switched to their current certificates.</param>
+/// <param name="History">The recorded trust history, or null if no Secret contains one.</param>
 internal sealed record TrustInUse(
     IReadOnlyList<(string KeyId, string Pem)> Known,
     ImmutableHashSet<string> Issuers,

@@ -1,13 +1,13 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>What a member's boot ConfigMap says: environment variables that etcd reads at each start of the container.</summary>
+/// <summary>Parses a member's boot ConfigMap, which contains environment variables that etcd reads at every container start.</summary>
 public static class EtcdBoot
 {
     public const string InitialClusterKey = "ETCD_INITIAL_CLUSTER";
     public const string StateKey = "ETCD_INITIAL_CLUSTER_STATE";
     public const string TokenKey = "ETCD_INITIAL_CLUSTER_TOKEN";
 
-    /// <summary>The initial cluster that names the member alone.</summary>
+    /// <summary>Returns an <c>ETCD_INITIAL_CLUSTER</c> value that lists only the specified member.</summary>
     public static string Alone(EtcdNames names, int index, bool encrypted = false) =>
         $"{names.Member(index)}={names.PeerUrl(index, encrypted)}";
 

@@ -8,21 +8,22 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Reads what a cluster's Secrets hold, as far as it may be known to everybody.</summary>
+/// <summary>Reads the public certificate information from a cluster's Secrets.</summary>
 internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdNames names, OwnerId owner, DateTimeOffset now)
 {
     /// <summary>
-    /// After that long every kubelet has given a changed Secret to the pods that mount it: its period of synchronisation, and the age of
-    /// its cache (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically).
+    /// The maximum time that a kubelet needs to update a mounted Secret. This is the kubelet's sync period plus its cache lifetime
+    /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically).
     /// </summary>
     private static readonly TimeSpan Projection = TimeSpan.FromMinutes(2);
 
-    /// <param name="trusted">Each different list of authorities that members were started with, in PEM. Empty if none has
-    /// certificates.</param>
-    /// <param name="tls">What the accepted document says. Null for plain text.</param>
-    /// <param name="outside">Secrets that the document names; null where this operator makes all.</param>
-    /// <param name="shown">Serial number of the certificate that a member shows; null where it shows none to clients.</param>
-    /// <param name="successor">The same of the document by which a successor is to take over. Null if none is.</param>
+    /// <param name="trusted">The distinct PEM trust bundles that members were started with. Empty if no member uses TLS.</param>
+    /// <param name="tls">The TLS settings of the accepted manifest, or null for plain text.</param>
+    /// <param name="outside">The Secrets that the manifest references, or null if the operator issues all certificates.</param>
+    /// <param name="shown">
+    /// Returns the serial number of the certificate that a member presents to clients, or null if it presents no certificate.
+    /// </param>
+    /// <param name="successor">The TLS settings and Secrets of the successor cluster, or null if no successor is pending.</param>
     public CertificatesLive Read(
         IReadOnlyCollection<string> trusted,
         EtcdTls? tls,
@@ -43,7 +44,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         var own = Certificate(names.OperatorCertificate, authorities.Signer);
         if (own is not null)
         {
-            // It is read again for each connection.
+            // The operator reads its certificate for each connection, so a new certificate takes effect immediately.
             own = own with
             {
                 IsTakenUp = true,
@@ -81,7 +82,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         };
     }
 
-    /// <summary>Returns the identity with which this operator connects to members. Null if it has none.</summary>
+    /// <summary>Returns the TLS credentials with which the operator connects to members, or null if it has no credentials.</summary>
     public EtcdIdentity? Identity() =>
         Find(names.OperatorCertificate) is { } secret
         && CertificateSecret.PairIn(secret) is { } pair
@@ -89,7 +90,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             ? new(pair, trust)
             : null;
 
-    /// <summary>The Secrets that say whom to trust, in the order in which they are written.</summary>
+    /// <summary>The Secrets that contain a copy of the trust bundle, in the order in which the operator writes them.</summary>
     private IEnumerable<V1Secret> Copies =>
         new[] { names.OperatorCertificate, names.ClientCertificate }
             .Concat(
@@ -102,8 +103,8 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             .OfType<V1Secret>();
 
     /// <summary>
-    /// Those in the longest list first, which is the newest while members are restarted one by one. Where no member runs, the list that the
-    /// operator has.
+    /// Returns the CAs that members trust. The longest bundle comes first, because it is the newest bundle during a rolling restart. If no
+    /// member is running, the operator's own trust bundle is used.
     /// </summary>
     private (string KeyId, string Pem)[] Known(IReadOnlyCollection<string> trusted)
     {
@@ -114,7 +115,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         return [.. lists.SelectMany(TrustBundle.Read).DistinctBy(one => one.KeyId)];
     }
 
-    /// <param name="signer">Who would sign the next one. Null if nobody here can.</param>
+    /// <param name="signer">The CA that would sign the next certificate, or null if the operator cannot sign certificates.</param>
     private CertificateLive? Certificate(string name, OpenedAuthority? signer, string? shown = null) =>
         Find(name) is { } secret ? Certificate(secret, signer, shown) : null;
 
@@ -134,7 +135,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         };
     }
 
-    /// <summary>It is time for another one, and that would be valid for longer, or earlier.</summary>
+    /// <summary>Returns whether a certificate is due for renewal and a new certificate would have a better validity period.</summary>
     private bool IsDue(StoredCertificate certificate, OpenedAuthority? signer)
     {
         if (now >= certificate.Expires)
@@ -144,7 +145,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
 
         if (now < certificate.Begins)
         {
-            // It was made while the operator's clock was ahead.
+            // The certificate was issued while the operator's clock was ahead.
             return signer is null || signer.Begins < certificate.Begins;
         }
 
@@ -153,7 +154,8 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     }
 
     /// <summary>
-    /// When this operator wrote it last, by its own clock. Secrets of the first release do not say it; there the API server's clock counts.
+    /// Returns when the operator last wrote a Secret, according to the operator's clock. Secrets from the operator's first release do not
+    /// record this time, so the API server's timestamp is used for them.
     /// </summary>
     private DateTimeOffset WrittenAt(V1Secret secret) =>
         TrustHistory.Read(secret) is { Written: var written } && written <= now
@@ -162,7 +164,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
                 ?? secret.Metadata.CreationTimestamp
                 ?? DateTimeOffset.MinValue;
 
-    /// <summary>Returns a Secret of this cluster. A Prometheus may have one whose name looks like it.</summary>
+    /// <summary>Returns a Secret only if it belongs to this cluster. A Prometheus cluster may own a Secret with a matching name.</summary>
     private V1Secret? Find(string name) =>
         secrets.TryGetValue(new(names.Cluster.Namespace, name), out var secret)
         && Ownership.IsOurs(secret.Metadata, owner)

@@ -9,26 +9,31 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>What is desired of one cluster, and where it stands in git.</summary>
-/// <param name="NewIncarnation">The token to use if a record has to be created: drawn by the caller, since deciding is pure.</param>
+/// <summary>The desired state of one cluster and the location of its manifest in Git.</summary>
+/// <param name="NewIncarnation">
+/// The token to use if a record must be created. The caller generates it, because the planner is a pure function.
+/// </param>
 public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repository, AcceptedSpec Source, string NewIncarnation)
     : IDesired
 {
-    /// <summary>So many documents are remembered that were desired before.</summary>
+    /// <summary>The maximum number of earlier manifest versions to keep.</summary>
     private const int Remembered = 8;
 
     /// <inheritdoc/>
     public string Commit => Source.Commit;
 
-    /// <summary>It was read from git, and not from the record beside the cluster.</summary>
+    /// <summary>Whether the desired state was read from Git rather than from the cluster's record.</summary>
     public bool IsFromGit { get; init; } = true;
 
     /// <summary>
-    /// Creates what is desired of a cluster whose document could not be used since the operator was started: the spec that was accepted
-    /// last, and whatever git had suspended, put to sleep, deleted or approved stays so. Null where nothing was accepted.
+    /// Creates the desired state from the record, for a cluster that has had no usable manifest since the operator started. The result uses
+    /// the last accepted spec and preserves any suspension, hibernation, deletion or approval. Returns null if the record has no accepted
+    /// spec.
     /// </summary>
-    /// <param name="wasSuspended">Whether the cluster was suspended, where the record is of an operator that did not note it.</param>
-    /// <param name="newIncarnation">As in the constructor.</param>
+    /// <param name="wasSuspended">
+    /// Whether the cluster was suspended. Used if an older operator wrote the record without this information.
+    /// </param>
+    /// <param name="newIncarnation">The token to use if a record must be created.</param>
     public static EtcdDesired? FromRecord(
         ClusterKey cluster,
         OwnerId owner,
@@ -48,7 +53,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             Suspend = record.Suspended ?? wasSuspended,
             Hibernate = record.Hibernates || accepted.Spec.Hibernate,
 
-            // Only git's own word deletes data.
+            // Only a manifest that was read from Git can authorize the deletion of data.
             DeleteVolumes = accepted.Spec.DeleteVolumes && record.Deleted is null,
         };
         return new(cluster, owner, repository, accepted with { Spec = spec }, newIncarnation)
@@ -59,13 +64,13 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
         };
     }
 
-    /// <summary>What this life of the operator has read from git of the cluster before, the newest first.</summary>
+    /// <summary>The earlier versions of the manifest that this operator process has read from Git, newest first.</summary>
     public ImmutableArray<AcceptedSpec> Earlier { get; init; } = [];
 
-    /// <summary>The other operator whose document it is, as its users call it; null where it is ours.</summary>
+    /// <summary>The name of the third-party operator for which the manifest was written, or null for a native manifest.</summary>
     public string? WrittenFor { get; init; }
 
-    /// <summary>The same, with what was desired before it.</summary>
+    /// <summary>Returns a copy whose <c>Earlier</c> list includes the previous desired state.</summary>
     public EtcdDesired After(EtcdDesired? before) =>
         before is not { IsFromGit: true }
             ? this
@@ -81,40 +86,46 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
                 ],
             };
 
-    /// <summary>What git says under a blob's id, as far as this life of the operator has read it; null where it has not.</summary>
+    /// <summary>Returns the spec with the specified Git blob ID, or null if this operator process has not read that blob.</summary>
     public EtcdSpec? SpecOf(string blobId) =>
         !IsFromGit || blobId.Length == 0 ? null : Earlier.Prepend(Source).FirstOrDefault(read => read.BlobId == blobId)?.Spec;
 
     public EtcdSpec Spec => Source.Spec;
 
-    /// <summary>How members talk now, on their way to what the document says.</summary>
+    /// <summary>The TLS configuration that members use at the current stage of the migration to the manifest's settings.</summary>
     public EtcdTransport Transport { get; init; } = EtcdTransport.Plain;
 
-    /// <summary>The running etcd that may be asked for the cluster. Null if git names none.</summary>
+    /// <summary>The running etcd cluster to import, or null if the manifest does not request an import.</summary>
     [JsonIgnore]
     public AskedImport? Import { get; init; }
 
     /// <summary>
-    /// Returns whether git asks for what the record says is being taken over. Whoever may edit ConfigMaps could have written that there.
+    /// Returns whether the manifest in Git requests the import that the record describes. The record is not sufficient evidence, because
+    /// any user who can edit ConfigMaps can change it.
     /// </summary>
     public bool AsksFor(ImportedCluster import) => IsFromGit && Spec.ImportFrom?.Endpoint == import.From.Endpoint;
 
     /// <summary>
-    /// Namespace of the operator's pods. Empty for any. Null if it is not known: then a NetworkPolicy keeps the one that it has, or names
-    /// none.
+    /// The namespace of the operator's pods. An empty string matches any namespace. Null means that the namespace is unknown, in which case
+    /// a NetworkPolicy keeps its current namespace, if it has one.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? OperatorNamespace { get; init; }
 
-    /// <summary>Members of another cluster, which is being taken over, have to reach those of this one.</summary>
+    /// <summary>Whether members of an imported cluster must be able to reach the members of this cluster.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasForeignPeers { get; init; }
 
-    /// <summary>Members' pods that were made before are to be restarted; null where the document does not ask for that.</summary>
+    /// <summary>
+    /// The cutoff time of a requested restart. Pods that were created before this time are restarted. Null if the manifest does not request
+    /// a restart.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? RestartBefore { get; init; }
 
-    /// <summary>What members are to run now: of what was accepted last, which a newer commit replaces only by a step of its own.</summary>
+    /// <summary>
+    /// Returns the desired state based on the last accepted manifest. A newer commit takes effect only after a separate step accepts it.
+    /// </summary>
     public EtcdDesired InForce(EtcdLive live) =>
         Under(live.Record?.Accepted ?? Source, live) with
         {
@@ -123,8 +134,9 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
         };
 
     /// <summary>
-    /// Returns what a member's StatefulSet is made from if it has none. A member that waits for its turn gets what it ran until now. A new
-    /// member gets the accepted document, with the release of the others while the accepted one is still to be tried.
+    /// Returns the desired state from which a member's missing StatefulSet is created. A member that is waiting for its rolling restart
+    /// keeps its previous manifest. A new member uses the accepted manifest, but runs the same etcd release as the other members until the
+    /// accepted release has been tested.
     /// </summary>
     public EtcdDesired Starting(EtcdLive live, int index)
     {
@@ -143,14 +155,15 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             return WithoutDowngrade(live);
         }
 
-        // What Kubernetes refuses can be corrected only by what was committed since.
+        // If Kubernetes rejected the previous StatefulSet, only a newer commit can fix the error.
         var former = BeforeItsTurn(live, waiting, index);
         var isRefused = live.Members.Any(member => member.Index == index && member.IsSetRefused);
         return (isRefused ? WithReleaseOf(waiting).WithStorage(former.Spec.Storage) : former).WithoutDowngrade(live);
     }
 
     /// <summary>
-    /// The document that a member runs until it is its turn. Where it keeps its volume, that may become larger before.
+    /// Returns the desired state of a member that is waiting for its rolling restart. If the member keeps its volume, the volume can be
+    /// expanded before the restart.
     /// </summary>
     public EtcdDesired BeforeItsTurn(EtcdLive live, WaitingMembers waiting, int index)
     {
@@ -160,14 +173,15 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
         return Under(waiting.Run with { Spec = spec with { Storage = storage } }, live);
     }
 
-    /// <summary>Returns the document that waiting members run, as git says it where that was read.</summary>
+    /// <summary>Returns the spec that waiting members run. Prefers the version from Git over the copy in the record.</summary>
     public EtcdSpec Ran(WaitingMembers waiting) =>
-        // Whoever may edit ConfigMaps could have members started with an image or with flags that no policy has seen.
+        // A user who can edit ConfigMaps could change the record to inject an image or flags that no policy has checked.
         SpecOf(waiting.Run.BlobId) ?? waiting.Run.Spec;
 
     /// <summary>
-    /// Returns whether the accepted release is still to be tried, or the restarts with it wait for their time: a cluster that grows
-    /// meanwhile does not run two releases until then. Members without volumes are exchanged for new ones, which come with it.
+    /// Returns whether the rollout of the accepted release has yet to begin, because the release is untested or restarts are postponed.
+    /// This prevents a growing cluster from running two releases in the meantime. Members without volumes are upgraded by replacement, so
+    /// their replacements use the new release.
     /// </summary>
     private bool IsReleaseToCome(EtcdLive live, EtcdRecord record) =>
         record.SnapshotDue
@@ -177,11 +191,11 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             && live.Voters.All(voter => MemberHealth.VersionOf(voter) != Spec.Version)
         );
 
-    /// <summary>The member is joining, or has never run the document that the others are to leave.</summary>
+    /// <summary>Returns whether the member is joining or has never run the previous manifest.</summary>
     private static bool IsNew(EtcdRecord record, WaitingMembers waiting, int index) =>
         (record.Intent is EtcdIntent.Add { Index: var joining } && joining == index) || !waiting.Indexes.Contains(index);
 
-    /// <summary>Returns the same with the release that waiting members run, where that is another version.</summary>
+    /// <summary>Returns a copy that uses the etcd release of the waiting members.</summary>
     public EtcdDesired WithReleaseOf(WaitingMembers waiting)
     {
         var ran = Ran(waiting);
@@ -189,8 +203,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     }
 
     /// <summary>
-    /// Returns whether a voter has gone on to a newer minor than waiting members are to run. Their release may not be able to join any
-    /// more.
+    /// Returns whether a voter already runs a newer minor release than the waiting members. A member with the older release may then be
+    /// unable to join.
     /// </summary>
     private bool IsLeft(EtcdLive live, WaitingMembers waiting)
     {
@@ -199,8 +213,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     }
 
     /// <summary>
-    /// On the way back to an older release a member is started with the newer one until another member runs the older, since that would
-    /// neither start on its data nor join. Its turn to go back comes later.
+    /// Keeps the newer release during a downgrade, until at least one voter runs the older release. Before that point, the older release
+    /// could neither open the member's data nor join the cluster. The member is downgraded later in the rollout.
     /// </summary>
     private EtcdDesired WithoutDowngrade(EtcdLive live) =>
         live.Record?.DowngradedFrom is { } former
@@ -212,19 +226,19 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             : this;
 
     /// <summary>
-    /// The same with the volumes that a member's StatefulSet asks for, which can never be changed. A volume of another class, or a smaller
-    /// one, comes with another member.
+    /// Returns a copy that uses the storage settings of an existing StatefulSet, because those settings are immutable. Changing the storage
+    /// class or shrinking the volume requires a replacement member.
     /// </summary>
     public EtcdDesired WithVolumesOf(StatefulSetLive set) => WithStorage(set.Storage);
 
     private EtcdDesired WithStorage(EtcdStorage storage) =>
         Spec.Storage == storage ? this : this with { Source = Source with { Spec = Spec with { Storage = storage } } };
 
-    /// <summary>The same once a member is restarted as it is to be in the end.</summary>
+    /// <summary>Returns the desired state after a member has restarted with its final peer URL.</summary>
     public EtcdDesired Moved(int index) =>
         ReferenceEquals(Transport.Moved(index), Transport) ? this : this with { Transport = Transport.Moved(index) };
 
-    /// <summary>Returns the same with the authorities that a member was made to trust.</summary>
+    /// <summary>Returns a copy that uses the trust bundle from a member's StatefulSet.</summary>
     public EtcdDesired Trusting(V1StatefulSet made)
     {
         var template = made.Spec.Template.Metadata;
@@ -238,7 +252,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
         };
     }
 
-    /// <summary>What members would have to run now under a document.</summary>
+    /// <summary>Returns the desired state that members would need now if the specified manifest applied.</summary>
     public EtcdDesired Under(AcceptedSpec source, EtcdLive live) =>
         this with
         {
@@ -246,34 +260,39 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             Transport = EtcdTransport.Choose(source.Spec, live),
         };
 
-    /// <summary>What the repository's configuration says for documents that do not say it themselves.</summary>
+    /// <summary>The repository's default drift mode, which applies to manifests that do not set a mode.</summary>
     public DriftMode RepositoryMode { get; init; } = DriftMode.Correct;
 
-    /// <summary>What was shown of it before it was merged; null where it was not reviewed.</summary>
+    /// <summary>The plan that reviewers saw before the change was merged, or null if the change was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
 
-    /// <summary>The incarnation that git says is to be deleted; null where the cluster is to live.</summary>
+    /// <summary>The incarnation that the manifest marks for deletion, or null if deletion is not requested.</summary>
     public string? Tombstone { get; init; }
 
-    /// <summary>Which life of the cluster git's status last spoke of; null where it spoke of none.</summary>
+    /// <summary>The incarnation that the status branch last reported, or null if it has not reported this cluster.</summary>
     public string? KnownUid { get; init; }
 
-    /// <summary>The next index that was free when git's status last spoke of that life; null where it did not say.</summary>
+    /// <summary>
+    /// The next free member index that the status branch last reported for that incarnation, or null if it reported no index.
+    /// </summary>
     public int? KnownNextIndex { get; init; }
 
-    /// <summary>Why it is not known whether git's status spoke of the cluster; null where it is.</summary>
+    /// <summary>The reason why the cluster's previous status could not be read from Git, or null if there was no error.</summary>
     public string? StatusUnread { get; init; }
 
-    /// <summary>Digests of what a person has approved in the document.</summary>
+    /// <summary>The digests of the changes that a user has approved in the manifest.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
 
     /// <summary>
-    /// What is approved in any document of the repository: a node that is gone for good is approved once, and not for each cluster on it.
+    /// The approvals from all manifests in the repository. This lets a user approve the permanent loss of a node once, instead of once per
+    /// affected cluster.
     /// </summary>
     public ImmutableArray<string> RepositoryApprovals { get; init; } = [];
 
     public DriftMode Mode => Spec.Mode ?? RepositoryMode;
 
-    /// <summary>Whether all that git says is carried out, and what somebody has changed since is only reported.</summary>
+    /// <summary>
+    /// Returns whether the manifest is fully applied in <c>report</c> mode, so that later drift is reported but not corrected.
+    /// </summary>
     public bool KeepsChanges(EtcdLive live) => Mode == DriftMode.Report && live.Record is { ClusterId: not null, Unreached: false };
 }

@@ -4,10 +4,10 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// What has to be remembered of one cluster between looks so that time becomes facts. It is kept in memory and measured on the monotonic
-/// clock: losing it, or a jump of the wall clock, can only lengthen a wait.
+/// The in-memory state that the operator keeps between observations of a cluster, mainly to measure how long a condition has lasted. Grace
+/// periods and the settle time use the monotonic clock, so neither an operator restart nor a wall clock jump can shorten them.
 /// </summary>
-#pragma warning disable CA1001 // A semaphore whose wait handle is never taken holds nothing that would have to be disposed of.
+#pragma warning disable CA1001 // SemaphoreSlim does not need to be disposed unless its wait handle is used.
 internal sealed class EtcdHistory
 #pragma warning restore CA1001
 {
@@ -20,41 +20,43 @@ internal sealed class EtcdHistory
     private (int Failed, long Since) _joins;
     private (int Index, long Since)? _addition;
 
-    /// <summary>Who has written the record, one after the other.</summary>
+    /// <summary>The tracker that detects other operators writing the record.</summary>
     public required RecordWriters Writers { get; init; }
 
-    /// <summary>What could not be done for the cluster lately.</summary>
+    /// <summary>The operations that Kubernetes or etcd recently rejected for this cluster.</summary>
     public required RememberedRefusals Refusals { get; init; }
 
     public PodHistory Pods { get; } = new();
 
     public SettleTimer Settling { get; } = new();
 
-    /// <summary>How old the snapshot is that was kept last.</summary>
+    /// <summary>The age of the most recently stored snapshot.</summary>
     public SnapshotAge Kept { get; } = new();
 
-    /// <summary>How old the snapshot is that was restored.</summary>
+    /// <summary>The age of the restored snapshot.</summary>
     public SnapshotAge Restored { get; } = new();
 
-    /// <summary>Addresses of the members of a cluster that is taken over, as in <see cref="ForeignMemberQueries"/>.</summary>
+    /// <summary>The client URLs of an imported cluster's members, by member ID. See <see cref="ForeignMemberQueries"/>.</summary>
     public Dictionary<ulong, string> ForeignAddresses { get; } = [];
 
-    /// <summary>What etcd said last of its users; null where it was not asked.</summary>
+    /// <summary>The authentication state that etcd last reported, or null if it has not been queried.</summary>
     public AuthLive? Auth { get; set; }
 
     /// <summary>
-    /// The etcd cluster that has said so: of another one, such as one that was restored, the count of changes may be the same.
+    /// The ID of the etcd cluster that reported <c>Auth</c>. A different cluster, such as a restored one, can have the same authentication
+    /// revision.
     /// </summary>
     public ulong? AuthOf { get; set; }
 
-    /// <summary>The Secrets of others as they were last read. Null if the document names none.</summary>
+    /// <summary>The external Secrets from the last observation, or null if the manifest does not reference any.</summary>
     public OutsideSecrets? Outside { get; set; }
 
-    /// <summary>URLs of the members that were asked at the last look.</summary>
+    /// <summary>The URLs of the members that were queried in the last observation.</summary>
     public HashSet<string> Urls { get; set; } = [];
 
     /// <summary>
-    /// Looks of a cluster follow each other: a plan that is made beside its loop must not mix its answers into the loop's.
+    /// Runs observations of a cluster one at a time. This prevents a concurrent plan from mixing its results with those of the reconcile
+    /// loop.
     /// </summary>
     public async Task<T> InTurnAsync<T>(Func<Task<T>> look, CancellationToken cancellationToken)
     {
@@ -69,7 +71,10 @@ internal sealed class EtcdHistory
         }
     }
 
-    /// <summary>As <see cref="EtcdRecordJson.Read"/>. What the watch has is never changed, so each version of it is read once.</summary>
+    /// <summary>
+    /// Calls <see cref="EtcdRecordJson.Read"/> and caches the result. Objects in the watch cache are immutable, so each version is parsed
+    /// only once.
+    /// </summary>
     public (EtcdRecord? Record, string? Fault) Read(V1ConfigMap configMap)
     {
         if (_read is not var (from, record, fault) || from != configMap)
@@ -81,7 +86,7 @@ internal sealed class EtcdHistory
         return (record, fault);
     }
 
-    /// <returns>What was there before, where there is no record any more.</returns>
+    /// <returns>The last known details of a deleted record. Null if the record exists or was never observed.</returns>
     public GoneRecord? RecordGone(EtcdRecord? record)
     {
         if (record is null)
@@ -98,9 +103,9 @@ internal sealed class EtcdHistory
         return null;
     }
 
-    /// <summary>Makes the time that a member has been silent a fact.</summary>
-    /// <param name="run">What it runs in; null while Kubernetes does not run it.</param>
-    /// <param name="answer">Null where it did not answer.</param>
+    /// <summary>Returns a member's endpoint state, taking into account how long the member has been unresponsive.</summary>
+    /// <param name="run">The current run of the member's container, or null if Kubernetes is not running it.</param>
+    /// <param name="answer">The member's response, or null if it did not respond.</param>
     public EndpointLive Evaluate(int index, EndpointLive? answer, EtcdRun? run, TimeSpan grace, TimeProvider time)
     {
         if (answer is not null)
@@ -119,8 +124,8 @@ internal sealed class EtcdHistory
     }
 
     /// <summary>
-    /// Forgets how long a member has been silent where its StatefulSet is another one than at the last look: what is made anew has the
-    /// whole time to answer.
+    /// Resets a member's unresponsiveness timer if its StatefulSet has changed since the last observation. A recreated member gets the full
+    /// grace period.
     /// </summary>
     public void NoteTemplate(int index, StatefulSetLive? set)
     {
@@ -132,7 +137,9 @@ internal sealed class EtcdHistory
         _templates[index] = set?.SpecHash;
     }
 
-    /// <summary>The same for members of a cluster that is taken over, of which nothing is known but what they answer.</summary>
+    /// <summary>
+    /// Applies the grace period to the members of an imported cluster. Only their responses are considered, because their pods are unknown.
+    /// </summary>
     public ImportLive Evaluate(ImportLive import, TimeSpan grace, TimeProvider time) =>
         import with
         {
@@ -171,7 +178,9 @@ internal sealed class EtcdHistory
         }
     }
 
-    /// <summary>Whether another member is due after those that failed to join. Each further one that fails begins the next pause.</summary>
+    /// <summary>
+    /// Returns whether the backoff after repeated failed joins has elapsed. Each additional failure starts a new backoff period.
+    /// </summary>
     public bool IsJoinDue(int failed, Backoff retry, TimeProvider time)
     {
         var now = time.GetTimestamp();
@@ -185,8 +194,8 @@ internal sealed class EtcdHistory
     }
 
     /// <returns>
-    /// How long a new member has been announced that etcd does not list, though every voter answers and nothing changes; null where that is
-    /// not so.
+    /// The time for which a planned new member has been missing from etcd's member list while the cluster is stable and all voters are
+    /// healthy. Null if the cluster is not in this state.
     /// </returns>
     public TimeSpan? AdditionPendingFor(EtcdLive live, TimeProvider time)
     {

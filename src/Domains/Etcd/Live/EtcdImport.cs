@@ -4,15 +4,18 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>A running cluster of somebody else's that this one takes over: our members join it, and then its own leave.</summary>
-/// <param name="Members">Those of its own that have not left yet.</param>
+/// <summary>
+/// An externally managed cluster that is being imported. The operator's members join the cluster first, and then the original members
+/// leave.
+/// </summary>
+/// <param name="Members">The original members that have not left yet.</param>
 public sealed record ImportedCluster(OtherEtcd From, IReadOnlyList<ForeignMember> Members)
 {
-    /// <summary>etcd's id of the one of them that is about to leave; null where none is.</summary>
+    /// <summary>The etcd ID of the original member that is about to be removed, or null if no removal is pending.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ulong? Leaving { get; init; }
 
-    /// <summary>A tombstone gives the cluster back: our members leave, and its own stay.</summary>
+    /// <summary>Whether a tombstone has reversed the import. The operator's members then leave, and the original members remain.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsGivenBack { get; init; }
 
@@ -26,27 +29,31 @@ public sealed record ImportedCluster(OtherEtcd From, IReadOnlyList<ForeignMember
     public override int GetHashCode() => HashCode.Combine(From, Members.Count, Leaving);
 }
 
-/// <summary>A member of the cluster that is taken over, as etcd lists it. It is known by its id alone.</summary>
-/// <param name="ClientUrls">Where it says that clients reach it, separated by commas.</param>
+/// <summary>An original member of an imported cluster, as listed by etcd. The operator identifies the member only by its ID.</summary>
+/// <param name="ClientUrls">The comma-separated client URLs that the member advertises.</param>
 public sealed record ForeignMember(ulong Id, string Name, string PeerUrl, string ClientUrls);
 
-/// <summary>The cluster that is taken over, as observed.</summary>
+/// <summary>The observed state of an imported cluster.</summary>
 /// <param name="Members">
-/// Its own members that etcd lists; where the list is not known, those that were there before. None of them is a learner.
+/// The original members that etcd lists, excluding learners. If the member list is unavailable, the last known members are used.
 /// </param>
 public sealed record ImportLive(ImmutableArray<ForeignMemberLive> Members)
 {
-    /// <summary>Why nothing can be asked there, as a sentence without a full stop; null where something was.</summary>
+    /// <summary>
+    /// The reason why the imported cluster cannot be queried, as a sentence without a final period. Null if there is no error.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fault { get; init; }
 
-    /// <summary>Whether it is asked only once the document is merged: a pull request has nobody called whom the configuration does not
-    /// name.</summary>
+    /// <summary>
+    /// Whether queries are postponed until the manifest is merged. For a pull request, the operator connects only to addresses that its
+    /// configuration allows.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAskedAfterMerge { get; init; }
 }
 
-/// <param name="Url">The one of its URLs for clients at which it answers itself.</param>
+/// <param name="Url">The client URL at which this specific member responds.</param>
 public sealed record ForeignMemberLive(ForeignMember Member, string Url, EndpointLive Endpoint)
 {
     [JsonIgnore]
@@ -55,7 +62,7 @@ public sealed record ForeignMemberLive(ForeignMember Member, string Url, Endpoin
     [JsonIgnore]
     public EndpointStatus? Status => (Endpoint as EndpointLive.Reachable)?.Status;
 
-    /// <summary>It answers as itself, and serves a linearizable read.</summary>
+    /// <summary>Whether the member responds with its expected ID and serves linearizable reads.</summary>
     [JsonIgnore]
     public bool IsHealthy => Status is { LinearizableRead: true, IsLearner: false } status && status.MemberId == Id;
 

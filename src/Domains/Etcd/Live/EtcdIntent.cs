@@ -3,37 +3,45 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>An etcd mutation announced in the record before it is sent.</summary>
+/// <summary>A change to etcd that the operator writes to the record before performing it.</summary>
 [JsonDerivedType(typeof(Bootstrap), "bootstrap")]
 [JsonDerivedType(typeof(Add), "add")]
 [JsonDerivedType(typeof(Remove), "remove")]
 [JsonDerivedType(typeof(Update), "update")]
 public abstract record EtcdIntent(int Index)
 {
-    /// <summary>The seed may be started with an empty volume and state <c>new</c>. Gone once the cluster id is latched.</summary>
+    /// <summary>
+    /// Allows the seed member to start with an empty volume and the initial cluster state <c>new</c>. The intent is cleared once the
+    /// cluster ID is recorded.
+    /// </summary>
     public sealed record Bootstrap(int Index) : EtcdIntent(Index)
     {
         /// <summary>
-        /// UID of the claim of a seed that never started and is made anew; null where there is none. Nothing else of the cluster may have
-        /// been on it.
+        /// The PVC UID of a seed member that never started and is being recreated, or null if there is no such PVC. This must never
+        /// identify a PVC that has held other cluster data.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? EmptyClaim { get; init; }
 
-        /// <summary>The snapshot that the seed begins with; null where it begins empty.</summary>
+        /// <summary>The snapshot from which the seed member starts, or null if it starts empty.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public EtcdRestore? From { get; init; }
 
-        /// <summary>The snapshot is on the seed's volume, and it never starts without it.</summary>
+        /// <summary>
+        /// Whether the snapshot has been restored to the seed member's volume. The seed member never starts before the restore is complete.
+        /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsRestored { get; init; }
 
-        /// <summary>The seed has run where this operator could not ask it. Its volume may hold data and stays.</summary>
+        /// <summary>
+        /// Whether the seed member has run while the operator could not query it. Its volume may contain data and is therefore kept.
+        /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool HasRun { get; init; }
 
         /// <summary>
-        /// It is the first of a new life of a cluster that had data: a person has approved what it begins with, and no document changes it.
+        /// Whether the seed member starts a new incarnation of a cluster that had data. A user has approved its initial data, so later
+        /// manifests cannot change that data.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsSuccessor { get; init; }
@@ -42,29 +50,31 @@ public abstract record EtcdIntent(int Index)
     /// <summary>The member joins as a learner and is promoted.</summary>
     public sealed record Add(int Index) : EtcdIntent(Index);
 
-    /// <summary>The member leaves; once out of etcd's list its objects and volume go.</summary>
-    /// <param name="MemberId">etcd's id of the member; removal of another member at the same peer URL is never meant.</param>
+    /// <summary>The member is removed. Its Kubernetes objects and volume are deleted after etcd no longer lists it.</summary>
+    /// <param name="MemberId">The member's etcd ID, which prevents the removal of a different member with the same peer URL.</param>
     public sealed record Remove(int Index, ulong MemberId, RemovalReason Reason) : EtcdIntent(Index)
     {
         /// <summary>
-        /// A person has approved that the member is replaced though its node may come back: so its pod, which no kubelet ends, is given up.
+        /// Whether a user has approved replacing the member even though its node may return. The operator then stops waiting for a kubelet
+        /// to terminate the pod.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool GivenUp { get; init; }
     }
 
     /// <summary>
-    /// The member's pod is recreated as desired and comes back with its data. That it was we who took the member down is what tells a
-    /// version that does not start, which is a reason to stop, from a member that is lost, which is a reason to replace it.
+    /// The member's pod is recreated with the desired spec and keeps its data. The intent records that the operator caused the downtime. If
+    /// the member does not return, the operator therefore stops the rollout instead of replacing the member as lost.
     /// </summary>
     /// <param name="From">
-    /// The version that the member ran before; null where it did not say. Until it answers again its data is of that one.
+    /// The version that the member ran before, or null if it did not report one. The member's data is assumed to have this version until
+    /// the member responds again.
     /// </param>
     public sealed record Update(int Index, EtcdVersion? From = null) : EtcdIntent(Index)
     {
         /// <summary>
-        /// UID of the pod that goes though it is as desired, so that the member and the others connect anew; null where what is desired
-        /// is the reason.
+        /// The UID of an up-to-date pod that is restarted only to reestablish its peer connections. Null if the restart applies a spec
+        /// change.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? Pod { get; init; }
@@ -82,12 +92,12 @@ public enum RemovalReason
     /// <summary>The member has been unreachable beyond the grace period, or never joined.</summary>
     Lost,
 
-    /// <summary>etcd no longer lists it though no step of ours removed it; only its objects are left.</summary>
+    /// <summary>etcd no longer lists the member, although the operator did not remove it. Only its Kubernetes objects remain.</summary>
     Departed,
 
-    /// <summary>It follows another history of the cluster than the one that a person has chosen to keep.</summary>
+    /// <summary>The member's history diverges from the history that a user has chosen to keep.</summary>
     Discarded,
 
-    /// <summary>etcd has found its data to differ from that of the others, which agree.</summary>
+    /// <summary>etcd has detected that the member's data differs from the matching data of the other members.</summary>
     Corrupt,
 }

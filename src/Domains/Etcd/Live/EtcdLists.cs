@@ -4,15 +4,15 @@ using System.Globalization;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// What members list, each asked by itself: whoever can read through quorum has a true list, but a member that somebody has forced to be
-/// alone is a quorum, too.
+/// Compares the member lists that individual members return. A linearizable read normally guarantees a correct list. However, a member that
+/// was forced into a single-member cluster also has a quorum.
 /// </summary>
 internal static class EtcdLists
 {
     /// <param name="given">
-    /// By members that serve linearizable reads, the first to be believed first; null where one did not give its list.
+    /// The lists from members that serve linearizable reads, most trusted first. A list is null if the member did not return it.
     /// </param>
-    /// <returns>The first list that was given, and who has not given the same.</returns>
+    /// <returns>The first available list, and the members that did not return the same list.</returns>
     public static (MembershipLive? List, ImmutableArray<OtherListLive> Others) Compare(
         IReadOnlyList<(int Index, MembershipLive? List)> given
     )
@@ -22,13 +22,15 @@ internal static class EtcdLists
         return (list, [.. others.Select(answer => new OtherListLive(answer.Index, answer.List))]);
     }
 
-    /// <summary>The cluster with that list as the one that is true: its entries, each with the member at its address.</summary>
+    /// <summary>
+    /// Returns the cluster state with the specified list as the authoritative member list. Entries are matched to members by peer URL.
+    /// </summary>
     public static EtcdLive Believe(EtcdLive live, MembershipLive? list)
     {
         var names = new EtcdNames(live.Cluster);
         var known = live.Members.Where(MemberHealth.HasObjects).Select(member => member.Index).ToHashSet();
 
-        // At an address that this cluster has not given out yet, somebody else has added a member, as at any other.
+        // If a peer URL has an index that the operator has not assigned yet, the member was added externally and is treated as unknown.
         var entries = (list?.Entries ?? []).ToLookup(entry =>
             names.IndexOfPeerUrl(entry.PeerUrl) is { } index && (known.Contains(index) || index < (live.Record?.NextIndex ?? int.MaxValue))
                 ? index
@@ -58,14 +60,14 @@ internal static class EtcdLists
         };
     }
 
-    /// <summary>Equal for lists that say the same.</summary>
+    /// <summary>Returns a comparison key that consists of the cluster ID, the member IDs and their learner flags.</summary>
     public static string Key(MembershipLive list)
     {
         var ids = list.Entries.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Id:x}{(entry.IsLearner ? "L" : "")}"));
         return string.Create(CultureInfo.InvariantCulture, $"{list.ClusterId:x}: ") + string.Join(' ', ids.Order(StringComparer.Ordinal));
     }
 
-    /// <summary>That a member has started since, which gives it a name, makes no other list.</summary>
+    /// <summary>Compares two lists without member names, because a member's name appears only after its first start.</summary>
     private static bool IsSame(MembershipLive? one, MembershipLive? other) =>
         one is not null && other is not null && Key(one) == Key(other);
 }

@@ -7,79 +7,78 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// One cluster as observed at one moment: plain facts, no clients, no clock. What could not be observed is unknown (null), which is
-/// neither healthy nor absent.
+/// One observation of a cluster. It contains only data, without clients or clocks. A value that could not be observed is null, which must
+/// not be interpreted as healthy or absent.
 /// </summary>
 public sealed record EtcdLive
 {
     public required ClusterKey Cluster { get; init; }
 
-    /// <summary>Null where the record does not exist.</summary>
+    /// <summary>The cluster's record, or null if it does not exist.</summary>
     public EtcdRecord? Record { get; init; }
 
-    /// <summary>resourceVersion of the record's ConfigMap, for compare-and-swap.</summary>
+    /// <summary>The resourceVersion of the record's ConfigMap, used for compare-and-swap.</summary>
     public string? RecordVersion { get; init; }
 
     /// <summary>
-    /// A record that was there at an earlier look of this life of the operator, and is not any more; null where none was.
+    /// A record that this operator process observed earlier and that has since been deleted. Null if no record has disappeared.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public GoneRecord? RecordGone { get; init; }
 
-    /// <summary>Why the record could not be read, though it exists.</summary>
+    /// <summary>The reason why an existing record could not be read, or null if there was no error.</summary>
     public string? RecordFault { get; init; }
 
-    /// <summary>Another operator that writes the record in turn with this one; null where there is none.</summary>
+    /// <summary>Another operator that also writes the record, or null if there is no conflict.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public OtherOperator? OtherWriter { get; init; }
 
-    /// <summary>There is nothing of the cluster, nor a namespace to create it in.</summary>
+    /// <summary>Whether the cluster's namespace does not exist, so the cluster cannot be created.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NamespaceMissing { get; init; }
 
-    /// <summary>Objects that have our names but not our owner label, as <c>Kind/name</c>.</summary>
+    /// <summary>The objects that use this cluster's object names but lack the operator's owner label, as <c>Kind/name</c>.</summary>
     public ImmutableArray<string> Foreign { get; init; } = [];
 
     /// <summary>
-    /// An object of somebody else that is called as the cluster itself, as <c>Kind/name</c>. Ours never are, and those of other etcd
-    /// operators always. Null where there is none.
+    /// An object with exactly the cluster's name, as <c>Kind/name</c>, or null if there is no such object. Other etcd operators always
+    /// create such an object, but this operator never does.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Namesake { get; init; }
 
     public SharedObjectsLive Shared { get; init; } = new(null, null, null);
 
-    /// <summary>Whether the API server has PodDisruptionBudgets of policy/v1 at all; Kubernetes before 1.21 has not.</summary>
+    /// <summary>Whether the API server supports policy/v1 PodDisruptionBudgets, which require Kubernetes 1.21 or later.</summary>
     public bool ServesDisruptionBudgets { get; init; } = true;
 
-    /// <summary>Who may connect to members, as Kubernetes has it; null where this operator makes no NetworkPolicies.</summary>
+    /// <summary>The state of the members' NetworkPolicy, or null if the operator does not manage NetworkPolicies.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public NetworkPolicyLive? NetworkPolicy { get; init; }
 
-    /// <summary>etcd's member list by a linearizable read; null where none succeeded.</summary>
+    /// <summary>etcd's member list from a linearizable read, or null if no such read succeeded.</summary>
     public MembershipLive? Membership { get; init; }
 
     /// <summary>
-    /// The list as one member has it, where none can reach a majority and addresses are encrypted, or on their way to it or back. It says
-    /// how members find each other, and not who is one. Null at any other time.
+    /// One member's local copy of the member list. It is a source of peer URLs only and is not authoritative for membership. Null unless
+    /// quorum is lost and the cluster uses TLS or is migrating to or from TLS.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MembershipLive? ListOfOne { get; init; }
 
     /// <summary>
-    /// Members that serve linearizable reads and do not confirm <see cref="Membership"/>, each asked by itself; all others that serve
-    /// them do.
+    /// The members that serve linearizable reads but did not confirm <see cref="Membership"/>. Each member is queried individually.
     /// </summary>
     public ImmutableArray<OtherListLive> OtherLists { get; init; } = [];
 
     /// <summary>Every member that Kubernetes or etcd knows, by index.</summary>
     public ImmutableArray<MemberLive> Members { get; init; } = [];
 
-    /// <summary>The running cluster that this one takes over; null where there is none, or it has been.</summary>
+    /// <summary>The running cluster that is being imported, or null if no import is in progress.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImportLive? Import { get; init; }
 
-    /// <summary>Voters that belong to the cluster that is taken over. They count as any others do.</summary>
+    /// <summary>The original voters of the imported cluster. They count toward quorum like any other voter.</summary>
     [JsonIgnore]
     public ImmutableArray<ForeignMemberLive> ForeignVoters => Import?.Members ?? [];
 
@@ -87,103 +86,107 @@ public sealed record EtcdLive
     [JsonIgnore]
     public IEnumerable<MemberLive> Voters => Members.Where(member => member.Entry is { IsLearner: false });
 
-    /// <summary>What members that were replaced have stored, and the record retains.</summary>
+    /// <summary>The volumes of replaced members that the record retains.</summary>
     public ImmutableArray<RetainedVolumeLive> RetainedVolumes { get; init; } = [];
 
-    /// <summary>What the members of the cluster's lives before this one have stored, and only people delete.</summary>
+    /// <summary>The volumes of earlier incarnations of the cluster. The operator never deletes them.</summary>
     public ImmutableArray<RetainedVolumeLive> FormerVolumes { get; init; } = [];
 
     /// <summary>
-    /// Entries of the member list whose peer URL this cluster never gave out: foreign ones, and its own of an index that is not used yet.
+    /// The member list entries with a peer URL that the operator never assigned. This includes URLs that match the cluster's naming scheme
+    /// but have an unused index.
     /// </summary>
     public ImmutableArray<MemberEntry> UnknownEntries { get; init; } = [];
 
-    /// <summary>What differs from git, as compared with the rendering; filled in by who can render, not by the observer.</summary>
+    /// <summary>
+    /// The differences between the live objects and the objects rendered from Git. The observer does not render objects, so this property
+    /// is set later.
+    /// </summary>
     public ImmutableArray<DriftFact> Drifts { get; init; } = [];
 
-    /// <summary>The pod that takes a snapshot; null while there is none.</summary>
+    /// <summary>The state of the snapshot pod, or null if the pod does not exist.</summary>
     public SnapshotLive? Snapshot { get; init; }
 
-    /// <summary>The pod that restores a snapshot, as if it took one; null while there is none.</summary>
+    /// <summary>The state of the restore pod, or null if the pod does not exist.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SnapshotLive? Restore { get; init; }
 
-    /// <summary>The snapshot that was kept last is too old to be the way back from a change.</summary>
+    /// <summary>Whether the most recently stored snapshot is too old to serve as a rollback point for a change.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsSnapshotOld { get; init; }
 
-    /// <summary>What <see cref="Restore"/> has restored was read as long ago.</summary>
+    /// <summary>Whether the data that <see cref="Restore"/> restored is too old, using the same limit as <c>IsSnapshotOld</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestoreOld { get; init; }
 
-    /// <summary>What the cluster's Secrets hold of certificates; null where this operator does not look at Secrets.</summary>
+    /// <summary>The certificates in the cluster's Secrets, or null if the operator does not watch Secrets.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CertificatesLive? Certificates { get; init; }
 
     /// <summary>
-    /// etcd's own authentication. It is asked for if git or the record speaks of it, or if there is no record. Null otherwise, and if no
-    /// member says.
+    /// etcd's authentication state, or null if it was not queried or no member responded. The operator queries it if the record is missing,
+    /// or if the manifest or the record involves authentication.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AuthLive? Auth { get; init; }
 
-    /// <summary>The claim that snapshots are kept on; null before the first one.</summary>
+    /// <summary>The PVC that stores snapshots, or null before the first snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClaimLive? SnapshotClaim { get; init; }
 
     /// <summary>
-    /// The snapshot that the document names on another cluster's claim, as the record of that cluster lists it; null where it names none,
-    /// or it is not known there.
+    /// The snapshot on another cluster's PVC that the manifest references, as listed in that cluster's record. Null if the manifest has no
+    /// such reference or the record does not list the snapshot.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public KeptSnapshot? KeptElsewhere { get; init; }
 
-    /// <summary>Name of the file of a snapshot that somebody asks for, or that is due by the schedule; null where nobody does.</summary>
+    /// <summary>The file name of a snapshot that a user has requested or that is due on schedule. Null if no snapshot is needed.</summary>
     public string? AskedSnapshot { get; init; }
 
-    /// <summary>Why that snapshot could not be begun. Null if nothing is known to be in the way.</summary>
+    /// <summary>The reason why the requested snapshot could not be started, or null if there is no known error.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? AskedSnapshotFault { get; init; }
 
-    /// <summary>The Service for clients that Kubernetes refuses. Null if it takes it, or if that is to be tried again.</summary>
+    /// <summary>The client Service that Kubernetes rejected. Null if the Service was accepted or a retry is due.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RefusedService? RefusedClientService { get; init; }
 
-    /// <summary>New members have failed to join, and so much time has passed since the last one that another is due.</summary>
+    /// <summary>Whether the backoff after failed joins has elapsed, so that the operator can try another new member.</summary>
     public bool JoinIsDue { get; init; }
 
     /// <summary>
-    /// Connections that voters lack, looked for only while etcd does not take a new member for long though every voter answers; null at
-    /// any other time, and where none is known to be missing.
+    /// The missing connections between voters, or null if no connection is known to be missing. The operator checks connections only if
+    /// etcd keeps rejecting a new member while all voters are healthy.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MissingConnections? MissingConnections { get; init; }
 
-    /// <summary>
-    /// What voters have stored; asked only while one of them is said to be corrupt, and null at any other time.
-    /// </summary>
+    /// <summary>The hashes of the voters' data. Null unless a <c>CORRUPT</c> alarm is active.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberHashes? Hashes { get; init; }
 
     /// <summary>
-    /// etcd keeps values that were written over since, which compaction drops; asked only while it has no space. False at any other time,
-    /// and where nobody says.
+    /// Whether etcd stores old revisions that compaction would discard. The operator queries this only during a <c>NOSPACE</c> alarm. False
+    /// at other times, or if no member responds.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasHistory { get; init; }
 
     /// <summary>
-    /// The prefix with most keys. It is requested only while etcd has no space and compacting frees none; otherwise, or without an answer,
-    /// it is null.
+    /// A description of the prefixes with the most keys, or null if it is unavailable. The operator queries this only during a
+    /// <c>NOSPACE</c> alarm that compaction cannot resolve.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MostKeys { get; init; }
 
-    /// <summary>The time that the schedule has for maintenance, while it is on; null at any other time, and once it is done.</summary>
+    /// <summary>
+    /// The scheduled time of the maintenance that is currently due. Null outside the maintenance period or after maintenance is complete.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? MaintenanceDue { get; init; }
 
-    /// <summary>Every alarm that is raised, also of members that are gone: each of them stops all writes.</summary>
+    /// <summary>All active alarms, including those of removed members. Any alarm blocks all writes.</summary>
     [JsonIgnore]
     public IEnumerable<MemberAlarm> Alarms =>
         Members
@@ -194,56 +197,62 @@ public sealed record EtcdLive
             .OrderBy(alarm => alarm.MemberId)
             .ThenBy(alarm => alarm.Name, StringComparer.Ordinal);
 
-    /// <summary>Nothing relevant (membership, leader, health) has changed for the settle time.</summary>
+    /// <summary>Whether membership, leadership and health have been stable for the settle time.</summary>
     public required bool Settled { get; init; }
 
     /// <summary>
-    /// What is left of the settle time, should nothing change; null where it is over. It says when to look again and decides nothing.
+    /// The remaining settle time, or null if it has elapsed. This value only schedules the next observation and does not affect decisions.
     /// </summary>
     [JsonIgnore]
     public TimeSpan? SettlesIn { get; init; }
 }
 
-/// <param name="ByIndex">Of the voters that answer, by their indexes.</param>
-/// <param name="Refusals">etcd's words, of the voters that will not say.</param>
+/// <param name="ByIndex">The hashes from the voters that responded, by member index.</param>
+/// <param name="Refusals">The etcd error messages from the voters that did not return a hash, by member index.</param>
 public sealed record MemberHashes(IReadOnlyDictionary<int, DataHash> ByIndex, IReadOnlyDictionary<int, string> Refusals);
 
-/// <summary>One that has the same operator id and not the same lease.</summary>
-/// <param name="Name">Of its life, as it stands in the record.</param>
-/// <param name="IsTold">The record says that both write it, so that the other one stops, too.</param>
+/// <summary>Another operator that has the same operator ID but uses a different lease.</summary>
+/// <param name="Name">The name of the other operator's process, as stored in the record.</param>
+/// <param name="IsTold">Whether the record flags the conflict, so that the other operator also stops.</param>
 public sealed record OtherOperator(string Name, bool IsTold);
 
-/// <summary>What is remembered of a record that somebody has deleted.</summary>
-/// <param name="NextIndex">Members that have left without a trace had an index below it.</param>
+/// <summary>The last known details of a deleted record.</summary>
+/// <param name="NextIndex">The next free member index. All former members had a lower index, even if their objects no longer exist.</param>
 public sealed record GoneRecord(string Incarnation, int NextIndex)
 {
     /// <summary>
-    /// All of it, where the members that answer could not tell it: the cluster sleeps or is deleted, or has more than one life. Null of any
-    /// other.
+    /// The complete record, if it cannot be rebuilt from running members. This applies if the cluster is hibernating, is deleted or has
+    /// multiple incarnations. Null otherwise.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRecord? Whole { get; init; }
 }
 
-/// <summary>Spec hashes of the objects that all members share; null where the object does not exist.</summary>
+/// <summary>The spec hashes of the objects that all members share. A hash is null if the object does not exist.</summary>
 public sealed record SharedObjectsLive(string? PeerServiceHash, string? ClientServiceHash, string? DisruptionBudgetHash);
 
-/// <param name="Hash">Of its rendering; null where it does not exist.</param>
-/// <param name="OperatorNamespace">The namespace from which it lets the operator in. Null if it names none.</param>
+/// <param name="Hash">The hash of the rendered NetworkPolicy, or null if the policy does not exist.</param>
+/// <param name="OperatorNamespace">
+/// The namespace from which the policy allows operator traffic, or null if it specifies no namespace.
+/// </param>
 public sealed record NetworkPolicyLive(string? Hash, string? OperatorNamespace = null);
 
-/// <summary>Why etcd takes no new member: a voter refuses one as long as it has no connection to each of the others.</summary>
-/// <param name="Pairs">As the voters say themselves. One that has not told is not among them.</param>
-/// <param name="RestartIsDue">It has been so for long enough that one of them is restarted.</param>
+/// <summary>
+/// The missing connections that block a new member. A voter rejects new members unless it is connected to all other voters.
+/// </summary>
+/// <param name="Pairs">The missing connections that the voters report. Voters whose metrics are unavailable are omitted.</param>
+/// <param name="RestartIsDue">Whether the problem has lasted long enough for the operator to restart a voter.</param>
 public sealed record MissingConnections(ImmutableArray<MissingConnection> Pairs, bool RestartIsDue);
 
-/// <summary>A voter that says that it has no connection to another one.</summary>
+/// <summary>A voter's report that it is not connected to another voter.</summary>
 public sealed record MissingConnection(int Index, int To);
 
-/// <summary>A Service that Kubernetes refuses, such as one of a type that a quota forbids.</summary>
-/// <param name="Hash">Of the Service as it was to be.</param>
+/// <summary>A Service that Kubernetes rejected, for example because a quota forbids its type.</summary>
+/// <param name="Hash">The hash of the desired Service.</param>
 public sealed record RefusedService(string Hash, Blocker Why)
 {
-    /// <summary>Whether the repository's policy refuses it. Then it is not even tried.</summary>
+    /// <summary>
+    /// Whether the repository's policy forbids the Service. In that case, the operator does not send it to the API server.
+    /// </summary>
     internal bool IsForbidden => Why.Kind == ReconcileBlockers.AcceptedNotAllowed;
 }

@@ -6,27 +6,30 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Every name of an etcd cluster's objects and addresses, derived from the cluster's own name and a member's index.</summary>
+/// <summary>Derives the object names and addresses of an etcd cluster from the cluster name and the member index.</summary>
 public readonly record struct EtcdNames(ClusterKey Cluster)
 {
     /// <summary>
-    /// Value of the role label on a pod and its template that clients may be sent to; learners and members about to leave have none.
+    /// The role label value for pods and pod templates that may receive client traffic. Learners and members that are about to be removed
+    /// do not have the label.
     /// </summary>
     public const string VoterRole = "voter";
 
     /// <summary>
-    /// On a member's pod: the certificates of the authorities that it trusts, in PEM. etcd reads them at its start alone, so they are part
-    /// of what the pod is made from.
+    /// The pod annotation that contains the PEM certificates of the trusted CAs. etcd reads these certificates only at startup, so they are
+    /// part of the pod template.
     /// </summary>
     public const string TrustAnnotation = "gitops-operator.dev/trusted-authorities";
 
-    /// <summary>Beside it: the keys in those certificates.</summary>
+    /// <summary>The pod annotation that contains the key IDs of the trusted CAs.</summary>
     public const string TrustedKeysAnnotation = "gitops-operator.dev/trusted-keys";
 
-    /// <summary>On the authority's Secret: what <c>spec.tls.rotate</c> said when it was made.</summary>
+    /// <summary>The annotation on the CA's Secret that records the value of <c>spec.tls.rotate</c> when the CA was created.</summary>
     public const string RotationAnnotation = "gitops-operator.dev/rotation";
 
-    /// <summary>On each Secret that says whom to trust: since when which former authority is replaced.</summary>
+    /// <summary>
+    /// The annotation that records when each previous CA was replaced. It is set on every Secret that contains a trust bundle.
+    /// </summary>
     public const string TrustHistoryAnnotation = "gitops-operator.dev/trust-history";
 
     private const string Plain = "http://";
@@ -38,15 +41,15 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     public const int ClientPort = 2379;
     public const int MetricsPort = 2381;
 
-    /// <summary>Headless Service of all members, ready or not.</summary>
+    /// <summary>The headless Service that selects all members, including members that are not ready.</summary>
     public string PeerService => Cluster.Name + PeerSuffix;
 
-    /// <summary>Service of the voters, for clients.</summary>
+    /// <summary>The Service that routes client traffic to the voters.</summary>
     public string ClientService => $"{Cluster.Name}-client";
 
     public string DisruptionBudget => $"{Cluster.Name}-voters";
 
-    /// <summary>Who may connect to members.</summary>
+    /// <summary>The NetworkPolicy that restricts connections to members.</summary>
     public string NetworkPolicy => $"{Cluster.Name}-members";
 
     /// <summary>ConfigMap that holds <see cref="EtcdRecord"/>.</summary>
@@ -58,63 +61,67 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// <summary>The pod that writes a snapshot to the volume of a cluster's first member.</summary>
     public string RestorePod => $"{Cluster.Name}-restore";
 
-    /// <summary>ConfigMap by which somebody asks for a snapshot.</summary>
+    /// <summary>The ConfigMap that a user creates to request a snapshot.</summary>
     public string SnapshotRequest => $"{Cluster.Name}-snapshot-request";
 
-    /// <summary>Claim on which snapshots are kept. Only an approval of just that has it deleted.</summary>
+    /// <summary>The PVC that stores snapshots. Deleting this PVC requires a dedicated approval.</summary>
     public string SnapshotClaim => Cluster.Name + SnapshotsSuffix;
 
-    /// <summary>The cluster that would keep its snapshots on a claim of that name; null where none would.</summary>
+    /// <summary>
+    /// Returns the cluster whose snapshot PVC would have the specified name, or null if the name does not match the naming scheme.
+    /// </summary>
     public static ClusterKey? ClusterOfSnapshotClaim(string @namespace, string claim) =>
         claim.EndsWith(SnapshotsSuffix, StringComparison.Ordinal) && claim.Length > SnapshotsSuffix.Length
             ? new("etcd", @namespace, claim[..^SnapshotsSuffix.Length])
             : null;
 
-    /// <summary>Member name in etcd, and name of its StatefulSet.</summary>
+    /// <summary>Returns the member's name in etcd, which is also the name of its StatefulSet.</summary>
     public string Member(int index) => string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}-{index}");
 
     public string Pod(int index) => $"{Member(index)}-0";
 
-    /// <summary>The index in a member's name; null for a name that no member of this cluster can have.</summary>
+    /// <summary>Parses the index from a member name. Returns null if the name cannot belong to a member of this cluster.</summary>
     public int? IndexOfMember(string name) =>
         int.TryParse(name.AsSpan(name.LastIndexOf('-') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
         && Member(index) == name
             ? index
             : null;
 
-    /// <summary>As the StatefulSet controller names the claim of template <c>data</c>.</summary>
+    /// <summary>Returns the name that the StatefulSet controller assigns to the PVC for the <c>data</c> template.</summary>
     public string Claim(int index) => $"data-{Member(index)}-0";
 
-    /// <summary>Whether a claim can be that of a member: by its labels, and not only by a name that many have.</summary>
+    /// <summary>
+    /// Returns whether a PVC may belong to a member. The <c>data-</c> prefix is common, so the cluster label is also required.
+    /// </summary>
     public static bool MayBeClaim(V1ObjectMeta claim) =>
         claim.Name.StartsWith("data-", StringComparison.Ordinal) && claim.Labels?.ContainsKey(ObjectLabels.Cluster) == true;
 
     /// <summary>ConfigMap with the member's ETCD_INITIAL_CLUSTER, …_STATE and …_TOKEN.</summary>
     public string Boot(int index) => $"{Member(index)}-boot";
 
-    /// <summary>Secret with the certificates and the key of the authority that signs all others.</summary>
+    /// <summary>The Secret that contains the certificates and private key of the cluster's CA.</summary>
     public string Authority => Cluster.Name + EtcdSecretSuffixes.Authority;
 
-    /// <summary>Secret with what applications connect with.</summary>
+    /// <summary>The Secret that contains the client certificate for applications.</summary>
     public string ClientCertificate => Cluster.Name + EtcdSecretSuffixes.Client;
 
-    /// <summary>Secret with what a user of etcd's authentication connects with.</summary>
+    /// <summary>Returns the name of the Secret that contains an etcd user's client certificate.</summary>
     public string UserCertificate(string user) => user == EtcdAuth.Client ? ClientCertificate : $"{UserPrefix}{user}";
 
-    /// <summary>The user in the name of its Secret; null for the name of anything else.</summary>
+    /// <summary>Parses the user name from the name of a user's Secret. Returns null for any other name.</summary>
     public string? UserOfCertificate(string name) =>
         name.StartsWith(UserPrefix, StringComparison.Ordinal) ? name[UserPrefix.Length..] : null;
 
     private string UserPrefix => Cluster.Name + EtcdSecretSuffixes.User;
 
-    /// <summary>Secret with what this operator connects with.</summary>
+    /// <summary>The Secret that contains the operator's client certificate.</summary>
     public string OperatorCertificate => Cluster.Name + EtcdSecretSuffixes.Operator;
 
-    /// <summary>Secret with what a member serves with, and connects to the others.</summary>
+    /// <summary>Returns the name of the Secret that contains a member's server and peer certificate.</summary>
     public string MemberCertificate(int index) =>
         string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}{EtcdSecretSuffixes.Member}{index}");
 
-    /// <summary>The index in the name of a member's Secret; null for the name of anything else.</summary>
+    /// <summary>Parses the index from the name of a member's Secret. Returns null for any other name.</summary>
     public int? IndexOfCertificate(string name) =>
         int.TryParse(name.AsSpan(name.LastIndexOf('-') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
         && MemberCertificate(index) == name
@@ -125,7 +132,7 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
 
     public static bool IsEncrypted(string url) => url.StartsWith(Encrypted, StringComparison.Ordinal);
 
-    /// <param name="encrypted">By TLS, at the same port.</param>
+    /// <param name="encrypted">Whether the URL uses TLS. The port is the same in both cases.</param>
     public string PeerUrl(int index, bool encrypted = false) => Url(index, PeerPort, encrypted);
 
     /// <inheritdoc cref="PeerUrl"/>
@@ -133,7 +140,7 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
 
     public string MetricsUrl(int index) => string.Create(CultureInfo.InvariantCulture, $"http://{PodHost(index)}:{MetricsPort}");
 
-    /// <summary>The index in one of our peer URLs; null for a URL that this cluster never gave out.</summary>
+    /// <summary>Parses the member index from a peer URL. Returns null if the URL does not match this cluster's naming scheme.</summary>
     public int? IndexOfPeerUrl(string peerUrl)
     {
         var encrypted = peerUrl.StartsWith(Encrypted, StringComparison.Ordinal);
@@ -153,7 +160,7 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
             : null;
     }
 
-    /// <summary>The cluster that an operator like this one has made with a member at that peer URL; null where it is no such URL.</summary>
+    /// <summary>Returns the cluster to which a peer URL belongs, or null if the URL does not match the operator's naming scheme.</summary>
     public static ClusterKey? ClusterOfPeerUrl(string peerUrl) =>
         Uri.TryCreate(peerUrl, UriKind.Absolute, out var url)
         && url.Host.Split('.') is [_, var service, var @namespace, "svc"]

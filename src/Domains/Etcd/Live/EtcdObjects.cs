@@ -9,7 +9,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>One cluster's objects among all that Kubernetes has, at one moment.</summary>
+/// <summary>A point-in-time view of the Kubernetes objects that belong to one cluster.</summary>
 internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, OwnerId owner)
 {
     private readonly EtcdNames _names = new(cluster);
@@ -22,7 +22,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
 
     private readonly ObjectsByName<V1NetworkPolicy>? _policies = view.NetworkPolicies?.Objects;
 
-    /// <summary>Null where this operator makes none.</summary>
+    /// <summary>The state of the NetworkPolicy, or null if the operator does not manage NetworkPolicies.</summary>
     public NetworkPolicyLive? NetworkPolicy
     {
         get
@@ -54,7 +54,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
             HashOf(Owned(_budgets, _names.DisruptionBudget))
         );
 
-    /// <summary>Indexes of the members of which any object exists.</summary>
+    /// <summary>Returns the indexes of all members that have at least one Kubernetes object.</summary>
     public ImmutableSortedSet<int> Indexes() =>
         [
             .. IndexesOf(_statefulSets, "", "", IsOurs),
@@ -64,10 +64,10 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         ];
 
     /// <summary>
-    /// Objects that stand where ours stand or would have to go. Names of members long gone are never used again, so whoever has them
-    /// now is no concern of ours.
+    /// Returns the objects that the operator does not own but whose names the cluster uses or will need. The names of removed members are
+    /// never reused, so they cannot conflict.
     /// </summary>
-    /// <param name="ownIndexes">Of members that etcd lists or that anything of ours is there of.</param>
+    /// <param name="ownIndexes">The indexes of the members that etcd lists or that have an object owned by the operator.</param>
     public ImmutableArray<string> Foreign(int nextIndex, IReadOnlySet<int> ownIndexes)
     {
         var found = ImmutableArray.CreateBuilder<string>();
@@ -105,7 +105,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
             );
     }
 
-    /// <summary>As <see cref="EtcdLive.Namesake"/> says.</summary>
+    /// <summary>See <see cref="EtcdLive.Namesake"/>.</summary>
     public string? Namesake
     {
         get
@@ -140,9 +140,7 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
             }
             : null;
 
-    /// <summary>
-    /// Each different list of authorities that members were started with, or are to be, in PEM. Empty if none has certificates.
-    /// </summary>
+    /// <summary>The distinct PEM trust bundles in the members' pods and pod templates. Empty if no member uses TLS.</summary>
     public IReadOnlyCollection<string> Trusted =>
         [
             .. Indexes()
@@ -184,8 +182,9 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     public PodLive? Pod(int index) => Owned(_pods, _names.Pod(index)) is { } pod ? EtcdPod.Read(pod, SealedAt(index)) : null;
 
     /// <summary>
-    /// When the member's boot was written as it is, sealed; the API server keeps that of each writer. Null where it is not sealed or
-    /// somebody has taken that away: then it is not known what started before.
+    /// Returns when the operator last wrote the member's sealed boot ConfigMap, according to the managed fields. Returns null if the
+    /// ConfigMap is not sealed or the managed fields were removed. In that case, it is unknown whether a container started before the
+    /// ConfigMap was sealed.
     /// </summary>
     private DateTime? SealedAt(int index) =>
         Owned(_configMaps, _names.Boot(index)) is { } boot && EtcdBoot.Read(_names, index, boot.Data).Sealed

@@ -2,7 +2,10 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 public sealed partial class EtcdObserver
 {
-    /// <summary>Asks members what only some states need: users and roles, the causes of alarms, connections between voters.</summary>
+    /// <summary>
+    /// Runs the queries that are needed only in certain states. They cover users and roles, the causes of alarms, and connections between
+    /// voters.
+    /// </summary>
     private async Task<EtcdLive> AskFurtherAsync(
         EtcdLive seen,
         EtcdRecord? record,

@@ -3,10 +3,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-// What Kubernetes and earlier looks add to one member's answer.
+// Combines a member's response with information from Kubernetes and from earlier observations.
 public sealed partial class EtcdObserver
 {
-    /// <summary>Adds why Kubernetes creates no pod, if the member should have one.</summary>
+    /// <summary>Adds the reason why Kubernetes cannot create the member's pod, if the pod is missing.</summary>
     private async Task<MemberLive> WithRefusalAsync(
         ClusterKey cluster,
         MemberLive member,
@@ -21,7 +21,8 @@ public sealed partial class EtcdObserver
             : member;
 
     /// <summary>
-    /// Returns the state of a silent member's node, which shows whether it could still run. Null if it answers or is on no node.
+    /// Returns the state of an unresponsive member's node, which indicates whether the member could still be running. Returns null if the
+    /// member responds or is not scheduled.
     /// </summary>
     private async Task<NodeState?> NodeAsync(PodLive? pod, bool answers, CancellationToken cancellationToken) =>
         !answers && pod is { Node: { } node } ? await nodes.ReadAsync(node, cancellationToken) : null;

@@ -10,8 +10,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Looks at a cluster: what Kubernetes has of it, from the watches, and what each member says of itself, each at its own endpoint.
-/// Looks of the same cluster wait for each other.
+/// Observes a cluster by reading its Kubernetes objects from the watch cache and querying each member at its own endpoint. Observations of
+/// the same cluster run one at a time.
 /// </summary>
 public sealed partial class EtcdObserver(
     KubernetesView view,
@@ -25,9 +25,9 @@ public sealed partial class EtcdObserver(
 {
     private readonly ConcurrentDictionary<ClusterKey, EtcdHistory> _histories = [];
 
-    /// <param name="grace">How long a member may be silent before it may be taken for lost; null: as for all clusters.</param>
-    /// <param name="import">The cluster that git has this one take over. Null if there is none.</param>
-    /// <param name="mayBegin">Whether that may begin now, if it has not.</param>
+    /// <param name="grace">The time after which an unresponsive member may be considered lost, or null to use the default.</param>
+    /// <param name="import">The cluster that the manifest specifies for import, or null if no import is requested.</param>
+    /// <param name="mayBegin">Whether a new import is allowed to start.</param>
     public async Task<EtcdLive> ObserveAsync(
         ClusterKey cluster,
         OwnerId owner,
@@ -175,7 +175,7 @@ public sealed partial class EtcdObserver(
         live = live with { AskedSnapshotFault = history.Refusals.FindSnapshot(live.AskedSnapshot) };
         foreach (var (index, _) in live.Certificates?.Members.Where(member => !member.Value.IsTakenUp) ?? [])
         {
-            // What a member shows is seen when it is connected to.
+            // A member presents its certificate only during the TLS handshake, so the next observation needs a new connection.
             endpoints.Close(names.ClientUrl(index));
         }
 
@@ -184,7 +184,7 @@ public sealed partial class EtcdObserver(
         return await AskFurtherAsync(seen, record, questions, history, cancellationToken);
     }
 
-    /// <param name="last">What was read at the last look.</param>
+    /// <param name="last">The Secrets from the previous observation.</param>
     private async Task<OutsideSecrets?> OutsideAsync(
         string @namespace,
         EtcdTls? tls,
@@ -206,17 +206,19 @@ public sealed partial class EtcdObserver(
             : null;
     }
 
-    /// <summary>The serial number of the certificate that a member showed when it was connected to.</summary>
+    /// <summary>Returns the serial number of the certificate that a member presented during the TLS handshake.</summary>
     private static string? Shown(EndpointLive? answer) => (answer as EndpointLive.Reachable)?.Status.Certificate;
 
-    /// <summary>Whether there was a claim of snapshots, and is none.</summary>
+    /// <summary>
+    /// Returns whether the snapshot PVC was deleted, as opposed to never being created because the snapshot was rejected.
+    /// </summary>
     private static bool IsClaimGone(EtcdObjects objects, EtcdHistory history) =>
         objects.SnapshotClaim is null && !history.Refusals.IsSnapshotRefused;
 
-    /// <summary>Returns what is remembered of refusals to a cluster. Null if the cluster was not looked at.</summary>
+    /// <summary>Returns the recently rejected operations for a cluster, or null if the cluster has not been observed.</summary>
     internal RememberedRefusals? RefusalsOf(ClusterKey cluster) => _histories.GetValueOrDefault(cluster)?.Refusals;
 
-    /// <summary>The cluster's record as the watches have it; null where there is none that can be read.</summary>
+    /// <summary>Returns the cluster's record from the watch cache, or null if the record is missing or unreadable.</summary>
     public EtcdRecord? RecordOf(ClusterKey cluster, OwnerId owner) =>
         new EtcdObjects(view, cluster, owner).Record is { } configMap ? EtcdRecordJson.Read(configMap).Record : null;
 
@@ -239,7 +241,7 @@ public sealed partial class EtcdObserver(
             : null;
     }
 
-    /// <summary>Members that do not run any more are asked no more.</summary>
+    /// <summary>Closes the connections to members that are no longer running.</summary>
     private static void CloseOthers(EtcdEndpoints endpoints, EtcdHistory history, IEnumerable<string> running)
     {
         var urls = running.ToHashSet(StringComparer.Ordinal);

@@ -2,38 +2,44 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>How an etcd cluster is looked at.</summary>
+/// <summary>Options for observing etcd clusters.</summary>
 public sealed record EtcdObserverOptions
 {
-    /// <summary>etcd itself counts a member as connected only after 5 s; a shorter settle time would run into its refusals.</summary>
+    /// <summary>
+    /// The minimum settle time. etcd considers a peer connected only after 5 seconds and rejects membership changes before then.
+    /// </summary>
     public static readonly TimeSpan ShortestSettle = TimeSpan.FromSeconds(5);
 
     private readonly TimeSpan _settle = TimeSpan.FromSeconds(10);
 
-    /// <summary>Who this operator is among those that write records.</summary>
+    /// <summary>The name that identifies this operator process as the writer of a record.</summary>
     public string Writer { get; init; } = RecordWriters.NewName();
 
-    /// <summary>How long a member may be silent before it may be taken for lost. Default 30 s.</summary>
+    /// <summary>The time after which an unresponsive member may be considered lost. The default is 30 seconds.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Pause before another new member is tried, after several in a row that did not join. It begins again when the operator is restarted.
-    /// Default 5 min, doubling to 1 h.
+    /// The backoff before the operator adds another member after several consecutive failed joins. The backoff timer restarts when the
+    /// operator restarts. The default is 5 minutes, doubling up to 1 hour.
     /// </summary>
     public Backoff JoinRetry { get; init; } = new(TimeSpan.FromMinutes(5), TimeSpan.FromHours(1));
 
     /// <summary>
-    /// Pause before a voter is restarted because none takes a new member for want of a connection to another. Default 1 min, doubling after
-    /// each.
+    /// The backoff before the operator restarts a voter because a missing peer connection blocks a new member. The default is 1 minute,
+    /// doubling after each restart.
     /// </summary>
     public Backoff Reconnect { get; init; } = new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1));
 
     /// <summary>
-    /// Pause before what was refused is tried again: a larger volume, or a defragmentation. Default 1 min, doubling to 1 h.
+    /// The backoff before the operator retries a rejected operation, such as a volume expansion or a defragmentation. The default is 1
+    /// minute, doubling up to 1 hour.
     /// </summary>
     public Backoff RefusalRetry { get; init; } = new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1));
 
-    /// <summary>How long nothing must have changed before the next change. Default 10 s, twice etcd's own health interval.</summary>
+    /// <summary>
+    /// The time for which a cluster must be stable before the next change. The default is 10 seconds, which is twice etcd's health
+    /// interval.
+    /// </summary>
     public TimeSpan Settle
     {
         get => _settle;

@@ -5,14 +5,14 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>What a pod says of its member.</summary>
+/// <summary>Reads a member's state from its pod.</summary>
 internal static class EtcdPod
 {
     private const string ContainerName = "etcd";
 
     /// <summary>
-    /// How etcd says that it has no data and finds no peer to ask: what a sealed member does, and does only, when its volume is empty.
-    /// The first is in 3.4 and later, the second is the error that it wraps.
+    /// The messages that etcd logs when it has no data and cannot reach a peer. A sealed member logs them if and only if its volume is
+    /// empty. etcd 3.4 and later log the first message, which wraps the second.
     /// </summary>
     private static readonly string[] WordsOfLoss =
     [
@@ -20,7 +20,10 @@ internal static class EtcdPod
         "could not retrieve cluster information from the given URLs",
     ];
 
-    /// <summary>Reasons of a waiting container that are faults. All others (ContainerCreating, PodInitializing) are on their way.</summary>
+    /// <summary>
+    /// The container waiting reasons that indicate an error. Other reasons, such as ContainerCreating and PodInitializing, are part of a
+    /// normal startup.
+    /// </summary>
     private static readonly string[] FaultsOfStart =
     [
         "ErrImagePull",
@@ -35,22 +38,24 @@ internal static class EtcdPod
         "StartError",
     ];
 
-    /// <summary>Flags by which it is told how a member talks.</summary>
+    /// <summary>The etcd flags that reveal a member's TLS configuration.</summary>
     public const string ListenClients = "--listen-client-urls";
     public const string PeerTrust = "--peer-trusted-ca-file";
 
     private const int Longest = 300;
 
-    /// <summary>Times of Kubernetes are cut to seconds, so of two in the same second it is not known which was first.</summary>
+    /// <summary>The resolution of Kubernetes timestamps. The order of two events within the same second is unknown.</summary>
     private static readonly TimeSpan ClockGrain = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// A kubelet needs a moment to say that a pod has ended; one that has not said so for this long beyond the grace period is not there.
+    /// The time that a kubelet has to report a pod's termination after the pod's grace period. After this time, the kubelet is considered
+    /// unavailable.
     /// </summary>
     private static readonly TimeSpan EndTimeout = TimeSpan.FromMinutes(1);
 
     /// <param name="sealedAt">
-    /// When the member's boot was sealed, by the API server's clock; null where it is not, or that is not known.
+    /// The time at which the member's boot ConfigMap was sealed, according to the API server's clock. Null if the ConfigMap is not sealed
+    /// or the time is unknown.
     /// </param>
     public static PodLive Read(V1Pod pod, DateTime? sealedAt)
     {
@@ -91,7 +96,7 @@ internal static class EtcdPod
 
     public static bool HasPeerCertificates(V1PodSpec? spec) => Argument(spec, PeerTrust) is not null;
 
-    /// <summary>How clients connect to etcd's container.</summary>
+    /// <summary>Returns the TLS mode for client connections to the etcd container.</summary>
     public static TlsMode ClientsOf(V1PodSpec? spec)
     {
         if (Argument(spec, ListenClients) is not { } addresses || !addresses.Contains("https:", StringComparison.Ordinal))
@@ -108,14 +113,19 @@ internal static class EtcdPod
     private static string? Argument(V1PodSpec? spec, string flag) =>
         Container(spec)?.Args?.FirstOrDefault(argument => argument.StartsWith($"{flag}=", StringComparison.Ordinal));
 
-    /// <summary>Only while it crashes, and only of its own last run: what an earlier container said may long be over.</summary>
+    /// <summary>
+    /// Returns whether a crashing container reported data loss. Only the latest run counts, because an error from an earlier run may be
+    /// outdated.
+    /// </summary>
     private static bool SaysDataLost(V1Pod pod, V1ContainerStatus? container, DateTime sealedAt) =>
         pod.Metadata.DeletionTimestamp is null
         && Crash(container) is { Message: { } message, StartedAt: { } started }
         && started >= sealedAt + ClockGrain
         && WordsOfLoss.Any(words => message.Contains(words, StringComparison.Ordinal));
 
-    /// <summary>How the container ended by itself, where it has not been started again since.</summary>
+    /// <summary>
+    /// Returns the termination state of a container that has exited and has not been restarted yet. Returns null otherwise.
+    /// </summary>
     private static V1ContainerStateTerminated? Crash(V1ContainerStatus? container) =>
         container?.State switch
         {
@@ -137,8 +147,8 @@ internal static class EtcdPod
         };
 
     /// <summary>
-    /// Returns the kubelet's reason for a waiting container. Between two attempts to pull an image the kubelet gives another reason and no
-    /// cause. Both get the same text, or the status would change with each attempt.
+    /// Returns the kubelet's reason for a waiting container. The kubelet alternates between ErrImagePull and ImagePullBackOff while it
+    /// retries an image pull. Both reasons produce the same text, so that the status does not change with each attempt.
     /// </summary>
     private static string Words(V1ContainerStateWaiting waiting, string? image)
     {
@@ -150,13 +160,13 @@ internal static class EtcdPod
         return waiting.Message is { Length: > 0 } message ? $"{waiting.Reason}: {Cut(message)}" : waiting.Reason;
     }
 
-    /// <summary>Kubernetes cannot start it, and says why.</summary>
+    /// <summary>Returns whether Kubernetes reports an error that prevents the container from starting.</summary>
     public static bool CannotStart(V1ContainerStatus? container) =>
         container?.State?.Waiting is { Reason: { } reason } && FaultsOfStart.Contains(reason);
 
     /// <summary>
-    /// Returns why the container whose turn it is does not start, in a pod whose init containers run in order. Null while all of them run
-    /// or are done.
+    /// Returns the reason why the next container in the pod's startup sequence has not started. Returns null if all containers are running
+    /// or have finished.
     /// </summary>
     public static string? NotStarted(V1Pod pod)
     {
@@ -188,7 +198,10 @@ internal static class EtcdPod
 
     private static string Cut(string words) => words.Length <= Longest ? words : words[..Longest] + "…";
 
-    /// <summary>The scheduler's own words, cut: it counts nodes by reason, and may have many.</summary>
+    /// <summary>
+    /// Returns the scheduler's message for an unscheduled pod, or null if the scheduler reports no problem. The message is truncated,
+    /// because it can list many reasons.
+    /// </summary>
     public static string? Unscheduled(V1Pod pod)
     {
         if (

@@ -5,169 +5,183 @@ using GitOpsOperator.Reconcile.Reviews;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The memory that a cluster needs beside its live objects, kept in one ConfigMap and written by compare-and-swap before a mutation
-/// of etcd. It is a cache of intent, not a source of truth.
+/// The persistent state that the operator needs in addition to a cluster's live objects. The record is stored in one ConfigMap and is
+/// written with compare-and-swap before each change to etcd. It is a cache of intent, not a source of truth.
 /// </summary>
 public sealed record EtcdRecord
 {
-    /// <summary>So many new members in a row are tried at once; after that, the next one only after a pause.</summary>
+    /// <summary>The number of consecutive failed joins after which the operator backs off before adding another member.</summary>
     internal const int JoinsBeforePause = 3;
 
-    /// <summary>Failed joins are counted up to here.</summary>
+    /// <summary>The upper limit of the failed join counter.</summary>
     internal const int MaxFailedJoins = 1_000;
 
-    /// <summary>So many voters in a row are restarted for the sake of their connections; after that, people are asked.</summary>
+    /// <summary>
+    /// The maximum number of consecutive voter restarts to restore peer connections. After that, the operator requires manual intervention.
+    /// </summary>
     internal const int MaxReconnects = 3;
 
     public required string OwnerId { get; init; }
 
-    /// <summary>Unique to this life of the cluster; also etcd's initial-cluster-token, so that two lives never mix.</summary>
+    /// <summary>
+    /// The unique ID of this incarnation of the cluster. It is also etcd's initial-cluster-token, which keeps members of different
+    /// incarnations apart.
+    /// </summary>
     public required string Incarnation { get; init; }
 
-    /// <summary>etcd's cluster id, latched once the seed has answered; any other id seen later stops the operator.</summary>
+    /// <summary>
+    /// The etcd cluster ID, recorded when the seed member first responds. The operator stops changing the cluster if it later observes a
+    /// different ID.
+    /// </summary>
     public ulong? ClusterId { get; init; }
 
-    /// <summary>Index of the next member to be created; indexes are never used twice.</summary>
+    /// <summary>The index of the next member to create. Indexes are never reused.</summary>
     public required int NextIndex { get; init; }
 
     /// <summary>
-    /// Voters that the cluster had when the last of them joined, or left as desired: fewer than that, and some are lost and not replaced.
+    /// The number of voters after the last join or intentional scale-down. If the cluster has fewer voters, lost members have not been
+    /// replaced yet.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Voters { get; init; }
 
-    /// <summary>The desired state last accepted from git.</summary>
+    /// <summary>The desired state that was last accepted from Git.</summary>
     public AcceptedSpec? Accepted { get; init; }
 
-    /// <summary>Members that wait for <see cref="Accepted"/>, and what they run until then; null where none does.</summary>
+    /// <summary>The members that have not been updated to <see cref="Accepted"/> yet, or null if no member is waiting.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WaitingMembers? Waiting { get; init; }
 
     /// <summary>
-    /// Accepted in mode <c>report</c> and not carried out yet. Once it is, that mode changes nothing more, so this is what tells a change
-    /// of git, which is carried out, from a change of the live cluster, which is only reported.
+    /// Whether a manifest was accepted in <c>report</c> mode and is not fully applied yet. This flag distinguishes a change in Git, which
+    /// the operator applies, from drift, which it only reports.
     /// </summary>
     public bool Unreached { get; init; }
 
     /// <summary>
-    /// Members were restarted or removed as the accepted document says, and others are still to be: that is finished, also after a
-    /// maintenance window.
+    /// Whether the operator has started but not finished restarting or removing members for the accepted manifest. A started rollout
+    /// continues even after the maintenance window closes.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasBegun { get; init; }
 
-    /// <summary>This operator has switched etcd's authentication on, or was about to.</summary>
+    /// <summary>Whether the operator has enabled etcd authentication or was about to enable it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasAuth { get; init; }
 
-    /// <summary>A change that was reviewed and is not accepted, since its plan has become worse; null where there is none.</summary>
+    /// <summary>
+    /// A reviewed change that is on hold because its plan has become riskier since the review. Null if no change is on hold.
+    /// </summary>
     public HeldChange? Held { get; init; }
 
-    /// <summary>What was about to be done when the record was last written.</summary>
+    /// <summary>The change that the operator was about to perform when it last wrote the record.</summary>
     public EtcdIntent? Intent { get; init; }
 
-    /// <summary>Another version or a hibernation was accepted, and no recent snapshot has been taken before it.</summary>
+    /// <summary>Whether an accepted version change or hibernation still needs a recent snapshot before it can begin.</summary>
     public bool SnapshotDue { get; init; }
 
-    /// <summary>The snapshot that was kept last.</summary>
+    /// <summary>The most recently stored snapshot.</summary>
     public KeptSnapshot? Snapshot { get; init; }
 
-    /// <summary>Those that were kept before it and are still there, the newest first; null where there are none.</summary>
+    /// <summary>The older snapshots that still exist, newest first. Null if there are no older snapshots.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EarlierSnapshots? Earlier { get; init; }
 
-    /// <summary>What became of the snapshot that somebody asked for last; null where nobody did.</summary>
+    /// <summary>The result of the last snapshot request, or null if no snapshot has been requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AnsweredSnapshot? Answered { get; init; }
 
-    /// <summary>What became of the snapshot that was last due by the schedule; null before the first.</summary>
+    /// <summary>The result of the last scheduled snapshot, or null before the first scheduled snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScheduledSnapshot? Scheduled { get; init; }
 
-    /// <summary>
-    /// Git says that nothing may be changed. Null in a record that an operator has written which did not note it.
-    /// </summary>
+    /// <summary>Whether the manifest suspends all changes. Null if an older operator wrote the record without this field.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Suspended { get; init; }
 
     /// <summary>
-    /// The members whose addresses for each other are encrypted, as etcd lists them. It tells how members are reached that are stopped,
-    /// asleep or deleted with their volumes kept. Null where that was not noted.
+    /// The members whose peer URLs use TLS according to etcd's member list, or null if this was not recorded. The operator needs this
+    /// information for members that are stopped, hibernating, or deleted with their volumes retained.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberIndexes? Encrypted { get; init; }
 
-    /// <summary>The members are stopped since git says so, or about to be.</summary>
+    /// <summary>Whether the members are stopped for hibernation or are about to be stopped.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Hibernates { get; init; }
 
-    /// <summary>The time of the schedule that members were last maintained at; null before the first.</summary>
+    /// <summary>The scheduled time of the last completed maintenance, or null before the first maintenance.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Maintained { get; init; }
 
     /// <summary>
-    /// Index of a member that was about to be defragmented. Until that is over it may answer nobody, though nothing is wrong with it. Null
-    /// where there is none.
+    /// The index of the member that is being defragmented, or null if no defragmentation is pending. A healthy member can be unresponsive
+    /// during defragmentation.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Defragmenting { get; init; }
 
     /// <summary>
-    /// Members that were defragmented, or could not be, since the last maintenance was done: each gets its turn once. Null where none was.
+    /// The members on which defragmentation has been attempted since the last completed maintenance. Each member gets one attempt. Null if
+    /// there has been no attempt.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberIndexes? Defragmented { get; init; }
 
-    /// <summary>What was about to be deleted by a tombstone, and by now is or soon will be; null where the cluster is to live.</summary>
+    /// <summary>
+    /// The members and volumes that a tombstone has deleted or is about to delete. Null if the cluster is not being deleted.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DeletedCluster? Deleted { get; init; }
 
-    /// <summary>Whom a person has chosen to discard, of a cluster with two histories; null where there is one.</summary>
+    /// <summary>The history that a user has chosen to discard after the cluster diverged. Null if no history is being discarded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DiscardedHistory? Discarded { get; init; }
 
-    /// <summary>Volumes of members that were replaced, kept until the members in their places vote; null where there are none.</summary>
+    /// <summary>
+    /// The volumes of replaced members, which are kept until the replacements become voters. Null if no volumes are retained.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RetainedVolumes? Retained { get; init; }
 
-    /// <summary>The life of the cluster that takes the place of this one; null where none is to.</summary>
+    /// <summary>The incarnation that will replace the current one, or null if no replacement is pending.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SuccessorCluster? Successor { get; init; }
 
-    /// <summary>Volumes of the lives of the cluster before this one. Only people delete them; null where there are none.</summary>
+    /// <summary>The volumes of earlier incarnations, or null if there are no such volumes. The operator never deletes them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RetainedVolumes? Former { get; init; }
 
     /// <summary>
-    /// The release that the cluster goes back from to an older minor; null where it does not, and once all members have.
+    /// The release from which the cluster is being downgraded to an older minor release. Null if no downgrade is in progress.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FormerRelease? DowngradedFrom { get; init; }
 
-    /// <summary>The cluster that this one takes over, until the last of its own members has left; null where there is none.</summary>
+    /// <summary>The cluster that is being imported. Null if there is no import, or after the last original member has left.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImportedCluster? Import { get; init; }
 
-    /// <summary>How far the cluster had come when the record was written; null where no leader was seen yet.</summary>
+    /// <summary>The cluster's Raft log position when the record was written, or null if no leader has been observed yet.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LogPosition? Reached { get; init; }
 
     /// <summary>
-    /// New members in a row that never joined and were removed again; 0 after one that did join or a newly accepted document.
-    /// It spaces the attempts: without it a bad image would be tried without a pause, each time under a new index.
+    /// The number of consecutive new members that failed to join and were removed. A successful join or a newly accepted manifest resets
+    /// it. The count drives a backoff, without which a broken image would be retried continuously with a new index each time.
     /// </summary>
     public int FailedJoins { get; init; }
 
     /// <summary>
-    /// Voters in a row that were restarted since none took a new member for want of a connection to another; 0 after a member that did
-    /// join or a newly accepted document. It bounds them: where the network is cut, no restart helps.
+    /// The number of consecutive voter restarts to restore a peer connection that was blocking a new member. A successful join or a newly
+    /// accepted manifest resets it. The count limits these restarts, because they cannot fix a network partition.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Reconnects { get; init; }
 
     /// <summary>
-    /// Returns whether taking a document over would change nothing of the cluster: it says what was accepted last, or that the cluster is
-    /// to be as it is, suspended, asleep or deleted.
+    /// Returns whether accepting a manifest would leave the cluster unchanged. This is true if the manifest equals the accepted spec,
+    /// suspends the cluster, or requests a hibernation or deletion that is already recorded.
     /// </summary>
     internal bool IsCarriedOut(EtcdClusterDocument document) =>
         document.Spec.Suspend
@@ -177,38 +191,41 @@ public sealed record EtcdRecord
 }
 
 /// <summary>
-/// A new life of a cluster, made from a snapshot while the one before still stands: nothing of that is stopped before the data of the new
-/// one has been restored, and its volumes are kept.
+/// A new incarnation of a cluster that is restored from a snapshot while the previous incarnation still exists. The operator stops the
+/// previous members only after the restore is complete, and it keeps their volumes.
 /// </summary>
-/// <param name="Incarnation">As <see cref="EtcdRecord.Incarnation"/>, once it has taken over.</param>
-/// <param name="Seed">Index of its first member.</param>
-/// <param name="Approval">What a person has approved. Taken back before the data is restored, it has all been for nothing.</param>
-/// <param name="Accepted">The document that it is made by.</param>
+/// <param name="Incarnation">The value of <see cref="EtcdRecord.Incarnation"/> after the switch to the successor.</param>
+/// <param name="Seed">The index of the successor's first member.</param>
+/// <param name="Approval">
+/// The digest that a user approved. Withdrawing the approval before the data is restored cancels the restore.
+/// </param>
+/// <param name="Accepted">The manifest from which the successor is created.</param>
 public sealed record SuccessorCluster(string Incarnation, int Seed, string Approval, AcceptedSpec Accepted)
 {
-    /// <summary>The snapshot that it begins with; null until that of <see cref="Survivor"/> is taken.</summary>
+    /// <summary>The snapshot from which the successor starts. Null until the snapshot of <see cref="Survivor"/> has been taken.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRestore? From { get; init; }
 
-    /// <summary>Index of the member whose data it goes on with; null where that is of a snapshot that was there before.</summary>
+    /// <summary>The index of the surviving member that provides the data, or null if an existing snapshot is used.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Survivor { get; init; }
 
-    /// <summary>It takes over since a majority is lost, and not where that is back.</summary>
+    /// <summary>Whether the successor is a recovery from quorum loss. Such a recovery is canceled if the quorum returns.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyWithoutQuorum { get; init; }
 
-    /// <summary>Its data is there, so that the life before it may end.</summary>
+    /// <summary>Whether the successor's data has been restored, so that the previous incarnation can be stopped.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestored { get; init; }
 }
 
 /// <summary>
-/// How far a leader's log is known to be replicated. Neither number ever goes back in one history of a cluster: a leader that is further
-/// back runs on an older copy of the data (https://raft.github.io/raft.pdf, 5.4 and figure 2).
+/// The position up to which a leader's log is known to be replicated. Neither number ever decreases within one history of a cluster. A
+/// leader with a lower position is therefore running on an older copy of the data (https://raft.github.io/raft.pdf, section 5.4 and figure
+/// 2).
 /// </summary>
-/// <param name="Term">raft's term.</param>
-/// <param name="Index">raft's commit index.</param>
+/// <param name="Term">The Raft term.</param>
+/// <param name="Index">The Raft commit index.</param>
 public sealed record LogPosition(ulong Term, ulong Index)
 {
     /// <summary>Returns the position of the leader whose member list is trusted. Null if no leader is seen.</summary>
@@ -226,27 +243,30 @@ public sealed record LogPosition(ulong Term, ulong Index)
     public bool IsBehind(LogPosition other) => Term < other.Term || Index < other.Index;
 }
 
-/// <param name="Indexes">In ascending order.</param>
+/// <param name="Indexes">The member indexes in ascending order.</param>
 public sealed record MemberIndexes(IReadOnlyList<int> Indexes)
 {
     public bool Equals(MemberIndexes? other) => other is not null && Indexes.SequenceEqual(other.Indexes);
 
-    /// <summary>Returns the same with another member.</summary>
+    /// <summary>Returns a copy that includes the specified index.</summary>
     public MemberIndexes With(int index) => new([.. Indexes.Append(index).Distinct().Order()]);
 
     public override int GetHashCode() => Indexes.Count;
 }
 
-/// <summary>What git says and is held back, with what was shown of it.</summary>
+/// <summary>A change from Git that is on hold, together with the plan that reviewers saw.</summary>
 public sealed record HeldChange(EtcdSpec Spec, ReviewedPlan Reviewed)
 {
-    /// <summary>The last commit that changed the document then. Null if an earlier release has written the record.</summary>
+    /// <summary>The last commit that had changed the manifest when the hold began. Null if an older operator wrote the record.</summary>
     public string? Commit { get; init; }
 }
 
-/// <summary>An accepted spec and its origin. <paramref name="Commit"/> is the last commit that changed the document.</summary>
+/// <summary>An accepted spec and its origin. <paramref name="Commit"/> is the last commit that changed the manifest.</summary>
 public sealed record AcceptedSpec(string Commit, string Path, int Line, string BlobId, EtcdSpec Spec)
 {
-    /// <summary>Returns the document as far as it is accepted. Unless that is all of it, git has it under no blob's id.</summary>
+    /// <summary>
+    /// Returns a copy that contains only the accepted portion of the manifest. A partially accepted spec does not match any Git blob, so
+    /// its blob ID is empty.
+    /// </summary>
     public AcceptedSpec InPart(EtcdSpec spec) => spec == Spec ? this : this with { BlobId = "", Spec = spec };
 }

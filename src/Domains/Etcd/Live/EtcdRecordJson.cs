@@ -6,21 +6,21 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>The record as it stands in its ConfigMap: one key with JSON that names its own version.</summary>
+/// <summary>Serializes the record as versioned JSON under a single ConfigMap key.</summary>
 public static class EtcdRecordJson
 {
     public const string Key = "record.json";
 
-    /// <summary>Raised when a reader of the older form would misunderstand the newer one.</summary>
+    /// <summary>The format version. Increment it if an older operator would misinterpret the new format.</summary>
     private const int CurrentVersion = 1;
 
     /// <summary>
-    /// Kubernetes takes 1 MiB of data in a ConfigMap. A record has up to four specs, each of at most <see cref="EtcdSpecSize.Most"/>, and
-    /// little else.
+    /// The maximum record size in bytes. Kubernetes limits a ConfigMap to 1 MiB. A record consists mostly of up to four specs, each limited
+    /// to <see cref="EtcdSpecSize.Most"/>.
     /// </summary>
     private const int SizeLimit = 1_000_000;
 
-    /// <summary>More members than any cluster comes to have, one after the other.</summary>
+    /// <summary>The maximum member index, which exceeds the number of members that any cluster creates in its lifetime.</summary>
     internal const int MaxIndex = 1_000_000;
 
     private const int MaxSize = 7;
@@ -40,7 +40,7 @@ public static class EtcdRecordJson
             : throw new InvalidOperationException($"The record would be {size} bytes, and a ConfigMap takes {SizeLimit}");
     }
 
-    /// <returns>The record, or why it cannot be read.</returns>
+    /// <returns>The record, or the reason why it cannot be read.</returns>
     public static (EtcdRecord? Record, string? Fault) Read(V1ConfigMap configMap)
     {
         if (configMap.Data is null || !configMap.Data.TryGetValue(Key, out var json))
@@ -75,13 +75,14 @@ public static class EtcdRecordJson
         }
         catch (Exception e) when (e is JsonException or NotSupportedException)
         {
-            // Of an intent that does not say its kind, the serializer says that it does not support it.
+            // The serializer throws NotSupportedException for an intent without a type discriminator.
             return (null, $"it is broken: {e.Message}");
         }
     }
 
     /// <summary>
-    /// Whoever may edit ConfigMaps may write anything here. What no operator would have written is not acted upon.
+    /// Returns a validation error for a record that the operator could not have written, or null for a valid record. This check is needed
+    /// because any user who can edit ConfigMaps can change the record.
     /// </summary>
     private static string? Contradiction(EtcdRecord record)
     {
@@ -171,11 +172,11 @@ public static class EtcdRecordJson
     private static bool HasGaps<T>(IEnumerable<T>? some)
         where T : class => some?.Any(one => one is null) == true;
 
-    /// <summary>All that members may come to be made by.</summary>
+    /// <summary>Returns all specs in the record from which members may be created.</summary>
     private static IEnumerable<EtcdSpec> Specs(EtcdRecord record) =>
         new[] { record.Accepted?.Spec, record.Waiting?.Run.Spec, record.Held?.Spec, record.Successor?.Accepted.Spec }.OfType<EtcdSpec>();
 
-    /// <summary>What no reader of documents lets through; null where all may be.</summary>
+    /// <summary>Returns an error for a spec that manifest validation would have rejected, or null for a valid spec.</summary>
     private static string? Unusable(EtcdSpec spec)
     {
         if (spec.Auth is { } auth && !IsWhole(auth))

@@ -8,19 +8,19 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Writes records, each only over the very version that was read: of two operators at most one can go on.</summary>
-/// <param name="writer">Who writes, as the record says it.</param>
+/// <summary>Writes records with compare-and-swap, so that at most one of two competing operators can proceed.</summary>
+/// <param name="writer">The name of this operator process, which is stored in the record.</param>
 public sealed class EtcdRecordStore(IKubernetes client, string writer)
 {
-    /// <summary>Annotation of the record that names the life of the operator that wrote it.</summary>
+    /// <summary>The record annotation that identifies the operator process that wrote the record.</summary>
     public const string WriterAnnotation = "gitops-operator.dev/written-by";
 
-    /// <summary>Annotation of the record that names another operator which writes it as well; gone with the next write.</summary>
+    /// <summary>The record annotation that identifies a second operator that also writes the record. The next write removes it.</summary>
     public const string ContenderAnnotation = "gitops-operator.dev/also-written-by";
 
-    /// <param name="contender">Another operator that is to see that both write the record; null where there is none.</param>
-    /// <param name="version">resourceVersion of the record that is replaced; null to create the first.</param>
-    /// <returns>The ConfigMap written, or null where another writer was first.</returns>
+    /// <param name="contender">The other operator to notify of a write conflict, or null if there is no conflict.</param>
+    /// <param name="version">The resourceVersion of the record to replace, or null to create the record.</param>
+    /// <returns>The written ConfigMap, or null if another writer changed the record first.</returns>
     public async Task<V1ConfigMap?> TryWriteAsync(
         ClusterKey cluster,
         OwnerId owner,
@@ -62,7 +62,7 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
                 || (version is not null && e.Response.StatusCode is HttpStatusCode.NotFound)
             )
         {
-            // Not found means another thing at creation: the namespace does not exist.
+            // NotFound is a conflict only for an update. For a create request, it means that the namespace does not exist.
             return null;
         }
         catch (HttpOperationException e)
@@ -71,7 +71,9 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
         }
     }
 
-    /// <summary>Whether there is a namespace to create the cluster in, by a creation that is only tried: nothing is written.</summary>
+    /// <summary>
+    /// Returns whether the cluster's namespace is missing. The check uses a dry-run create request, so it does not change any object.
+    /// </summary>
     public async Task<bool> IsNamespaceMissingAsync(ClusterKey cluster, OwnerId owner, CancellationToken cancellationToken)
     {
         var record = new EtcdRecord
@@ -92,12 +94,13 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
         }
         catch (HttpOperationException e)
         {
-            // Any other refusal is of whoever asks, such as a person who may only look; the first write says whether it is the operator's.
+            // Other errors may be specific to the caller, such as a user with read-only access. The first real write reveals whether they
+            // also affect the operator.
             return e.Response.StatusCode == HttpStatusCode.NotFound;
         }
     }
 
-    /// <summary>The ConfigMap that a record is kept in.</summary>
+    /// <summary>Renders the ConfigMap that stores a record.</summary>
     internal static V1ConfigMap Render(ClusterKey cluster, OwnerId owner, EtcdRecord record, string writer) =>
         new()
         {

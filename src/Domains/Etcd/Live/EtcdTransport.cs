@@ -6,43 +6,43 @@ using GitOpsOperator.Reconcile.Approvals;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// How the members of a cluster talk to each other and to clients. The document says where it is to go; how far each member is follows
-/// from what it runs and what etcd lists, never from a count of steps.
+/// The TLS configuration for a cluster's peer and client connections. The manifest defines the target configuration. Each member's progress
+/// toward that target is derived from its pod and from etcd's member list, never from a step counter.
 /// </summary>
 public sealed record EtcdTransport
 {
-    /// <summary>Plain text, as of a document without <c>spec.tls</c>.</summary>
+    /// <summary>The plain-text configuration for a manifest without <c>spec.tls</c>.</summary>
     public static readonly EtcdTransport Plain = new();
 
-    /// <summary>Certificates of the authorities that members trust, in PEM; null where they have no certificates.</summary>
+    /// <summary>The PEM certificates of the CAs that members trust, or null if members do not use TLS.</summary>
     public string? Trust { get; init; }
 
-    /// <summary>Digest of <see cref="Trust"/>; null where there are no certificates.</summary>
+    /// <summary>The digest of <see cref="Trust"/>, or null if there are no certificates.</summary>
     [JsonIgnore]
     public string? TrustDigest => DigestOf(Trust);
 
-    /// <summary>Their keys, as <see cref="AuthorityLive.Trusted"/>.</summary>
+    /// <summary>The key IDs of the trusted CAs, in the format of <see cref="AuthorityLive.Trusted"/>.</summary>
     public string? TrustedKeys { get; init; }
 
-    /// <summary>Members know each other by certificates, whether or not their addresses are encrypted yet.</summary>
+    /// <summary>Whether members have peer certificates, even if their peer URLs do not use TLS yet.</summary>
     public bool HasPeerCertificates { get; init; }
 
     public TlsMode Clients { get; init; }
 
-    /// <summary>Whether the address is encrypted at which the others find each member, as etcd lists it.</summary>
+    /// <summary>Whether each member's peer URL uses TLS according to etcd's member list, by member index.</summary>
     public ImmutableDictionary<int, bool> Addresses { get; init; } = ImmutableDictionary<int, bool>.Empty;
 
-    /// <summary>Members whose addresses are to change, one after the other, each with a restart.</summary>
+    /// <summary>The members whose peer URLs must change. They are changed one at a time, and each change requires a restart.</summary>
     public ImmutableHashSet<int> Moving { get; init; } = [];
 
-    /// <summary>Whether addresses of new members are encrypted.</summary>
+    /// <summary>Whether the peer URLs of new members use TLS.</summary>
     public bool NewAreEncrypted { get; init; }
 
     internal static string? DigestOf(string? trust) => trust is { Length: > 0 } ? ContentDigest.Compute([trust]) : null;
 
     public bool IsEncrypted(int index) => Addresses.GetValueOrDefault(index, NewAreEncrypted);
 
-    /// <summary>The same with a member's address where it is to be.</summary>
+    /// <summary>Returns a copy in which the specified member has its target peer URL.</summary>
     public EtcdTransport Moved(int index) =>
         Moving.Contains(index)
             ? this with
@@ -52,7 +52,7 @@ public sealed record EtcdTransport
             }
             : this;
 
-    /// <summary>What the members are to run now under a document.</summary>
+    /// <summary>Returns the configuration that members should use now in order to reach the TLS settings of a spec.</summary>
     public static EtcdTransport Choose(EtcdSpec spec, EtcdLive live)
     {
         var peers = spec.Tls?.Peers ?? TlsMode.Disabled;
@@ -65,9 +65,9 @@ public sealed record EtcdTransport
             return Plain;
         }
 
-        // The other members are told of an address before it changes, which takes a quorum.
+        // A new peer URL must first be announced to the other members, which requires a quorum.
         var canMove = live.Membership is not null;
-        // A member without certificates can connect to none that is encrypted.
+        // A member without certificates cannot connect to a peer that uses TLS.
         var all = peers == TlsMode.Required && members.All(RunsWithCertificates);
         return new()
         {
@@ -90,7 +90,7 @@ public sealed record EtcdTransport
         member is { StatefulSet: null or { HasPeerCertificates: true }, Pod: null or { HasPeerCertificates: true } };
 
     /// <summary>
-    /// Returns the members whose addresses are encrypted, for the record. Null where the cluster has nothing to do with TLS.
+    /// Returns the members whose peer URLs use TLS, for storage in the record. Returns null if the cluster does not use TLS at all.
     /// </summary>
     public static MemberIndexes? Note(EtcdLive live)
     {
@@ -107,8 +107,8 @@ public sealed record EtcdTransport
             .ToImmutableDictionary(address => address.Index, address => address.IsEncrypted!.Value);
 
     /// <summary>
-    /// Returns whether the member's address is encrypted. It uses etcd's member list, even that of a single member, and otherwise the
-    /// address that the member gets at its start or had when it was stopped. Null if none is known.
+    /// Returns whether a member's peer URL uses TLS, or null if the URL is unknown. The preferred source is etcd's member list, including a
+    /// single member's local copy. The fallbacks are the boot ConfigMap and then the record.
     /// </summary>
     private static bool? IsAddressEncrypted(EtcdLive live, MemberLive member)
     {

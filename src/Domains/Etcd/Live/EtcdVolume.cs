@@ -2,14 +2,12 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Whether a member keeps its volume when another kind of storage is asked for.</summary>
+/// <summary>Determines whether a member can keep its volume when the storage settings change.</summary>
 public static class EtcdVolume
 {
-    /// <summary>
-    /// Returns false if another member has to take its place: a volume never changes its class, and never becomes smaller.
-    /// </summary>
-    /// <param name="claim">The member's claim. Null if there is none.</param>
-    /// <param name="asked">What was asked for when the claim was made.</param>
+    /// <summary>Returns false if the member must be replaced, because a volume cannot shrink or change its storage class.</summary>
+    /// <param name="claim">The member's PVC, or null if it has no PVC.</param>
+    /// <param name="asked">The storage settings with which the PVC was created.</param>
     public static bool Keeps(ClaimLive? claim, EtcdStorage asked, EtcdStorage wanted) =>
         (asked, wanted) switch
         {
@@ -18,7 +16,10 @@ public static class EtcdVolume
             _ => asked == wanted,
         };
 
-    /// <summary>Without a name the class is the default of the time at which the claim was made.</summary>
+    /// <summary>
+    /// Returns whether a PVC has the desired storage class. A PVC that was created without a class name has the class that was the default
+    /// at that time.
+    /// </summary>
     private static bool IsOfClass(ClaimLive? claim, EtcdStorage.Persistent before, EtcdStorage.Persistent now) =>
         now.StorageClassName is { } wanted && claim?.StorageClass is { } has
             ? has == wanted

@@ -7,11 +7,12 @@ using GitOpsOperator.Reconcile.References;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Asks the members of a cluster that is taken over, each at the address for clients that etcd lists for it. Git says which cluster that
-/// is. The record beside the cluster only remembers it, since whoever may edit ConfigMaps could name somebody else's there.
+/// Queries the members of an imported cluster at the client URLs that etcd lists. Only the manifest in Git determines which cluster is
+/// queried. The record is not trusted for this purpose, because any user who can edit ConfigMaps could point it at another cluster.
 /// </summary>
 /// <param name="addresses">
-/// The members' addresses by id, as listed by the server that git names or by this cluster's own members. It is kept between observations.
+/// The client URLs by member ID, as listed by the manifest's import endpoint or by the operator's own members. The dictionary is kept
+/// between observations.
 /// </param>
 internal sealed class ForeignMemberQueries(
     EtcdEndpoints endpoints,
@@ -21,10 +22,13 @@ internal sealed class ForeignMemberQueries(
     string @namespace
 )
 {
-    /// <param name="asked">What git asks for. Null if it asks for nothing.</param>
+    /// <param name="asked">The import that the manifest requests, or null if it does not request an import.</param>
     /// <param name="isNew">Whether no object of the cluster exists yet.</param>
-    /// <param name="own">What this cluster's own members list. Null if none of them has a quorum.</param>
-    /// <returns>How the members are, and what each that has a quorum lists; null if no cluster is taken over.</returns>
+    /// <param name="own">The member list from the operator's own members, or null if they have no quorum.</param>
+    /// <returns>
+    /// The state of the imported members, and the member list from each member that has a quorum. The state is null if no import is in
+    /// progress.
+    /// </returns>
     public async Task<(ImportLive? Import, ImmutableArray<MembershipLive?> Lists)> AskAsync(
         EtcdRecord? record,
         AskedImport? asked,
@@ -118,7 +122,7 @@ internal sealed class ForeignMemberQueries(
         }
         finally
         {
-            // From now on each member is asked by itself.
+            // Later queries use each member's own URL instead of this endpoint.
             endpoints.Close(url);
         }
     }
@@ -134,14 +138,14 @@ internal sealed class ForeignMemberQueries(
         var lists = all.Where(member => member.IsHealthy)
             .OrderByDescending(member => member.Status!.LeaderId == member.Id)
             .Select(member => questions.GetMembershipAtAsync(member.Url, cancellationToken));
-        // Members may list addresses that only some networks reach. One that may be called is enough.
+        // A member may list addresses that are reachable only from certain networks. One allowed address per member is sufficient.
         var refused = members.Where(member => !Urls(member).Any(url => asked.MayCall(url))).SelectMany(Urls).FirstOrDefault();
         return (new(all) { Fault = refused is null ? null : NotAllowed(refused) }, [.. await Task.WhenAll(lists)]);
     }
 
     /// <summary>
-    /// Members may list the address of a Service beside their own, where any of them may answer: whoever it is says so. Each address is
-    /// asked once, and all at the same time, since those that are silent take theirs.
+    /// Queries all member addresses and matches the responses by member ID. This is necessary because a member may also list a Service
+    /// address, at which any member can respond. Each address is queried once, in parallel, so that timeouts do not add up.
     /// </summary>
     private async Task<ImmutableArray<ForeignMemberLive>> GetEndpointsAsync(
         AskedImport asked,
@@ -185,7 +189,7 @@ internal sealed class ForeignMemberQueries(
     private ForeignMemberLive Unasked(ForeignMember member) =>
         new(member, Urls(member).FirstOrDefault() ?? "", new EndpointLive.Unreachable(false));
 
-    /// <summary>Addresses at which a member is asked. Others are left out, since a member may list anything.</summary>
+    /// <summary>Returns a member's valid client URLs. A member can advertise arbitrary strings, so invalid URLs are ignored.</summary>
     private IEnumerable<string> Urls(ForeignMember member) =>
         (addresses.GetValueOrDefault(member.Id) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Where(EtcdFormats.IsServer);
 
@@ -217,10 +221,10 @@ internal sealed class ForeignMemberQueries(
     }
 
     /// <summary>
-    /// The list that all who have a quorum give; null where they contradict each other, be it since one has been forced to be alone, or
-    /// for a moment while it changes.
+    /// Returns the member list on which all members with a quorum agree, or null if their lists differ. Lists can differ briefly during a
+    /// membership change, or because a member was forced into a single-member cluster.
     /// </summary>
-    /// <param name="own">As this cluster's own members have it; null where none has a quorum.</param>
+    /// <param name="own">The member list from the operator's own members, or null if they have no quorum.</param>
     public static MembershipLive? Agreed(MembershipLive? own, ImmutableArray<MembershipLive?> foreign)
     {
         MembershipLive[] all = [.. foreign.Prepend(own).OfType<MembershipLive>()];

@@ -1,14 +1,17 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Makes the time a fact: members may be maintained now, or not.</summary>
+/// <summary>Determines whether scheduled maintenance is due, so that the planner does not need a clock.</summary>
 internal static class MaintenanceSchedule
 {
-    /// <summary>So long after its beginning it is begun at the latest: people chose the time for being a quiet one.</summary>
+    /// <summary>
+    /// The maximum delay between the scheduled time and the start of maintenance. Users schedule maintenance for quiet periods, so it must
+    /// not start much later.
+    /// </summary>
     private static readonly TimeSpan Window = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// Returns the newest time of the schedule that has come; null where none has within the window, or what was due then is done. A time
-    /// that was noted by a clock that was ahead does not count.
+    /// Returns the latest scheduled time within the window, or null if no maintenance is due. A recorded maintenance time in the future is
+    /// ignored, because it came from a clock that was ahead.
     /// </summary>
     public static DateTimeOffset? Due(EtcdRecord? record, DateTimeOffset now)
     {

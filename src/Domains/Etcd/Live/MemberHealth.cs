@@ -3,51 +3,55 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// What is known of one member, in the terms that rules, steps and reports share. What is not known is not healthy. Pure.
+/// Pure functions that classify a member's health for rules, steps and reports. A member in an unknown state is not considered healthy.
 /// </summary>
 public static class MemberHealth
 {
-    /// <summary>The version that the member says it runs; null where it does not answer, or not with a release.</summary>
+    /// <summary>
+    /// Returns the version that the member reports, or null if the member is unresponsive or the version is not a valid release.
+    /// </summary>
     public static EtcdVersion? VersionOf(MemberLive member) =>
         Status(member) is { } status && EtcdVersion.TryParse(status.Version, out var version) ? version : null;
 
     public static EndpointStatus? Status(MemberLive member) => (member.Endpoint as EndpointLive.Reachable)?.Status;
 
     /// <summary>
-    /// A listed voter that answers as itself and serves a linearizable read. What is not known is not healthy, nor is one whose pod has
-    /// been told to end: it answers for a moment longer, and then it is down.
+    /// Returns whether the member is a listed voter that responds with its expected ID and serves linearizable reads. A member with a
+    /// terminating pod is not healthy, because it is about to stop responding.
     /// </summary>
     public static bool IsHealthyVoter(MemberLive member) =>
         member is { Entry: { IsLearner: false } entry, Pod: not { Terminating: true } }
         && Status(member) is { LinearizableRead: true, IsLearner: false } status
         && status.MemberId == entry.Id;
 
-    /// <summary>It answers us, and its kubelet finds it not ready.</summary>
+    /// <summary>Returns whether the member responds to the operator although the kubelet reports its pod as not ready.</summary>
     public static bool IsUnready(MemberLive member) => IsUp(member) && member.Pod is { Ready: false };
 
     public static bool IsSilent(MemberLive member) => member.Endpoint is EndpointLive.Unreachable;
 
     /// <summary>
-    /// It is not silent, and will not be in a moment: one whose pod has been told to end answers for a little longer. That goes for a
-    /// learner, too.
+    /// Returns whether a voter or learner responds and its pod is not terminating. A member with a terminating pod responds only briefly.
     /// </summary>
     public static bool IsUp(MemberLive member) => !IsSilent(member) && member.Pod is not { Terminating: true };
 
-    /// <summary>It could have answered for longer than the grace period and has not.</summary>
+    /// <summary>
+    /// Returns whether the member has been unresponsive for longer than the grace period while Kubernetes was running it.
+    /// </summary>
     public static bool IsSilentBeyondGrace(MemberLive member) => member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true };
 
     /// <summary>
-    /// It has not answered for longer than the grace period, whoever is to blame: a reason to tell people, and none to replace it.
+    /// Returns whether the member has been unresponsive for longer than the grace period, regardless of the cause. This justifies reporting
+    /// the member, but not replacing it.
     /// </summary>
     public static bool IsSilentForLong(MemberLive member) =>
         member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true } or EndpointLive.Unreachable { CannotStart: true };
 
-    /// <summary>It does not answer us and answers its kubelet, whose word comes by way of the API server.</summary>
+    /// <summary>Returns whether the operator cannot reach the member although the kubelet reports its pod as ready.</summary>
     public static bool IsOutOfReach(MemberLive member) => IsSilent(member) && member.Pod is { Ready: true, Terminating: false };
 
     /// <summary>
-    /// Why no node can be asked about a member that has been silent for long: none has its pod, or the one that has is not there. Null
-    /// where it answers or is silent of itself.
+    /// Returns the node problem that affects a member that has been unresponsive for longer than the grace period. Either the pod is not
+    /// scheduled or its node is unavailable. Returns null if the member responds or the node is not the cause.
     /// </summary>
     public static string? NodeNotReadyReason(MemberLive member)
     {
@@ -65,8 +69,8 @@ public static class MemberHealth
     }
 
     /// <summary>
-    /// Why Kubernetes does not run a member that has been silent for long, be it the node's doing or not; null where it runs it, or the
-    /// member answers.
+    /// Returns the reason why Kubernetes is not running a member that has been unresponsive for longer than the grace period. This includes
+    /// node problems. Returns null if the member is running or responds.
     /// </summary>
     public static string? Hindrance(MemberLive member) =>
         NodeNotReadyReason(member)
@@ -86,8 +90,9 @@ public static class MemberHealth
         );
 
     /// <summary>
-    /// Kubernetes says that no etcd of it runs: there is no pod, no node has taken it, or its container waits or crashes. Never so of one
-    /// whose node is silent, since the process may run there still, nor of one that answers its kubelet.
+    /// Returns whether Kubernetes confirms that the member's etcd process is not running. This is the case if the pod is missing or
+    /// unscheduled, or if its container is waiting or crashing. Returns false for a ready pod, and for a pod on an unresponsive node, where
+    /// the process may still be running.
     /// </summary>
     public static bool RunsNowhere(MemberLive member) =>
         IsSilent(member)
@@ -106,12 +111,12 @@ public static class MemberHealth
     public static bool HasObjects(MemberLive member) =>
         member.StatefulSet is not null || member.Boot is not null || member.Pod is not null || member.Claim is not null;
 
-    /// <summary>Kubernetes has something of it, and the list that is believed has not.</summary>
+    /// <summary>Returns whether the member has Kubernetes objects but is missing from the authoritative member list.</summary>
     public static bool IsUnlisted(MemberLive member) => member.Entry is null && HasObjects(member);
 
     /// <summary>
-    /// The member's data is certainly gone: it says so by exiting though sealed, and its node is there to tell us, or neither a volume
-    /// nor a process that could hold data is left. Silence alone never means this.
+    /// Returns whether the member's data is certainly lost. Either a sealed member on a ready node has exited because its volume is empty,
+    /// or the member's StatefulSet, pod and PVC are all gone. Unresponsiveness is never sufficient evidence of data loss.
     /// </summary>
     public static bool IsWiped(MemberLive member) =>
         IsSilent(member)

@@ -4,10 +4,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>One member, joined over Kubernetes, etcd's list and its own endpoint.</summary>
+/// <summary>The state of one member, combined from Kubernetes, etcd's member list and the member's own endpoint.</summary>
 public sealed record MemberLive(int Index)
 {
-    /// <summary>Its entry in etcd's list; null where the list is unknown or has none.</summary>
+    /// <summary>The member's entry in etcd's member list. Null if the list is unknown or does not contain the member.</summary>
     public MemberEntry? Entry { get; init; }
 
     public StatefulSetLive? StatefulSet { get; init; }
@@ -16,81 +16,91 @@ public sealed record MemberLive(int Index)
 
     public PodLive? Pod { get; init; }
 
-    /// <summary>Its volume claim; always null for ephemeral storage.</summary>
+    /// <summary>The member's PVC. Always null for ephemeral storage.</summary>
     public ClaimLive? Claim { get; init; }
 
     public EndpointLive Endpoint { get; init; } = new EndpointLive.Unreachable(false);
 
-    /// <summary>It has no StatefulSet, and Kubernetes has refused the one that was to be made again.</summary>
+    /// <summary>Whether the member's StatefulSet is missing and Kubernetes rejected the attempt to recreate it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsSetRefused { get; init; }
 
-    /// <summary>Why it could not be defragmented lately, in etcd's words. Null if nothing is known to be in the way.</summary>
+    /// <summary>The etcd error message from a recent failed defragmentation, or null if there is no known error.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? DefragmentationFault { get; init; }
 }
 
-/// <param name="SpecHash">Hash of the rendering that was applied, without the voter role.</param>
-/// <param name="VoterRole">The template gives pods the voter label.</param>
+/// <param name="SpecHash">The hash of the applied StatefulSet, excluding the voter label.</param>
+/// <param name="VoterRole">Whether the pod template has the voter label.</param>
 public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRole, bool Terminating)
 {
-    /// <summary>Hash of what git asked for when it was applied; null where the annotation is not there.</summary>
+    /// <summary>The hash of the desired state in Git when the StatefulSet was applied, or null if the annotation is missing.</summary>
     public string? DesiredHash { get; init; }
 
     /// <summary>Image of etcd's container in the template, tag included.</summary>
     public string? Image { get; init; }
 
-    /// <summary>Pods that are made from its template know other members by certificates.</summary>
+    /// <summary>Whether the pod template configures peer certificates.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPeerCertificates { get; init; }
 
-    /// <summary>How clients connect to pods that are made from its template.</summary>
+    /// <summary>The TLS mode for client connections in the pod template.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public TlsMode Clients { get; init; }
 
-    /// <summary>Whom such pods trust, as <see cref="AuthorityLive.Trusted"/>; null where they have no certificates.</summary>
+    /// <summary>
+    /// The CAs that the pod template trusts, in the format of <see cref="AuthorityLive.Trusted"/>. Null if the template does not use TLS.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Trusted { get; init; }
 
-    /// <summary>Digest of the certificates behind <see cref="Trusted"/>, which may be renewed with the same key.</summary>
+    /// <summary>
+    /// The digest of the CA certificates for <see cref="Trusted"/>. It detects a CA certificate that was renewed with the same key.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TrustDigest { get; init; }
 
-    /// <summary>What a claim that is made from its template asks for; null where there is no such template.</summary>
+    /// <summary>The size that the PVC template requests, or null if there is no PVC template.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Quantity? ClaimSize { get; init; }
 
-    /// <summary>The storage class that such a claim asks for; null where it asks for none, or there is no such template.</summary>
+    /// <summary>
+    /// The storage class that the PVC template requests. Null if there is no PVC template or it does not specify a class.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? StorageClass { get; init; }
 
-    /// <summary>What its template asks for.</summary>
+    /// <summary>The storage settings of the StatefulSet.</summary>
     [JsonIgnore]
     public EtcdStorage Storage => ClaimSize is { } size ? new EtcdStorage.Persistent(size, StorageClass) : new EtcdStorage.Ephemeral();
 
-    /// <summary>Why its controller makes no pod; null where it has one, or does not say.</summary>
+    /// <summary>
+    /// The reason why the StatefulSet controller cannot create the pod. Null if the pod exists or the controller reports no reason.
+    /// </summary>
     public string? PodRefusal { get; init; }
 }
 
 /// <summary>The member's boot ConfigMap.</summary>
 /// <param name="Sealed">
-/// State is <c>existing</c> and the initial cluster is the member alone: with data it starts, without data it exits.
+/// Whether the initial cluster state is <c>existing</c> and the initial cluster lists only this member. A sealed member starts if it has
+/// data and exits otherwise.
 /// </param>
-/// <param name="InitialCluster">ETCD_INITIAL_CLUSTER as it stands there.</param>
+/// <param name="InitialCluster">The value of ETCD_INITIAL_CLUSTER.</param>
 public sealed record BootLive(bool Sealed, string InitialCluster)
 {
-    /// <summary>ETCD_INITIAL_CLUSTER_TOKEN as it stands there, which is the record's incarnation; null where there is none.</summary>
+    /// <summary>The value of ETCD_INITIAL_CLUSTER_TOKEN, which is the record's incarnation. Null if the variable is not set.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Token { get; init; }
 }
 
 /// <param name="DataLost">
-/// The container that crashes just now was started after its boot was sealed, and said that it cannot learn its cluster: a sealed member
-/// says so only without its data. Words of an earlier container, or of one that runs by now, count for nothing.
+/// Whether the crashing container started after its boot ConfigMap was sealed and reported that it cannot fetch the cluster information. A
+/// sealed member reports this error only if it has no data. The error is ignored if it came from an earlier container or the container is
+/// running again.
 /// </param>
-/// <param name="VoterRole">The pod has the voter label, so clients may be sent to it.</param>
+/// <param name="VoterRole">Whether the pod has the voter label, which lets it receive client traffic.</param>
 /// <param name="TerminationMessage">
-/// Last words of the container's last end, if any; shown to people, decided upon only as <paramref name="DataLost"/>.
+/// The container's last termination message, if any. It is shown to users and affects decisions only through <paramref name="DataLost"/>.
 /// </param>
 public sealed record PodLive(
     string Uid,
@@ -104,74 +114,75 @@ public sealed record PodLive(
 )
 {
     /// <summary>
-    /// Hash of the rendering that the pod was made from; null where the annotation is not there. It differs from the StatefulSet's until
-    /// the pod is recreated.
+    /// The hash of the rendered spec from which the pod was created, or null if the annotation is missing. After an update, it differs from
+    /// the StatefulSet's hash until the pod is recreated.
     /// </summary>
     public string? SpecHash { get; init; }
 
-    /// <summary>When it was made, by the API server's clock; null where that is not known.</summary>
+    /// <summary>The pod's creation time according to the API server's clock, or null if it is unknown.</summary>
     [JsonIgnore]
     public DateTime? Made { get; init; }
 
-    /// <summary>Somebody has asked for a restart since it was made.</summary>
+    /// <summary>Whether a user has requested a restart since the pod was created.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestartDue { get; init; }
 
-    /// <summary>Hash of what git asked for when the pod was made; null where the annotation is not there.</summary>
+    /// <summary>The hash of the desired state in Git when the pod was created, or null if the annotation is missing.</summary>
     public string? DesiredHash { get; init; }
 
     /// <summary>Image of etcd's container, tag included.</summary>
     public string? Image { get; init; }
 
-    /// <summary>It knows other members by certificates.</summary>
+    /// <summary>Whether the pod has peer certificates.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasPeerCertificates { get; init; }
 
-    /// <summary>Whom it trusts since its start, as <see cref="AuthorityLive.Trusted"/>; null where it has no certificates.</summary>
+    /// <summary>
+    /// The CAs that the pod trusted at startup, in the format of <see cref="AuthorityLive.Trusted"/>. Null if the pod does not use TLS.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Trusted { get; init; }
 
-    /// <summary>It serves clients over TLS, be it beside plain text.</summary>
+    /// <summary>Whether the pod serves clients over TLS, possibly in addition to plain text.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ServesTls { get; init; }
 
     /// <summary>
-    /// Why etcd's container does not run, in the kubelet's words: it cannot be made, or it ended. Null while it is ready or nothing is
-    /// known to be wrong, as while an image is being pulled.
+    /// The kubelet's reason why the etcd container could not be created or has exited. Null if the pod is ready or there is no known error,
+    /// for example during an image pull.
     /// </summary>
     public string? Fault { get; init; }
 
     /// <summary>
-    /// The node that ought to have ended the pod long ago and has not said so; null elsewhere. A node that is lost never does, and
-    /// Kubernetes then keeps the pod's object, since its process may still run
+    /// The node on which the pod is stuck terminating, or null if the pod is not stuck. A lost node never confirms the termination.
+    /// Kubernetes then keeps the pod object, because the process may still be running
     /// (https://kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod/).
     /// </summary>
     public string? StuckOn { get; init; }
 
     /// <summary>
-    /// How long a node that is there takes at the most to end the pod; null while the pod is not to end. <see cref="StuckOn"/> is made of
-    /// it, and nothing else goes by it.
+    /// The maximum time that a healthy node needs to terminate the pod, or null if the pod is not terminating. It is used only to compute
+    /// <see cref="StuckOn"/>.
     /// </summary>
     [JsonIgnore]
     public TimeSpan? EndsWithin { get; init; }
 
-    /// <summary>The node that it was given to; null while it is on none.</summary>
+    /// <summary>The node on which the pod is scheduled, or null if the pod is not scheduled.</summary>
     public string? Node { get; init; }
 
     /// <summary>
-    /// Why it is not the member's own fault that it does not run: no node takes the pod, or its node is not ready. Null where a node that
-    /// is ready has it, and while the member answers. Sentence without a full stop.
+    /// The reason why the pod cannot be scheduled or its node is not ready, as a sentence without a final period. Null if the pod is on a
+    /// ready node or the member responds.
     /// </summary>
     public string? NodeNotReadyReason { get; init; }
 
-    /// <summary>What tells this outage of its node from all others; null where it is ready, or not known.</summary>
+    /// <summary>An identifier for the current outage of the pod's node. Null if the node is ready or its state is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Outage { get; init; }
 
     /// <summary>
-    /// Why Kubernetes does not run etcd's container, in the kubelet's words: it is being created, its image cannot be pulled, its pod is
-    /// ending. Null while the container runs, and where it ran and ended by itself: that is the member's own doing. Sentence without a
-    /// full stop.
+    /// The kubelet's reason for not running the etcd container, as a sentence without a final period. Examples are container creation, a
+    /// failed image pull and pod termination. Null if the container is running or etcd itself has exited.
     /// </summary>
     public string? WaitingReason { get; init; }
 }
@@ -186,31 +197,31 @@ public enum PodPhase
 
 public sealed record ClaimLive(string Uid, bool Terminating)
 {
-    /// <summary>What it asks for; null where that is not looked at.</summary>
+    /// <summary>The requested size, or null if it was not observed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Quantity? Size { get; init; }
 
-    /// <summary>What its volume has; null where Kubernetes does not say.</summary>
+    /// <summary>The actual capacity of the volume, or null if Kubernetes does not report it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Quantity? Capacity { get; init; }
 
-    /// <summary>The storage class of its volume, which never changes; null where it has none.</summary>
+    /// <summary>The volume's immutable storage class, or null if it has no class.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? StorageClass { get; init; }
 
-    /// <summary>Why the volume does not become larger; null where nothing is known to be wrong.</summary>
+    /// <summary>The reason why the volume cannot be expanded, or null if there is no known error.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public GrowthFault? GrowthFault { get; init; }
 
-    /// <summary>It was not enlarged when that was asked for lately.</summary>
+    /// <summary>Returns whether a recent expansion to this size or a smaller size failed.</summary>
     public bool IsRefused(Quantity wanted) => GrowthFault is { } fault && !(wanted < fault.Size);
 }
 
-/// <summary>Kubernetes does not enlarge a volume.</summary>
-/// <param name="Reason">In its own words.</param>
-/// <param name="Size">What was asked for. A smaller size may be possible.</param>
+/// <summary>A volume expansion that Kubernetes rejected or could not complete.</summary>
+/// <param name="Reason">The error message from Kubernetes.</param>
+/// <param name="Size">The requested size. A smaller expansion may still succeed.</param>
 public sealed record GrowthFault(string Reason, Quantity Size);
 
-/// <summary>The volume of a member that is no more.</summary>
-/// <param name="Index">Of that member.</param>
+/// <summary>The volume of a removed member.</summary>
+/// <param name="Index">The index of the removed member.</param>
 public sealed record RetainedVolumeLive(int Index, ClaimLive Claim);

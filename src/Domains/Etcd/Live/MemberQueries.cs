@@ -4,11 +4,12 @@ using GitOpsOperator.Domains.Etcd.Live.Access;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// What is asked of a cluster's members, each at its own address. What one does not say is not known, and nothing is done on it.
+/// Queries a cluster's members, each at its own address. If a member does not respond, the result is unknown and the operator does not act
+/// on it.
 /// </summary>
 internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
 {
-    /// <summary>How each of these members is; one that does not answer is not among the answers.</summary>
+    /// <summary>Returns the endpoint state of the specified members, omitting members that do not respond.</summary>
     public async Task<ImmutableDictionary<int, EndpointLive>> GetEndpointsAsync(
         ImmutableArray<int> indexes,
         CancellationToken cancellationToken
@@ -20,8 +21,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         return answers.Where(asked => asked.Answer is not null).ToImmutableDictionary(asked => asked.index, asked => asked.Answer!);
     }
 
-    /// <summary>etcd's users and roles; null where no voter says.</summary>
-    /// <param name="known">What was said last, which saves asking for what has not changed.</param>
+    /// <summary>Returns etcd's users and roles, or null if they cannot be read from a voter.</summary>
+    /// <param name="known">The previous result, which avoids rereading unchanged users and roles.</param>
     public Task<AuthLive?> GetAuthAsync(EtcdLive live, AuthLive? known, CancellationToken cancellationToken) =>
         AskVoterAsync<AuthLive?>(live, async voter => await voter.Users.ReadAsync(known, cancellationToken), null);
 
@@ -33,7 +34,9 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     public Task<string?> MostKeysAsync(EtcdLive live, CancellationToken cancellationToken) =>
         AskVoterAsync(live, voter => voter.MostKeysAsync(cancellationToken), null);
 
-    /// <summary>The connections that voters lack, as each says itself; empty where none is known to be missing.</summary>
+    /// <summary>
+    /// Returns the missing peer connections that the voters report. The result is empty if no connection is known to be missing.
+    /// </summary>
     public async Task<ImmutableArray<MissingConnection>> FindMissingConnectionsAsync(EtcdLive live, CancellationToken cancellationToken)
     {
         var voters = live.Voters.ToArray();
@@ -50,8 +53,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     }
 
     /// <summary>
-    /// What each voter has stored. etcd takes no writes while a member is said to be corrupt, so equal members are equal down to their
-    /// compaction, once each has applied what others had applied before.
+    /// Returns the hash of each voter's data. etcd rejects writes during a <c>CORRUPT</c> alarm. Intact members therefore have the same
+    /// hash and compaction revision once they have caught up to the same applied index.
     /// </summary>
     public async Task<MemberHashes> HashesAsync(EtcdLive live, CancellationToken cancellationToken)
     {
@@ -66,7 +69,9 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         );
     }
 
-    /// <returns>Neither where the member is not there yet, or has not applied as much.</returns>
+    /// <returns>
+    /// The hash or etcd's error message. Both are null if the member is unreachable or has not reached the applied index.
+    /// </returns>
     private async Task<(DataHash? Hash, string? Refusal)> HashAsync(string url, ulong applied, CancellationToken cancellationToken)
     {
         try
@@ -92,8 +97,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     }
 
     /// <summary>
-    /// The list as one member with quorum has it, the leader first, and who of the others has another one. They are asked once all have
-    /// said how they are, so that whoever has answered may be listed.
+    /// Returns the member list from a member with a quorum, preferably the leader, and the members whose lists differ. This query runs
+    /// after the status queries, so that the list can include every member that has responded.
     /// </summary>
     public async Task<(MembershipLive? List, ImmutableArray<OtherListLive> Others)> ListMembersAsync(
         ImmutableDictionary<int, EndpointLive> answers,
@@ -113,8 +118,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     }
 
     /// <summary>
-    /// The list as the member has it that knows most of those that answer. It is asked where none can reach a majority. Null if nobody
-    /// says.
+    /// Returns the local member list of the responding member with the highest applied index, or null if that list is unavailable. The
+    /// operator uses this list when quorum is lost.
     /// </summary>
     public async Task<MembershipLive?> GetNewestMembershipAsync(
         ImmutableDictionary<int, EndpointLive> answers,
@@ -137,7 +142,9 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         }
     }
 
-    /// <summary>Null where the member no longer gives it: whom it lists is not known then, so it confirms nobody's list.</summary>
+    /// <summary>
+    /// Returns one member's list, or null if the call fails. A member that returns no list does not confirm the list of any other member.
+    /// </summary>
     public async Task<MembershipLive?> GetMembershipAtAsync(string url, CancellationToken cancellationToken)
     {
         try
@@ -150,7 +157,7 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         }
     }
 
-    /// <summary>Asks one member, and no other, how it is. Null if it does not answer.</summary>
+    /// <summary>Returns the endpoint state of exactly one member, or null if the member does not respond.</summary>
     public async Task<EndpointLive?> AskAsync(string url, CancellationToken cancellationToken)
     {
         EndpointStatus? status;
@@ -188,7 +195,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         }
         catch (EtcdCallException e)
         {
-            // It lives. Whose the read is, etcd asks after it went through quorum; any other fault means that it could not.
+            // etcd checks permissions after the quorum read, so an authentication error proves quorum. Any other error means that the
+            // quorum read failed.
             return (e.Failure == EtcdFailure.NeedsUser, e.Failure == EtcdFailure.NeedsUser);
         }
     }

@@ -1,14 +1,14 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// How long one member has not answered, and for how much of that it could have. Only what was seen counts, and time is monotonic: that the
-/// operator starts anew, or that a clock jumps, can only lengthen a wait.
+/// Measures how long a member has been unresponsive, both in total and while Kubernetes was running it. The timer counts only observed time
+/// and uses the monotonic clock. An operator restart or a clock jump therefore never shortens a wait.
 /// </summary>
 internal sealed class MemberSilenceTimer
 {
     /// <summary>
-    /// A container that is started gets the whole grace period, but no more than so many times in a row: one that ends over and over has
-    /// had its chance, and pauses between its starts grow beyond any grace period or stay below it for ever.
+    /// The maximum number of consecutive container restarts that reset the grace period. Without this limit, a crash-looping member would
+    /// never exceed a grace period that is longer than the kubelet's restart backoff.
     /// </summary>
     private const int MaxFreshStarts = 3;
 
@@ -17,7 +17,7 @@ internal sealed class MemberSilenceTimer
     private EtcdRun? _run;
     private int _freshStarts;
 
-    /// <param name="run">What the member runs in; null while Kubernetes does not run it.</param>
+    /// <param name="run">The current run of the member's container, or null if Kubernetes is not running it.</param>
     public MemberSilenceTimer(EtcdRun? run, long now)
     {
         _since = now;
@@ -25,7 +25,7 @@ internal sealed class MemberSilenceTimer
         _countedSince = run is null ? null : now;
     }
 
-    /// <summary>The member was silent at one more look.</summary>
+    /// <summary>Records another observation in which the member was unresponsive, and returns the resulting endpoint state.</summary>
     public EndpointLive RecordSilentObservation(EtcdRun? run, TimeSpan grace, long now, TimeProvider time)
     {
         if (run is null)
@@ -49,17 +49,21 @@ internal sealed class MemberSilenceTimer
     }
 }
 
-/// <summary>One run of a member's container on a node that is ready.</summary>
-/// <param name="NodeReadySince">As the node itself says; another time means that it was not ready in between.</param>
+/// <summary>One run of a member's container on a ready node.</summary>
+/// <param name="NodeReadySince">
+/// The time at which the node became ready, as reported by the node. A changed value reveals an outage between observations.
+/// </param>
 internal readonly record struct EtcdRun(string PodUid, int Restarts, DateTime? NodeReadySince)
 {
     /// <summary>
-    /// The run of a member as it was seen; null while Kubernetes does not run it, or its node cannot be relied on. While the kubelet finds
-    /// it ready it answers, though not us, so that time does not count either when it falls silent afterwards.
+    /// Returns the observed run of a member, or null if Kubernetes is not running the member or its node is not ready. Also returns null
+    /// for a ready pod. Such a member still responds to the kubelet, so that time does not count toward the grace period.
     /// </summary>
     public static EtcdRun? FromPod(PodLive? pod, DateTime? nodeReadySince) =>
         pod is { WaitingReason: null, NodeNotReadyReason: null, Ready: false } ? new(pod.Uid, pod.Restarts, nodeReadySince) : null;
 
-    /// <summary>The same pod on a node that has been ready all the time; its container may have been started again.</summary>
+    /// <summary>
+    /// Returns whether both runs belong to the same pod and the node stayed ready between them. The container may have restarted.
+    /// </summary>
     public bool IsInPlaceOf(EtcdRun last) => PodUid == last.PodUid && NodeReadySince == last.NodeReadySince;
 }

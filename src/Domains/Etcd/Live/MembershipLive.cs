@@ -9,8 +9,8 @@ public sealed record MembershipLive(ulong ClusterId, ImmutableArray<MemberEntry>
     public MembershipLive Without(ulong memberId) => this with { Entries = Entries.RemoveAll(entry => entry.Id == memberId) };
 }
 
-/// <summary>A member's own list where it is another one than what its peers give.</summary>
-/// <param name="List">Null where it serves reads and did not give its list.</param>
+/// <summary>A member's own list that differs from the list of its peers.</summary>
+/// <param name="List">The list, or null if the member serves reads but did not return a list.</param>
 public sealed record OtherListLive(int Index, MembershipLive? List);
 
 /// <summary>An entry of etcd's member list. <paramref name="Name"/> is empty until the member has started once.</summary>
@@ -18,7 +18,7 @@ public sealed record MemberEntry(ulong Id, string Name, string PeerUrl, bool IsL
 {
     public bool Started => Name.Length > 0;
 
-    /// <summary>The member's client URLs, separated by commas. Requested for foreign members only.</summary>
+    /// <summary>The member's comma-separated client URLs. The operator uses them only for members of an imported cluster.</summary>
     [JsonIgnore]
     public string ClientUrls { get; init; } = "";
 }

@@ -2,11 +2,14 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Secrets of somebody else that a document names, as they were read: each is there, or it is known why not.</summary>
-/// <param name="Issuer">An authority with its key; null where it is <paramref name="Member"/> and <paramref name="Client"/> that are
-/// named.</param>
-/// <param name="Member">What members serve with.</param>
-/// <param name="Client">What this operator connects with.</param>
+/// <summary>
+/// The externally managed Secrets that a manifest references. Each value contains either the Secret or the reason why it could not be read.
+/// </summary>
+/// <param name="Issuer">
+/// A CA with its private key. Null if the manifest references <paramref name="Member"/> and <paramref name="Client"/> instead.
+/// </param>
+/// <param name="Member">The members' server certificate.</param>
+/// <param name="Client">The operator's client certificate.</param>
 internal sealed record OutsideSecrets(
     (V1Secret? Secret, string? Fault)? Issuer,
     (V1Secret? Secret, string? Fault)? Member = null,

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>What was seen of a cluster's pods at earlier looks: since when one is missing, waits or ends.</summary>
+/// <summary>Tracks how long a cluster's pods have been missing, waiting or terminating across observations.</summary>
 internal sealed class PodHistory
 {
     private readonly Dictionary<int, (string PodUid, int Restarts)> _sealedDuring = [];
@@ -9,8 +9,9 @@ internal sealed class PodHistory
     private readonly Dictionary<string, (string PodUid, long Since)> _waiting = [];
 
     /// <summary>
-    /// Whether the member's container was started after its boot was found sealed: no clock of a node tells that for certain. The one
-    /// that was there at that look may have been started before, so it does not count.
+    /// Returns whether the member's container started after the operator observed the sealed boot ConfigMap. Node clocks are not reliable
+    /// enough to determine this order. The container that existed during that observation does not count, because it may have started
+    /// earlier.
     /// </summary>
     public bool IsStartedSealed(int index, BootLive? boot, PodLive? pod)
     {
@@ -29,8 +30,8 @@ internal sealed class PodHistory
     }
 
     /// <summary>
-    /// Whether a member's pod ought to have ended long ago. It counts from when it was first seen that it was told to: by whose clock that
-    /// was, and what this machine's says, does not matter.
+    /// Returns whether a member's pod is stuck terminating. The time is measured from the first observation of the terminating pod, so
+    /// clock skew has no effect.
     /// </summary>
     public bool IsStuck(int index, PodLive pod, TimeProvider time)
     {
@@ -49,7 +50,7 @@ internal sealed class PodHistory
         return time.GetElapsedTime(ending.Since, now) > within;
     }
 
-    /// <summary>Whether a StatefulSet has had no pod for longer than it takes to make one.</summary>
+    /// <summary>Returns whether a StatefulSet has been without a pod for longer than pod creation normally takes.</summary>
     public bool IsPodMissing(MemberLive member, TimeSpan settle, TimeProvider time)
     {
         if (member is not { StatefulSet.Terminating: false, Pod: null })
@@ -68,7 +69,7 @@ internal sealed class PodHistory
     }
 
     /// <summary>
-    /// Makes it a fact that Kubernetes has not run such a pod, or has not ended it, for longer than the grace period, as far as was seen.
+    /// Sets <c>CannotStart</c> on a snapshot or restore pod that has been observed waiting or terminating for longer than the grace period.
     /// </summary>
     public SnapshotLive? WithPatience(string name, SnapshotLive? pod, TimeSpan grace, TimeProvider time)
     {

@@ -3,20 +3,24 @@ using System.Security.Cryptography;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Who writes a cluster's record. Of the operators that share a lease one writes at a time. One that writes in turn with this one, which
-/// leads all the while, has another lease and the same operator id: each undoes what the other does, and neither would ever say so.
+/// Detects a second operator that writes a cluster's record. Operators that share a lease never write concurrently. If another writer
+/// alternates with the current leader, that writer must have the same operator ID but a different lease. Without this detection, the two
+/// operators would silently undo each other's changes.
 /// </summary>
 internal sealed class RecordWriters(string own)
 {
-    /// <summary>A writer that was fenced off may still have one write under way.</summary>
+    /// <summary>
+    /// The number of alternating writes that indicates a conflict. One is not enough, because a fenced operator may still have one write in
+    /// flight.
+    /// </summary>
     private const int Limit = 2;
 
-    /// <summary>Who has written nothing for so long is taken to have stopped.</summary>
+    /// <summary>The time without a write after which the other operator is assumed to have stopped.</summary>
     public static readonly TimeSpan Quiet = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// An operator that changes nothing any more says so much sooner than it would be taken to have stopped: the other one would go on, and
-    /// both would begin again.
+    /// The interval at which a blocked operator flags the conflict again. It must be much shorter than <c>Quiet</c>. Otherwise, the other
+    /// operator would resume writing and the conflict would repeat.
     /// </summary>
     private static readonly TimeSpan Reminder = Quiet / 3;
 
@@ -28,13 +32,13 @@ internal sealed class RecordWriters(string own)
     private string? _other;
     private long _otherSince;
 
-    /// <summary>A name for this life of an operator; the host's name is that of its pod.</summary>
+    /// <summary>Creates a unique name for this operator process. In Kubernetes, the host name is the pod name.</summary>
     public static string NewName() => $"{Environment.MachineName}_{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
 
-    /// <param name="writer">Who has written the record that is seen; null where it does not say.</param>
-    /// <param name="contender">Whom the writer tells by it that both of them write; null where nobody is told.</param>
-    /// <param name="version">resourceVersion of the record that is seen.</param>
-    /// <returns>The other operator that writes in turn with this one; null where there is none.</returns>
+    /// <param name="writer">The writer of the observed record, or null if the record does not name a writer.</param>
+    /// <param name="contender">The operator that the writer is notifying of a conflict, or null if the record flags no conflict.</param>
+    /// <param name="version">The resourceVersion of the observed record.</param>
+    /// <returns>The other operator that also writes the record, or null if there is no conflict.</returns>
     public OtherOperator? DetectRivalOperator(string? writer, string? contender, string? version, TimeProvider time)
     {
         if (version != _version && version is not null)

@@ -4,38 +4,42 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>A verified snapshot on the cluster's claim of snapshots.</summary>
-/// <param name="File">Name of the file there.</param>
-/// <param name="Of">The version of the member that it was taken from: the version to restore it with.</param>
+/// <summary>A verified snapshot on the cluster's snapshot PVC.</summary>
+/// <param name="File">The name of the file on the PVC.</param>
+/// <param name="Of">The etcd version of the source member, which is also the version to use for a restore.</param>
 public sealed record KeptSnapshot(string File, EtcdVersion Of)
 {
     private const string Prefix = "snapshot-";
 
-    /// <summary>What it was taken for; null where the file's name says it.</summary>
+    /// <summary>The purpose of the snapshot, or null if the file name already describes it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? For { get; init; }
 
-    /// <summary>UID of the claim that the file is on; null where the record is of a release that did not note it.</summary>
+    /// <summary>The UID of the PVC that contains the file. Null if an older operator wrote the record without this field.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Claim { get; init; }
 
-    /// <summary>Name of the object that it is as well; null where it is on the claim alone.</summary>
+    /// <summary>The name of the snapshot's copy in the object store, or null if the snapshot exists only on the PVC.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Object { get; init; }
 
-    /// <summary>The store of that object, without its trusted authorities. Null if it is the store that the document names.</summary>
+    /// <summary>
+    /// The object store that contains the copy, without its trusted CAs. Null if it is the store that the manifest specifies.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 
-    /// <summary>What an etcd has served of a copy; null where it was only restored.</summary>
+    /// <summary>
+    /// The result of starting a test etcd server on a copy of the snapshot. Null if the snapshot was verified only by restoring it.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ServedSnapshot? Served { get; init; }
 
-    /// <summary>When it was taken, by the clock of its node; null where that is not known.</summary>
+    /// <summary>The time at which the snapshot was taken according to the node's clock, or null if it is unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Taken { get; init; }
 
-    /// <summary>Whether etcd's authentication was on in it; null where no etcd has served it.</summary>
+    /// <summary>Whether etcd authentication is enabled in the snapshot, or null if no test server was started on it.</summary>
     [JsonIgnore]
     public bool? HasAuth => Served is null ? null : Served.Content is null;
 
@@ -43,15 +47,18 @@ public sealed record KeptSnapshot(string File, EtcdVersion Of)
     public static IEnumerable<KeptSnapshot> AllOf(EtcdRecord record) =>
         (record.Snapshot is { } newest ? (KeptSnapshot[])[newest] : []).Concat(record.Earlier?.Files ?? []);
 
-    /// <summary>Whether the file is on a claim. Another one of the same name has taken its place where the UID differs.</summary>
+    /// <summary>
+    /// Returns whether the file is on the specified PVC. A different UID means that the original PVC was replaced by one with the same
+    /// name.
+    /// </summary>
     public bool IsOn(ClaimLive? claim) => claim is { Terminating: false, Uid: var uid } && (Claim is null || Claim == uid);
 
     /// <summary>
-    /// The file that the next snapshot is written to: the one that was written longest ago, since etcd's images hold nothing that could
-    /// delete one.
+    /// Returns the file name for the next snapshot. The oldest file is overwritten, because etcd images contain no tool that can delete
+    /// files.
     /// </summary>
-    /// <param name="last">The one that was kept last; null before the first.</param>
-    /// <param name="count">So many are kept.</param>
+    /// <param name="last">The most recently stored snapshot, or null before the first snapshot.</param>
+    /// <param name="count">The number of snapshots to keep.</param>
     public static string FileAfter(KeptSnapshot? last, int count)
     {
         for (var turn = 1; turn < count; turn++)
@@ -68,7 +75,7 @@ public sealed record KeptSnapshot(string File, EtcdVersion Of)
     }
 }
 
-/// <summary>Verified snapshots that others have followed.</summary>
+/// <summary>The verified snapshots that precede the most recent snapshot.</summary>
 public sealed record EarlierSnapshots(IReadOnlyList<KeptSnapshot> Files)
 {
     public bool Equals(EarlierSnapshots? other) => other is not null && Files.SequenceEqual(other.Files);
@@ -76,18 +83,18 @@ public sealed record EarlierSnapshots(IReadOnlyList<KeptSnapshot> Files)
     public override int GetHashCode() => Files.Count;
 }
 
-/// <summary>A snapshot that was due by the schedule.</summary>
-/// <param name="Tried">When it was begun.</param>
-/// <param name="Kept">When the last one was begun that was verified and kept; null where none was.</param>
-/// <param name="Fault">Why this one was not; null where it was.</param>
+/// <summary>The result of a scheduled snapshot.</summary>
+/// <param name="Tried">The start time of this attempt.</param>
+/// <param name="Kept">The start time of the last successful scheduled snapshot, or null if no attempt has succeeded.</param>
+/// <param name="Fault">The reason why this attempt failed, or null if it succeeded.</param>
 public sealed record ScheduledSnapshot(DateTimeOffset Tried, DateTimeOffset? Kept, string? Fault);
 
-/// <summary>A snapshot that somebody asked for.</summary>
-/// <param name="File">The name that it was asked for by.</param>
-/// <param name="Fault">Why there is none; null where it is kept.</param>
+/// <summary>The result of a snapshot that a user requested.</summary>
+/// <param name="File">The file name in the request.</param>
+/// <param name="Fault">The reason why the snapshot failed, or null if it was stored.</param>
 public sealed record AnsweredSnapshot(string File, string? Fault)
 {
-    /// <summary>The file on the claim; null where there is none, or it is <see cref="File"/>.</summary>
+    /// <summary>The name of the file on the PVC. Null if there is no file or its name equals <see cref="File"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Place { get; init; }
 }

@@ -2,11 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>What a tombstone deletes, named before the first of it goes: afterwards nothing else would know.</summary>
-/// <param name="Volumes">Their claims; empty where they are kept.</param>
+/// <summary>
+/// The members and volumes that a tombstone deletes. They are recorded before deletion starts, because they cannot be listed afterward.
+/// </summary>
+/// <param name="Volumes">The members' PVCs. Empty if the PVCs are kept.</param>
 public sealed record DeletedCluster(IReadOnlyList<string> Members, IReadOnlyList<string> Volumes)
 {
-    /// <summary>What is deleted has lost its data already, and a new cluster takes its place.</summary>
+    /// <summary>Whether the deleted cluster had already lost its data and is being replaced by a new cluster.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool BeginsAnew { get; init; }
 
@@ -16,9 +18,9 @@ public sealed record DeletedCluster(IReadOnlyList<string> Members, IReadOnlyList
     public override int GetHashCode() => HashCode.Combine(Members.Count, Volumes.Count);
 }
 
-/// <summary>One of two histories of a cluster, which goes with all that its members have stored.</summary>
+/// <summary>The discarded side of a cluster that has diverged into two histories. The data of its members is deleted.</summary>
 /// <param name="Kept">
-/// etcd's ids of the members that the other history lists, in ascending order; empty where nobody could be asked for that list.
+/// The etcd IDs of the members in the retained history, in ascending order. Empty if that member list could not be read.
 /// </param>
 public sealed record DiscardedHistory(IReadOnlyList<ulong> Kept, IReadOnlyList<MemberVolume> Members)
 {
@@ -28,7 +30,7 @@ public sealed record DiscardedHistory(IReadOnlyList<ulong> Kept, IReadOnlyList<M
     public override int GetHashCode() => HashCode.Combine(Kept.Count, Members.Count);
 }
 
-/// <summary>Volumes that hold what replaced members have stored.</summary>
+/// <summary>The volumes that contain the data of replaced members.</summary>
 public sealed record RetainedVolumes(IReadOnlyList<MemberVolume> Members)
 {
     public bool Equals(RetainedVolumes? other) => other is not null && Members.SequenceEqual(other.Members);
@@ -36,10 +38,13 @@ public sealed record RetainedVolumes(IReadOnlyList<MemberVolume> Members)
     public override int GetHashCode() => Members.Count;
 }
 
-/// <summary>What one member has stored.</summary>
-/// <param name="ClaimUid">Of its volume claim; null where its storage is ephemeral.</param>
+/// <summary>The data volume of one member.</summary>
+/// <param name="ClaimUid">The UID of the member's PVC, or null for ephemeral storage.</param>
 public sealed record MemberVolume(int Index, string? ClaimUid)
 {
-    /// <summary>A member's index is never used twice, but a claim of its name may be put there by anybody.</summary>
+    /// <summary>
+    /// Returns whether this volume belongs to a member. Indexes are never reused, but a user can create another PVC with the same name, so
+    /// the UID is also compared.
+    /// </summary>
     public bool IsOf(MemberLive member) => member.Index == Index && (member.Claim is null || member.Claim.Uid == ClaimUid);
 }

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Remembers what Kubernetes or etcd has refused to do for a cluster, so that other steps come first until it is tried again. Pauses
-/// between attempts grow. It is forgotten with the operator, and then tried once more.
+/// Remembers the operations that Kubernetes or etcd rejected for a cluster, so that other steps can run until a retry is due. The delay
+/// grows with each attempt. This state is held in memory, so a restarted operator retries without waiting.
 /// </summary>
 internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
 {
@@ -16,7 +16,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
     private (string File, string Reason)? _snapshot;
     private (string Hash, Refusal<Blocker> Last)? _service;
 
-    /// <summary>Notes that Kubernetes does not enlarge a volume.</summary>
+    /// <summary>Records a failed volume expansion.</summary>
     public void NoteGrowth(string claimUid, GrowthFault fault)
     {
         lock (_lock)
@@ -25,7 +25,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Adds to a claim why its volume was not enlarged, until it is time to ask for that again.</summary>
+    /// <summary>Adds the last expansion error to a PVC's state, unless a retry is due.</summary>
     public ClaimLive? WithGrowthFault(ClaimLive? claim)
     {
         lock (_lock)
@@ -39,8 +39,8 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Notes that a member could not be defragmented.</summary>
-    /// <param name="claim">The claim of the volume that it has.</param>
+    /// <summary>Records a failed defragmentation.</summary>
+    /// <param name="claim">The member's current PVC.</param>
     public void NoteDefragmentation(int index, ClaimLive? claim, string reason)
     {
         lock (_lock)
@@ -51,7 +51,8 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
     }
 
     /// <summary>
-    /// Returns why a member could not be defragmented. Null if nothing is known to be in the way, or if its volume is another one by now.
+    /// Returns the reason why a member could not be defragmented. Returns null if there is no known error, a retry is due, or the volume's
+    /// capacity has changed.
     /// </summary>
     public string? FindDefragmentation(int index, ClaimLive? claim)
     {
@@ -66,7 +67,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Notes that a snapshot that was asked for cannot be begun.</summary>
+    /// <summary>Records that a requested snapshot could not be started.</summary>
     public void NoteSnapshot(string file, string reason)
     {
         lock (_lock)
@@ -75,7 +76,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Whether the last snapshot that was asked for could not be begun, so that no claim was made for it.</summary>
+    /// <summary>Whether a requested snapshot could not be started, in which case no PVC was created for it.</summary>
     public bool IsSnapshotRefused
     {
         get
@@ -87,7 +88,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Returns why a snapshot that is asked for could not be begun. Null if nothing is known to be in the way.</summary>
+    /// <summary>Returns the reason why a requested snapshot could not be started, or null if there is no known error.</summary>
     public string? FindSnapshot(string? file)
     {
         lock (_lock)
@@ -96,8 +97,8 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Notes that Kubernetes refuses the Service for clients.</summary>
-    /// <param name="hash">Of the Service as it was to be.</param>
+    /// <summary>Records that Kubernetes rejected the client Service.</summary>
+    /// <param name="hash">The hash of the desired Service.</param>
     public void NoteClientService(string hash, Blocker why)
     {
         lock (_lock)
@@ -106,7 +107,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Notes that Kubernetes has taken the Service for clients.</summary>
+    /// <summary>Clears the recorded error after Kubernetes has accepted the client Service.</summary>
     public void ForgetClientService()
     {
         lock (_lock)
@@ -115,7 +116,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Returns the refused Service for clients. Null if none is refused, or if it is time to try again.</summary>
+    /// <summary>Returns the rejected client Service. Returns null if the Service was not rejected or a retry is due.</summary>
     public RefusedService? FindClientService()
     {
         lock (_lock)
@@ -124,7 +125,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Notes that Kubernetes refuses to have a member's StatefulSet made again.</summary>
+    /// <summary>Records that Kubernetes rejected the attempt to recreate a member's StatefulSet.</summary>
     public void NoteSet(int index)
     {
         lock (_lock)
@@ -133,7 +134,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Returns whether a member's StatefulSet was refused, and none has been made since.</summary>
+    /// <summary>Returns whether a member's StatefulSet was rejected and has not been created since.</summary>
     public bool IsSetRefused(int index, StatefulSetLive? set)
     {
         lock (_lock)
@@ -147,7 +148,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Forgets all members but these.</summary>
+    /// <summary>Discards the state of all members except the specified ones.</summary>
     public void ForgetAllBut(IReadOnlySet<int> indexes)
     {
         lock (_lock)
@@ -164,9 +165,9 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
 
     private bool IsInForce<T>(Refusal<T> last) => time.GetElapsedTime(last.Since) < retry.After(last.Attempts);
 
-    /// <param name="Attempts">How often it was refused in a row.</param>
+    /// <param name="Attempts">The number of consecutive rejections.</param>
     private sealed record Refusal<T>(T Why, int Attempts, long Since);
 
-    /// <param name="Capacity">Of the volume then. Null if it is not known.</param>
+    /// <param name="Capacity">The volume's capacity at the time of the failure, or null if it is unknown.</param>
     private sealed record DefragmentationFault(Quantity? Capacity, string Reason);
 }

@@ -3,12 +3,12 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Volumes of members that are no more. What a member that was replaced has stored is given up only once the member in its place votes, so
-/// that a replacement that does not come about has cost nothing; what an earlier life of the cluster has stored, only people give up.
+/// Identifies the volumes of removed members. A replaced member's volume is deleted only after the replacement becomes a voter, so a failed
+/// replacement loses no data. The operator never deletes the volumes of an earlier incarnation.
 /// </summary>
 internal static class RetainedClaims
 {
-    /// <summary>What is only a volume that the record speaks of is no member any more.</summary>
+    /// <summary>Moves members that consist only of a retained PVC from the member list to the volume lists.</summary>
     public static EtcdLive SetApart(EtcdLive live)
     {
         var (retained, left) = Find(live, live.Record?.Retained, live.RetainedVolumes);
@@ -23,7 +23,7 @@ internal static class RetainedClaims
             };
     }
 
-    /// <summary>Those volumes of the record that are there, and the members without them.</summary>
+    /// <summary>Returns the recorded volumes that still exist, and the remaining members.</summary>
     private static (ImmutableArray<RetainedVolumeLive> Volumes, ImmutableArray<MemberLive> Members) Find(
         EtcdLive live,
         RetainedVolumes? named,

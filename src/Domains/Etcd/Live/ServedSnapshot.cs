@@ -3,23 +3,23 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>An etcd was started on a copy of a snapshot, alone and where nobody else reaches it, and served it.</summary>
-/// <param name="Seconds">What it took from the file to the first answer.</param>
+/// <summary>The result of verifying a snapshot by starting an isolated, single-member etcd server on a copy of it.</summary>
+/// <param name="Seconds">The time from the start of the restore to the server's first response.</param>
 public sealed record ServedSnapshot(int Seconds)
 {
-    /// <summary>What it served; null where only a user may ask, since authentication is on.</summary>
+    /// <summary>The data that the server reported, or null if authentication is enabled and prevented the query.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ServedContent? Content { get; init; }
 }
 
-/// <summary>What an etcd says of its data.</summary>
-/// <param name="By">Its release.</param>
-/// <param name="Revision">The newest that it serves.</param>
-/// <param name="Keys">How many it serves at that revision.</param>
+/// <summary>A summary of the data that an etcd server reports.</summary>
+/// <param name="By">The server's etcd version.</param>
+/// <param name="Revision">The latest revision.</param>
+/// <param name="Keys">The number of keys at that revision.</param>
 public sealed record ServedContent(EtcdVersion By, long Revision, long Keys);
 
-/// <summary>The last words of the program that proves a snapshot, as JSON.</summary>
-/// <param name="Object">Name of the object that it was stored as; null where the document names no store.</param>
+/// <summary>The JSON termination message of the container that verifies a snapshot.</summary>
+/// <param name="Object">The snapshot's name in the object store, or null if the manifest specifies no object store.</param>
 internal sealed record SnapshotProof(ServedSnapshot Served, string? Object)
 {
     /// <inheritdoc cref="KeptSnapshot.Store"/>

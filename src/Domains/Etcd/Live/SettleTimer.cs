@@ -6,7 +6,7 @@ internal sealed class SettleTimer
     private string? _fingerprint;
     private long _unchangedSince;
 
-    /// <returns>What is left of the settle time; null where it is over.</returns>
+    /// <returns>The remaining settle time, or null if it has elapsed.</returns>
     public TimeSpan? SettlesIn(EtcdLive live, TimeSpan settle, TimeProvider time)
     {
         var now = time.GetTimestamp();
@@ -20,7 +20,9 @@ internal sealed class SettleTimer
         return settle - time.GetElapsedTime(_unchangedSince, now) is { Ticks: > 0 } left ? left : null;
     }
 
-    /// <summary>Membership, leader and health. Sizes and indexes of the log change all the time and mean nothing here.</summary>
+    /// <summary>
+    /// Summarizes membership, leadership and health. Database sizes and log indexes are excluded, because they change constantly.
+    /// </summary>
     private static string Fingerprint(EtcdLive live)
     {
         var entries = live.Membership?.Entries.OrderBy(entry => entry.Id).Select(entry => $"{entry.Id:x}{(entry.IsLearner ? "L" : "V")}");

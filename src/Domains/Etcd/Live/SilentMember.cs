@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>A member as it would be seen if it did not answer.</summary>
+/// <summary>Simulates the observed state of an unresponsive member.</summary>
 internal static class SilentMember
 {
-    /// <summary>Down, which its kubelet sees as well.</summary>
+    /// <summary>Returns the member as unreachable, with its pod not ready.</summary>
     public static MemberLive Silence(MemberLive member) =>
         member with
         {
@@ -11,7 +11,10 @@ internal static class SilentMember
             Pod = member.Pod is { } pod ? pod with { Ready = false } : null,
         };
 
-    /// <summary>Silent for longer than its grace. Only what Kubernetes runs has had the time to answer.</summary>
+    /// <summary>
+    /// Returns the member as unresponsive for longer than the grace period. If Kubernetes is not running the member, the result has
+    /// <c>CannotStart</c> set instead of <c>BeyondGrace</c>.
+    /// </summary>
     public static MemberLive ForLong(MemberLive member) =>
         Silence(member) with
         {

@@ -1,19 +1,21 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Makes the age of a verified snapshot a fact. One that appears between two looks is new, whatever its node's clock says and however long
-/// it took to verify: else it would be taken again without end.
+/// Determines whether a verified snapshot is too old. A snapshot that appears between two observations counts as new, regardless of its
+/// timestamp. Otherwise, clock skew or slow verification could make the operator retake the snapshot indefinitely.
 /// </summary>
 internal sealed class SnapshotAge
 {
-    /// <summary>An older snapshot is taken again before the change that it is to precede.</summary>
+    /// <summary>
+    /// The maximum age of the snapshot that precedes a change. The operator takes a new snapshot if the existing one is older.
+    /// </summary>
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(15);
 
     private bool _hasLooked;
     private DateTimeOffset? _taken;
     private DateTimeOffset? _since;
 
-    /// <param name="taken">When the snapshot was taken. Null if there is none, or if that is not known.</param>
+    /// <param name="taken">The time at which the snapshot was taken. Null if there is no snapshot or the time is unknown.</param>
     public bool IsOld(DateTimeOffset? taken, TimeProvider time)
     {
         var now = time.GetUtcNow();

@@ -5,37 +5,39 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>A snapshot being taken, as its pod has it.</summary>
-/// <param name="File">Name of the file on the claim; null where the pod does not say.</param>
-/// <param name="Fault">Why it failed, in the words of the program that did; null while nothing is known to be wrong.</param>
+/// <summary>The state of a snapshot in progress, read from its pod.</summary>
+/// <param name="File">The snapshot's file name, or null if the pod does not specify it.</param>
+/// <param name="Fault">The error message from the container that failed, or null if there is no known error.</param>
 public sealed record SnapshotLive(string Uid, string? File, SnapshotState State, bool Terminating, string? Fault = null)
 {
-    /// <summary>Annotation of the pod with what the snapshot is for.</summary>
+    /// <summary>The pod annotation that contains the snapshot's name, which identifies its purpose.</summary>
     public const string FileAnnotation = "gitops-operator.dev/snapshot";
 
-    /// <summary>Annotation of the pod with the name of the file on the claim.</summary>
+    /// <summary>The pod annotation that contains the name of the file on the PVC.</summary>
     public const string PlaceAnnotation = "gitops-operator.dev/snapshot-file";
 
-    /// <summary>Annotation of the pod with <see cref="RestoredBy"/>.</summary>
+    /// <summary>The pod annotation that contains <see cref="RestoredBy"/>.</summary>
     public const string ImageAnnotation = "gitops-operator.dev/restored-by";
 
-    /// <summary>Annotation of the pod with <see cref="Commit"/>.</summary>
+    /// <summary>The pod annotation that contains <see cref="Commit"/>.</summary>
     public const string CommitAnnotation = "gitops-operator.dev/restored-for";
 
-    /// <summary>Name of the container that makes a member's data of the snapshot.</summary>
+    /// <summary>The name of the container that restores the snapshot to an etcd data directory.</summary>
     internal const string RestoringContainer = "restore";
 
-    /// <summary>Name of the container with an etcd on a copy of the snapshot. It never ends by itself.</summary>
+    /// <summary>
+    /// The name of the container that runs a test etcd server on a copy of the snapshot. This container does not exit unless it fails.
+    /// </summary>
     internal const string ServingContainer = "serve";
 
-    /// <summary>Name of the container that asks that etcd, and whose end is the snapshot's proof.</summary>
+    /// <summary>The name of the container that queries the test server. Its successful exit verifies the snapshot.</summary>
     internal const string ProvingContainer = "prove";
 
-    /// <summary>Name of the file on the claim; null where it is <see cref="File"/>.</summary>
+    /// <summary>The name of the file on the PVC, or null if it equals <see cref="File"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Place { get; init; }
 
-    /// <summary>Name of the object that it was stored as; null where it was not.</summary>
+    /// <summary>The snapshot's name in the object store, or null if it was not uploaded.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Object { get; init; }
 
@@ -43,40 +45,42 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 
-    /// <summary>What an etcd has served of it; null where none was started on it.</summary>
+    /// <summary>The result from the test etcd server, or null if no server was started on the snapshot.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ServedSnapshot? Served { get; init; }
 
-    /// <summary>It could be restored, and the etcd that is to serve the copy does not run.</summary>
+    /// <summary>Whether the snapshot was restored but the test etcd server exited or could not start.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsNotServed { get; init; }
 
     /// <summary>
-    /// Image whose tool makes a member's data of the snapshot, as the document has it: in the pod a webhook may have put another one. Null
-    /// where none does.
+    /// The image that restores the snapshot, as specified in the manifest. An admission webhook may have changed the image in the pod. Null
+    /// if the pod does not restore a snapshot.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RestoredBy { get; init; }
 
-    /// <summary>The commit of the document that a restore's pod was made from. Null if the pod does not say.</summary>
+    /// <summary>The commit of the manifest from which a restore pod was created, or null if the annotation is missing.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Commit { get; init; }
 
-    /// <summary>When the first of its programs had ended, by the clock of its node; null where it has not.</summary>
+    /// <summary>
+    /// The time at which the pod's first init container finished, according to the node's clock. Null if it has not finished.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Taken { get; init; }
 
     /// <summary>
-    /// Why Kubernetes does not run the pod, in its own words; null where it does. Sentence without a full stop.
+    /// The reason why Kubernetes is not running the pod, as a sentence without a final period. Null if the pod is running.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? WaitingReason { get; init; }
 
-    /// <summary>It has not run for longer than the grace period; where it is to end, it has not ended for so long.</summary>
+    /// <summary>Whether the pod has been waiting to start, or has been terminating, for longer than the grace period.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool CannotStart { get; init; }
 
-    /// <summary>The program of the pod that runs, and since when; null where none does, or several together.</summary>
+    /// <summary>The running init container and its start time, or null if no init container is running.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RunningTool? Running { get; init; }
 
@@ -149,7 +153,7 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
         }
         catch (JsonException)
         {
-            // Anybody may put a pod of this name there.
+            // Any user with access to the namespace could create a pod with this name, so the message may be invalid.
             return null;
         }
     }
@@ -158,7 +162,7 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
         ended?.State?.Terminated is { StartedAt: { } from, FinishedAt: { } to } ? (int)(to - from).TotalSeconds : 0;
 }
 
-/// <summary>A program of a pod that runs.</summary>
+/// <summary>A running container of a snapshot or restore pod.</summary>
 public sealed record RunningTool(string Container, DateTimeOffset Since);
 
 public enum SnapshotState
@@ -166,8 +170,8 @@ public enum SnapshotState
     UnderWay,
 
     /// <summary>
-    /// Saved, opened and restored into a scratch folder, by etcd's own tool, which compares its checksum; and served by an etcd, where
-    /// <see cref="SnapshotLive.Served"/> says so.
+    /// etcd's own tool has opened the saved snapshot, verified its checksum and restored it to a temporary directory. If
+    /// <see cref="SnapshotLive.Served"/> is set, a test etcd server has also served the data.
     /// </summary>
     Verified,
 

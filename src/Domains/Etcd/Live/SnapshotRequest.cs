@@ -6,14 +6,14 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Somebody asks for a snapshot now: a ConfigMap of its own that names the file. It is an object in the cluster, since whoever asks need
-/// not reach the operator, and the record is written by the operator alone.
+/// A request for an immediate snapshot, stored as a ConfigMap that contains the file name. Using a Kubernetes object means that the user
+/// does not need network access to the operator. The request is separate from the record, which only the operator may write.
 /// </summary>
 public static partial class SnapshotRequest
 {
     private const string FileKey = "file";
 
-    /// <param name="ownerLabel">As the record's own, so that the operator that has the cluster takes it for its own.</param>
+    /// <param name="ownerLabel">The owner label of the cluster's record. The operator only accepts requests that have this label.</param>
     public static V1ConfigMap Render(ClusterKey cluster, string? ownerLabel, string file) =>
         new()
         {
@@ -28,7 +28,9 @@ public static partial class SnapshotRequest
             Data = new Dictionary<string, string> { [FileKey] = file },
         };
 
-    /// <summary>The file's name; null where it is none that this operator would give: it becomes a part of a path.</summary>
+    /// <summary>
+    /// Returns the requested file name, or null if it is missing or invalid. The name is validated because it becomes part of a path.
+    /// </summary>
     internal static string? Read(V1ConfigMap? request) =>
         request?.Data is { } data && data.TryGetValue(FileKey, out var file) && FileName().IsMatch(file) ? file : null;
 

@@ -6,8 +6,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// What is remembered of authorities beside the list of those that are trusted, in an annotation of each Secret that has such a list. The
-/// operator's own Secret is always the first to be written; the others have copies for when it is lost.
+/// The history of a cluster's CAs, stored in an annotation on each Secret that contains a trust bundle. The operator's own Secret is always
+/// written first. The other Secrets hold copies in case that Secret is lost.
 /// </summary>
 internal sealed record TrustHistory
 {
@@ -16,16 +16,16 @@ internal sealed record TrustHistory
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
     };
 
-    /// <summary>When the Secret was written, by the operator's clock.</summary>
+    /// <summary>The time at which the Secret was written, according to the operator's clock.</summary>
     public DateTimeOffset Written { get; init; }
 
-    /// <summary>The value of <c>spec.tls.rotate</c> that was last carried out. Null if there was none.</summary>
+    /// <summary>The last value of <c>spec.tls.rotate</c> that was applied, or null if no rotation has been requested.</summary>
     public string? Rotation { get; init; }
 
-    /// <summary>When each former authority was replaced that is still trusted, by the id of its key.</summary>
+    /// <summary>The time at which each previous CA was replaced, by key ID. Contains only CAs that are still trusted.</summary>
     public ImmutableSortedDictionary<string, DateTimeOffset>? Replaced { get; init; }
 
-    /// <summary>Ids of the keys that are trusted no more, while members that were not restarted yet still trust them.</summary>
+    /// <summary>The key IDs of retired CAs. Members that have not restarted yet still trust these CAs.</summary>
     public string[]? Retired { get; init; }
 
     public static TrustHistory FromAuthority(AuthorityLive authority, DateTimeOffset now) =>
@@ -37,7 +37,7 @@ internal sealed record TrustHistory
             Retired = authority.Retired?.Split(','),
         };
 
-    /// <summary>Returns null for a Secret without one, or with one that somebody has damaged.</summary>
+    /// <summary>Returns the history from a Secret, or null if the annotation is missing or invalid.</summary>
     public static TrustHistory? Read(V1Secret secret)
     {
         if (secret.GetAnnotation(EtcdNames.TrustHistoryAnnotation) is not { } text)

@@ -1,10 +1,11 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The members that still run the document before the accepted one. Each gets the accepted one with its own restart. A StatefulSet that is
-/// made again before that is made from <paramref name="Run"/>, so that nothing gets past the snapshot and the trial before a restart.
+/// The members that still run the previous manifest. Each member receives the accepted manifest during its own rolling restart. A
+/// StatefulSet that is recreated earlier uses <paramref name="Run"/>, so that the change cannot bypass the snapshot and the test that
+/// precede a restart.
 /// </summary>
-/// <param name="Run">The document that they run.</param>
+/// <param name="Run">The manifest that the waiting members run.</param>
 public sealed record WaitingMembers(AcceptedSpec Run, IReadOnlyList<int> Indexes)
 {
     public bool Equals(WaitingMembers? other) => other is not null && Run == other.Run && Indexes.SequenceEqual(other.Indexes);

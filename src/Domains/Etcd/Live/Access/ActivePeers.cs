@@ -4,15 +4,15 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>
-/// Whom a member counts as connected. It refuses a new member by that count, and says it nowhere but in its metrics. They are asked for
-/// seldom, so no connection is kept.
+/// Reads the peers that a member considers connected. etcd uses this information to reject a new member, but exposes it only in metrics.
+/// The operator rarely needs these metrics, so it does not keep the connection open.
 /// </summary>
 internal static partial class ActivePeers
 {
-    /// <summary>What a member says is a tenth of a megabyte or two.</summary>
+    /// <summary>The size limit for a metrics response. A typical response is 100 to 200 kB.</summary>
     private const int MaxBytes = 4 * 1024 * 1024;
 
-    /// <returns>etcd's ids of the peers that are connected; null where the member does not tell.</returns>
+    /// <returns>The etcd member IDs of the connected peers, or null if the member does not report them.</returns>
     public static async Task<IReadOnlySet<ulong>?> ReadAsync(
         string metricsUrl,
         TimeSpan deadline,
@@ -43,14 +43,14 @@ internal static partial class ActivePeers
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            // It answers at its other port, so nothing follows from this but that its connections are not known.
+            // The member responds on its client port, so this failure only means that its connections are unknown.
             var failure = limit.IsCancellationRequested ? EtcdFailure.TimedOut : EtcdFailure.Unreachable;
             EtcdMetrics.Count("Metrics", failure.ToString(), time.GetElapsedTime(begun));
             return null;
         }
     }
 
-    /// <returns>Null where the text says nothing of peers.</returns>
+    /// <returns>The IDs of the connected peers, or null if the text contains no peer metrics.</returns>
     internal static IReadOnlySet<ulong>? Parse(string metrics) =>
         Line().Matches(metrics) is { Count: > 0 } peers
             ? peers

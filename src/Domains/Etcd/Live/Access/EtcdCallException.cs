@@ -2,42 +2,42 @@ using Grpc.Core;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
-/// <summary>Why a call to a member did not succeed, told apart as far as decisions need it.</summary>
+/// <summary>The reason why a call to a member failed.</summary>
 public enum EtcdFailure
 {
-    /// <summary>Nothing took the connection, or it broke.</summary>
+    /// <summary>The connection could not be established or was interrupted.</summary>
     Unreachable,
 
-    /// <summary>No answer within the deadline. Whether the call had an effect is unknown.</summary>
+    /// <summary>The member did not respond before the deadline. The call may or may not have taken effect.</summary>
     TimedOut,
 
-    /// <summary>The member lives, but as a learner it does not answer this.</summary>
+    /// <summary>The member is running, but it is a learner and does not serve this request.</summary>
     Learner,
 
-    /// <summary>The member answered that it will not, or not now.</summary>
+    /// <summary>The member rejected the request, either permanently or temporarily.</summary>
     Refused,
 
     /// <summary>
-    /// The member answered that a peer is not connected to it, or was not for the last five seconds, so it takes no change of members
-    /// (etcd's <c>ErrUnhealthy</c>). Another member may see it otherwise.
+    /// The member rejected a membership change because a peer has not been continuously connected for the last five seconds (etcd's
+    /// <c>ErrUnhealthy</c>). Another member may accept the same request.
     /// </summary>
     UnhealthyCluster,
 
-    /// <summary>etcd's authentication is on, and the member answers only to who has a user there.</summary>
+    /// <summary>etcd authentication is enabled, and the request requires an authorized etcd user.</summary>
     NeedsUser,
 
-    /// <summary>The member of the list that was named does not exist.</summary>
+    /// <summary>The specified member is not in the member list.</summary>
     NotFound,
 
-    /// <summary>The revision that was asked for is no longer kept.</summary>
+    /// <summary>The requested revision has been compacted.</summary>
     Compacted,
 
-    /// <summary>Anything else: a fault of etcd's or of ours.</summary>
+    /// <summary>Any other error in etcd or in the operator.</summary>
     Fault,
 }
 
-/// <summary>A call to one member that did not succeed.</summary>
-/// <param name="detail">etcd's own words.</param>
+/// <summary>The exception that is thrown when a call to a member fails.</summary>
+/// <param name="detail">The error message from etcd.</param>
 public sealed class EtcdCallException(string endpoint, string call, EtcdFailure failure, string detail, Exception inner)
     : Exception($"etcd {call} at {endpoint}: {failure}: {detail}", inner)
 {
@@ -45,7 +45,7 @@ public sealed class EtcdCallException(string endpoint, string call, EtcdFailure 
 
     public string Detail { get; } = detail;
 
-    /// <param name="passed">The deadline where it has passed.</param>
+    /// <param name="passed">The timeout that expired, or null if the call did not time out.</param>
     internal static EtcdCallException FromError(string endpoint, string call, Exception cause, TimeSpan? passed)
     {
         var (failure, detail) = Classify(cause, passed);
@@ -71,7 +71,7 @@ public sealed class EtcdCallException(string endpoint, string call, EtcdFailure 
                 rpc.Status.Detail
             ),
 
-            // Unavailable up to 3.5, and FailedPrecondition since.
+            // etcd 3.5 and earlier return Unavailable. Later releases return FailedPrecondition.
             RpcException { StatusCode: StatusCode.Unavailable or StatusCode.FailedPrecondition } rpc
                 when rpc.Status.Detail.Contains("for learner", StringComparison.Ordinal) => (EtcdFailure.Learner, rpc.Status.Detail),
             RpcException { StatusCode: StatusCode.NotFound } rpc => (EtcdFailure.NotFound, rpc.Status.Detail),
@@ -83,7 +83,7 @@ public sealed class EtcdCallException(string endpoint, string call, EtcdFailure 
                 rpc.Status.Detail
             ),
 
-            // Unavailable is also etcd's own answer: "no leader", "request timed out".
+            // etcd itself also returns Unavailable, for example for "no leader" and "request timed out".
             RpcException { StatusCode: StatusCode.Unavailable } rpc
                 when rpc.Status.Detail.StartsWith("etcdserver:", StringComparison.Ordinal) => (EtcdFailure.Refused, rpc.Status.Detail),
             RpcException { StatusCode: StatusCode.Unavailable } rpc => (EtcdFailure.Unreachable, rpc.Status.Detail),

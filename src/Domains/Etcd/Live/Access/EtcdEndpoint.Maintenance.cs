@@ -47,7 +47,7 @@ public sealed partial class EtcdEndpoint
         }
         catch (EtcdCallException e) when (e.Failure == EtcdFailure.Compacted)
         {
-            // Somebody else has done it.
+            // Another client has already compacted this revision.
         }
     }
 
@@ -78,7 +78,7 @@ public sealed partial class EtcdEndpoint
         );
 
     /// <inheritdoc/>
-    /// <remarks>What the first call refuses has certainly had no effect.</remarks>
+    /// <remarks>The downgrade is validated first, so a validation error guarantees that the cluster is unchanged.</remarks>
     public async Task EnableDowngradeAsync(EtcdVersion to, CancellationToken cancellationToken)
     {
         var minor = to.FirstOfMinor.ToString();
@@ -95,7 +95,7 @@ public sealed partial class EtcdEndpoint
         }
         catch (EtcdCallException e) when (e.Detail.EndsWith("no inflight downgrade job", StringComparison.Ordinal))
         {
-            // All members run the older release by now, or somebody else has cancelled it.
+            // All members already run the older release, or another client has canceled the downgrade.
         }
     }
 

@@ -6,8 +6,8 @@ public sealed partial class EtcdEndpoint
 {
     /// <inheritdoc/>
     /// <remarks>
-    /// etcd 3.4 answers MemberList from what the member happens to have applied, so a linearizable read goes
-    /// first: once it has returned, every earlier change has been applied there.
+    /// etcd 3.4 serves MemberList from the member's local state, which may be stale. This method first performs a linearizable read, which
+    /// guarantees that the member has applied all earlier changes.
     /// </remarks>
     public async Task<MembershipLive> MembershipAsync(CancellationToken cancellationToken)
     {
@@ -17,7 +17,8 @@ public sealed partial class EtcdEndpoint
         }
         catch (EtcdCallException e) when (e.Failure == EtcdFailure.NeedsUser)
         {
-            // Whose it is is asked after the read went through quorum. Releases before 3.4.42, 3.5.28 and 3.6.9 give the list to anybody.
+            // etcd checks permissions after the quorum read, so the read has served its purpose. Releases before 3.4.42, 3.5.28 and 3.6.9
+            // return the member list without authentication.
         }
 
         return await ListAsync(isLinearizable: true, cancellationToken);

@@ -8,10 +8,10 @@ using Grpc.Net.Client;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
-/// <summary>A member over gRPC. Every call has a deadline, measured on the monotonic clock.</summary>
+/// <summary>A gRPC client for one member. Every call has a deadline that is measured on the monotonic clock.</summary>
 public sealed partial class EtcdEndpoint : IEtcdEndpoint
 {
-    /// <summary>Limit of calls that read all data of a member, which takes some seconds for each gigabyte.</summary>
+    /// <summary>The timeout for calls that read a member's entire database. These calls take several seconds per gigabyte.</summary>
     internal static readonly TimeSpan LongDeadline = TimeSpan.FromMinutes(5);
 
     private readonly GrpcChannel _channel;
@@ -19,8 +19,8 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     private readonly TimeProvider _time;
     private volatile string? _certificate;
 
-    /// <param name="connect">Null inside the cluster's network, where members are reached by their names.</param>
-    /// <param name="identity">Null where the member is asked in plain text; else it is asked over TLS, at the same address.</param>
+    /// <param name="connect">A callback that opens connections, or null to connect by DNS name inside the Kubernetes network.</param>
+    /// <param name="identity">The TLS credentials, or null to use plain text. Both protocols use the same address.</param>
     public EtcdEndpoint(
         string url,
         TimeSpan deadline,
@@ -92,8 +92,10 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     public Task ReadLinearizablyAsync(CancellationToken cancellationToken) =>
         ReadHealthKeyAsync(serializable: false, revision: 0, cancellationToken);
 
-    /// <summary>Counts the key that etcd's own health check reads; only whether the call succeeds matters.</summary>
-    /// <param name="revision">0 for the newest.</param>
+    /// <summary>
+    /// Reads the key that etcd's own health check uses. The result is discarded, because only the success of the call matters.
+    /// </summary>
+    /// <param name="revision">The revision to read, or 0 for the latest revision.</param>
     private async Task ReadHealthKeyAsync(bool serializable, long revision, CancellationToken cancellationToken)
     {
         var request = new RangeRequest
@@ -106,10 +108,10 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
         await CallAsync("Range", token => new KV.KVClient(_channel).RangeAsync(request, Options(token)), cancellationToken);
     }
 
-    /// <summary>How many keys there are, read through quorum.</summary>
+    /// <summary>Counts all keys with a linearizable read.</summary>
     public async Task<long> CountKeysAsync(CancellationToken cancellationToken)
     {
-        // "\0" to "\0" is every key (https://etcd.io/docs/v3.5/learning/api/#range).
+        // The range from "\0" to "\0" selects all keys (https://etcd.io/docs/v3.5/learning/api/#range).
         var all = ByteString.CopyFrom(0);
         var range = await CallAsync(
             "Range",
@@ -168,8 +170,8 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     }
 
     /// <summary>
-    /// Reads alarms from the status' errors, where etcd lists them as <c>memberID:… alarm:…</c>, or as <c>alarm:…</c> for the id 0. The
-    /// Alarm call itself goes through consensus and would write to the log of every cluster at each look.
+    /// Parses alarms from the errors in a status response. The format is <c>memberID:… alarm:…</c>, or <c>alarm:…</c> for member ID 0. The
+    /// operator avoids the Alarm call, because that call would add a Raft log entry at every observation.
     /// </summary>
     internal static IEnumerable<MemberAlarm> AlarmsOf(IEnumerable<string> errors) =>
         errors

@@ -4,24 +4,25 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>
-/// One connection per member, kept between looks, closed when the member is gone. Each cluster has its own: a cluster that is taken over
-/// may list the address of anybody's member, and changes nothing of how that one's cluster reaches it.
+/// Keeps one connection per member open between observations, until the member is removed. Each cluster has a separate set of connections.
+/// An imported cluster can list the address of another cluster's member, and this must not affect the connection that the other cluster
+/// uses.
 /// </summary>
-/// <param name="open">Connects to the member at a client URL; over TLS where there is an identity for it.</param>
-/// <param name="readActivePeers">Whom the member at a metrics URL is connected to; null where it does not tell.</param>
+/// <param name="open">Connects to the member at a client URL. Uses TLS if an identity is provided.</param>
+/// <param name="readActivePeers">Reads a member's connected peers from its metrics URL. Returns null if they are unknown.</param>
 public sealed class EtcdEndpoints(
     Func<string, EtcdIdentity?, IEtcdEndpoint> open,
     Func<string, CancellationToken, Task<IReadOnlySet<ulong>?>> readActivePeers
 ) : IDisposable
 {
-    /// <summary>How long a member may take to answer before it counts as silent.</summary>
+    /// <summary>The default time after which a call fails and the member is considered unresponsive.</summary>
     public static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<ClusterKey, EtcdEndpoints> _byCluster = [];
     private readonly ConcurrentDictionary<string, IEtcdEndpoint> _byUrl = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, EtcdIdentity> _identities = new(StringComparer.Ordinal);
 
-    /// <param name="connect">Null inside the cluster's network, where members are reached by their names.</param>
+    /// <param name="connect">A callback that opens connections, or null to connect by DNS name inside the Kubernetes network.</param>
     public EtcdEndpoints(
         TimeSpan deadline,
         TimeProvider time,
@@ -37,8 +38,8 @@ public sealed class EtcdEndpoints(
 
     public IEtcdEndpoint At(string url) => _byUrl.GetOrAdd(url, known => open(known, _identities.GetValueOrDefault(known)));
 
-    /// <summary>Has a member asked over TLS from now on, or in plain text again.</summary>
-    /// <param name="identity">Null: plain text.</param>
+    /// <summary>Sets the TLS credentials for future calls to a member.</summary>
+    /// <param name="identity">The credentials, or null to use plain text.</param>
     public void Identify(string url, EtcdIdentity? identity)
     {
         if (Equals(_identities.GetValueOrDefault(url), identity))
@@ -58,13 +59,13 @@ public sealed class EtcdEndpoints(
         Close(url);
     }
 
-    /// <summary>Whom a member is connected to, as its listener for metrics says; null where that does not tell.</summary>
+    /// <summary>Returns the connected peers from a member's metrics, or null if the member does not report them.</summary>
     public Task<IReadOnlySet<ulong>?> ActivePeersAsync(string metricsUrl, CancellationToken cancellationToken) =>
         readActivePeers(metricsUrl, cancellationToken);
 
     /// <summary>
-    /// Closes a connection; the next call opens a new one. Also for members that stay silent: their pod may have come back at another
-    /// address, while the old connection would wait for an answer that no one sends.
+    /// Closes a connection, so that the next call opens a new one. Also call this method for an unresponsive member. Its pod may have
+    /// restarted with another IP address, in which case the old connection would never receive a response.
     /// </summary>
     public void Close(string url)
     {

@@ -4,15 +4,17 @@ using GitOpsOperator.Domains.Etcd.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
-/// <summary>Who this operator is to a member, and whom it trusts there. A connection keeps it for life, so another one needs a new
-/// connection.</summary>
+/// <summary>
+/// The client certificate and the trusted CAs with which the operator connects to a member. Changing the identity requires a new
+/// connection.
+/// </summary>
 public sealed class EtcdIdentity(KeyPair pair, string trust) : IEquatable<EtcdIdentity>
 {
     /// <summary>
-    /// Only the cluster's own authorities are trusted, and names are checked. Nothing is asked of others: neither certificates in between
-    /// nor lists of revoked ones, which these authorities do not have.
+    /// Creates TLS options that trust only the cluster's CAs and verify host names. Downloads of intermediate certificates and revocation
+    /// lists are disabled, because these CAs do not publish them.
     /// </summary>
-    /// <param name="shown">Told the serial number of the member's certificate at each connection.</param>
+    /// <param name="shown">A callback that receives the serial number of the member's certificate for each new connection.</param>
     public SslClientAuthenticationOptions Options(Action<string> shown)
     {
         var policy = new X509ChainPolicy
@@ -26,7 +28,7 @@ public sealed class EtcdIdentity(KeyPair pair, string trust) : IEquatable<EtcdId
         {
             CertificateChainPolicy = policy,
 
-            // Of a session that is resumed it would be the certificate of the first handshake that is seen.
+            // A resumed session would report the certificate from the first handshake instead of the current certificate.
             AllowTlsResume = false,
             RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
             {

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
-/// <summary>Every call to etcd is counted here, so that its cost while all is idle can be seen and bounded.</summary>
+/// <summary>Counts all calls to etcd, so that the load that the operator puts on idle clusters can be measured and limited.</summary>
 public static class EtcdMetrics
 {
     public const string MeterName = "GitOpsOperator.Etcd";

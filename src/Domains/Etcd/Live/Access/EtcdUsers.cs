@@ -52,7 +52,7 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
             );
         }
 
-        // One with the same keys has another type by now, and is the one that was granted.
+        // Compare key ranges only. If the permission type of a range has changed, the grant above has already replaced the old permission.
         foreach (var keys in has.Select(permission => permission.Keys).Except(role.Permissions.Select(permission => permission.Keys)))
         {
             var revoked = new AuthRoleRevokePermissionRequest

@@ -3,65 +3,68 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>
-/// One member, spoken to at its own client URL and at no other: what it says of itself is worth nothing if another member may have
-/// answered. A call that does not succeed throws an <see cref="EtcdCallException"/>.
+/// A client for exactly one member. It uses only that member's own client URL, because a status is useless if another member might have
+/// returned it. A failed call throws an <see cref="EtcdCallException"/>.
 /// </summary>
 public interface IEtcdEndpoint : IDisposable
 {
-    /// <summary>What the member says of itself; <see cref="EndpointStatus.LinearizableRead"/> is left false.</summary>
+    /// <summary>Returns the member's status. <see cref="EndpointStatus.LinearizableRead"/> is always false in the result.</summary>
     Task<EndpointStatus> StatusAsync(CancellationToken cancellationToken);
 
-    /// <summary>Reads through quorum. Throws unless the member could.</summary>
+    /// <summary>Performs a linearizable read, which fails if the member cannot reach a quorum.</summary>
     Task ReadLinearizablyAsync(CancellationToken cancellationToken);
 
-    /// <summary>The member list as of now: every change that was acknowledged before is in it.</summary>
+    /// <summary>Returns the current member list, which includes every change that was acknowledged before the call.</summary>
     Task<MembershipLive> MembershipAsync(CancellationToken cancellationToken);
 
-    /// <summary>The member list as the member itself has it, which may be behind. It needs no quorum.</summary>
+    /// <summary>Returns the member's local copy of the member list. The call does not require a quorum, so the list may be stale.</summary>
     Task<MembershipLive> OwnListAsync(CancellationToken cancellationToken);
 
-    /// <summary>The hash of all that the member has stored.</summary>
+    /// <summary>Returns the hash of the member's key-value store.</summary>
     Task<DataHash> HashAsync(CancellationToken cancellationToken);
 
-    /// <summary>Whether values are kept that were written over since; compaction drops them.</summary>
+    /// <summary>Returns whether the member stores old revisions that compaction would discard.</summary>
     Task<bool> HasHistoryAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns the prefix with most keys, as in <c>70 % are /registry/events/*</c>. Null if it cannot be determined.</summary>
+    /// <summary>
+    /// Describes the prefixes with the most keys, as in <c>70 % are /registry/events/*</c>. Returns null if they cannot be determined.
+    /// </summary>
     Task<string?> MostKeysAsync(CancellationToken cancellationToken);
 
-    /// <summary>Drops all values that were written over, and returns once their room is free for others.</summary>
+    /// <summary>Discards all old revisions and waits until their space can be reused.</summary>
     Task CompactAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Gives room back that the member's data does not need. It serves nobody meanwhile, and goes on with it where nobody waits any more.
+    /// Releases the unused space in the member's database. The member does not serve requests during defragmentation. It continues to
+    /// defragment even if the caller stops waiting.
     /// </summary>
     Task DefragmentAsync(CancellationToken cancellationToken);
 
-    /// <summary>Takes an alarm back; one that is not raised is taken back already.</summary>
+    /// <summary>Disarms an alarm. Has no effect if the alarm is not active.</summary>
     Task DisarmAsync(MemberAlarm alarm, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Has the cluster go back to the minor release before its own: every member makes its data ready for it. Until all run it, or this is
-    /// cancelled, no new member can join. Of etcd 3.6 and later.
+    /// Enables a downgrade to the previous minor release, so that every member converts its data for that release. New members cannot join
+    /// until the downgrade is complete or canceled. Requires etcd 3.6 or later.
     /// </summary>
     Task EnableDowngradeAsync(EtcdVersion to, CancellationToken cancellationToken);
 
-    /// <summary>Has the cluster go back no further; one that does not go back is left as it is.</summary>
+    /// <summary>Cancels a downgrade. Has no effect if no downgrade is in progress.</summary>
     Task CancelDowngradeAsync(CancellationToken cancellationToken);
 
     /// <returns>The entry of the new learner.</returns>
     Task<MemberEntry> AddLearnerAsync(string peerUrl, CancellationToken cancellationToken);
 
-    /// <summary>Has the others find a member at another address.</summary>
+    /// <summary>Changes the peer URL at which the other members reach a member.</summary>
     Task UpdateAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken);
 
     Task PromoteAsync(ulong memberId, CancellationToken cancellationToken);
 
     Task RemoveAsync(ulong memberId, CancellationToken cancellationToken);
 
-    /// <summary>Only the leader takes this.</summary>
+    /// <summary>Transfers leadership to another member. Only the current leader accepts this request.</summary>
     Task MoveLeaderAsync(ulong toMemberId, CancellationToken cancellationToken);
 
-    /// <summary>Who may read and write what, by etcd's own authentication.</summary>
+    /// <summary>The client for etcd's users, roles and authentication setting.</summary>
     IEtcdUsers Users { get; }
 }

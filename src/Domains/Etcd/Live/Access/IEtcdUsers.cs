@@ -3,27 +3,29 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>
-/// etcd's own authentication. Whatever is done here may be done again: what is so already is left. Each question is an entry in etcd's
-/// log. A call that does not succeed throws an <see cref="EtcdCallException"/>.
+/// Manages etcd authentication. All methods are idempotent. Every request, including a read, adds an entry to etcd's Raft log. A failed
+/// call throws an <see cref="EtcdCallException"/>.
 /// </summary>
 public interface IEtcdUsers
 {
-    /// <param name="known">What was read before; it is returned where nothing has changed.</param>
+    /// <param name="known">The previous result, which is returned if the authentication state is unchanged.</param>
     Task<AuthLive> ReadAsync(AuthLive? known, CancellationToken cancellationToken);
 
-    /// <summary>Gives a role these permissions and no others, and creates it where there is none.</summary>
+    /// <summary>Sets a role's permissions to exactly the specified list. Creates the role if it does not exist.</summary>
     Task ApplyAsync(EtcdRole role, CancellationToken cancellationToken);
 
-    /// <summary>Gives a user these roles and no others. One that is created has no password, only a certificate.</summary>
+    /// <summary>
+    /// Sets a user's roles to exactly the specified list. A new user has no password and must authenticate with a certificate.
+    /// </summary>
     Task ApplyAsync(EtcdUser user, CancellationToken cancellationToken);
 
     Task RemoveUserAsync(string name, CancellationToken cancellationToken);
 
     Task RemoveRoleAsync(string name, CancellationToken cancellationToken);
 
-    /// <summary>From now on only who has a user is served; root has one.</summary>
+    /// <summary>Creates the root user if necessary and enables authentication.</summary>
     Task EnableAsync(CancellationToken cancellationToken);
 
-    /// <summary>From now on everybody is served. Users and roles stay.</summary>
+    /// <summary>Disables authentication. Existing users and roles are kept.</summary>
     Task DisableAsync(CancellationToken cancellationToken);
 }

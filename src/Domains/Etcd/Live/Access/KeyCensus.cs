@@ -7,12 +7,12 @@ using Grpc.Core;
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>
-/// Finds the prefixes that most keys of an etcd have. Groups are found by jumping from one to the next, and etcd counts each by its index
-/// alone, so that no value is read, however many there are.
+/// Finds the prefixes that contain the most keys. The scan skips from one prefix to the next, and etcd counts the keys of each prefix from
+/// its index. The scan therefore transfers no values, regardless of the database size.
 /// </summary>
 internal sealed class KeyCensus(EtcdEndpoint endpoint, KV.KVClient keys)
 {
-    /// <summary>The API server of Kubernetes has about a hundred.</summary>
+    /// <summary>The maximum number of prefixes to scan. The Kubernetes API server uses about 100.</summary>
     private const int MostGroups = 300;
 
     private const byte Slash = (byte)'/';
@@ -20,8 +20,9 @@ internal sealed class KeyCensus(EtcdEndpoint endpoint, KV.KVClient keys)
     private static ReadOnlySpan<byte> OtherSeparators => ":-._"u8;
 
     /// <summary>
-    /// The groups that hold a tenth of the keys or more, the largest first, as in <c>70 % are /registry/events/*</c>. Rounded, since it is
-    /// said in a status, which is not to change all the time. Null where there are too many groups to tell, or none is large.
+    /// Describes the prefixes that contain more than 5% of the keys, largest first, as in <c>70 % are /registry/events/*</c>. Percentages
+    /// are rounded to the nearest 10, so that the reported status does not change constantly. Returns null if there are too many prefixes
+    /// or if all prefixes are small.
     /// </summary>
     public async Task<string?> ReadAsync(CancellationToken cancellationToken)
     {
@@ -55,8 +56,8 @@ internal sealed class KeyCensus(EtcdEndpoint endpoint, KV.KVClient keys)
     }
 
     /// <summary>
-    /// What people build keys from: <c>/registry/events/</c> of <c>/registry/events/shop/a</c>, <c>orders/</c> of <c>orders/7</c>,
-    /// <c>job-</c> of <c>job-7</c>.
+    /// Returns the prefix of a key, based on common naming conventions. For example, the prefix is <c>/registry/events/</c> for
+    /// <c>/registry/events/shop/a</c>, <c>orders/</c> for <c>orders/7</c>, and <c>job-</c> for <c>job-7</c>.
     /// </summary>
     private static ReadOnlySpan<byte> GroupOf(ReadOnlySpan<byte> key)
     {
