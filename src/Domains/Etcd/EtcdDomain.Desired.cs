@@ -45,7 +45,7 @@ public sealed partial class EtcdDomain
         };
         if (source.IsProposal && before is not null)
         {
-            // The cluster is observed as what is merged has it.
+            // Observe the cluster with the import settings of the merged manifest, because the proposed settings are not trusted yet.
             desired = desired with
             {
                 Import = before.Import,
@@ -71,7 +71,7 @@ public sealed partial class EtcdDomain
             return null;
         }
 
-        // What is not known must not wake anybody.
+        // If the status could not be read, assume that the cluster was suspended, so that it is not resumed by accident.
         var wasSuspended = source.StatusUnread is not null || source.Known is { IsSuspended: true };
         var desired = EtcdDesired.FromRecord(cluster, Services.Owner, source.Repository, record, wasSuspended, NewIncarnation());
         if (desired is null)

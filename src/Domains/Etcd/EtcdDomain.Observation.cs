@@ -25,7 +25,7 @@ public sealed partial class EtcdDomain
         return await WithNamespaceAsync(desired, WithDrifts(desired, seen), cancellationToken);
     }
 
-    /// <summary>Marks the members of which people have asked for a restart.</summary>
+    /// <summary>Marks the members for which a user has requested a restart.</summary>
     private EtcdLive WithRestarts(EtcdDesired desired, EtcdLive live) =>
         live with
         {
@@ -42,7 +42,10 @@ public sealed partial class EtcdDomain
             ],
         };
 
-    /// <summary>Members with TLS answer nobody who has no certificate: that is no silence of theirs.</summary>
+    /// <summary>
+    /// Throws if the cluster uses TLS and the operator cannot access Secrets. Without a client certificate, the operator would mistake
+    /// healthy members for unresponsive ones.
+    /// </summary>
     private void EnsureSecrets(EtcdDesired desired, bool hasTls)
     {
         if (hasTls && Services.SecretsDenied is { } why)
@@ -51,7 +54,7 @@ public sealed partial class EtcdDomain
         }
     }
 
-    /// <summary>Whether a cluster can be founded at all is asked while it is to be.</summary>
+    /// <summary>Checks whether the namespace exists, but only if the cluster has yet to be created.</summary>
     private async Task<EtcdLive> WithNamespaceAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken) =>
         live is { Record: null, RecordFault: null, Members.IsEmpty: true } && !desired.Spec.Suspend
             ? live with
@@ -60,7 +63,10 @@ public sealed partial class EtcdDomain
             }
             : live;
 
-    /// <summary>What the cluster's own loop saw last costs no call, but for one that is still to be founded.</summary>
+    /// <summary>
+    /// Reuses the last observation of the cluster's reconcile loop if one exists. In that case, only a cluster that has yet to be created
+    /// requires an API call.
+    /// </summary>
     protected override async Task<EtcdLive> ObserveForPlanAsync(EtcdDesired desired, EtcdLive? seen, CancellationToken cancellationToken) =>
         seen is null
             ? await ObserveAsync(desired, cancellationToken)

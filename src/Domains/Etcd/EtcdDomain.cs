@@ -19,7 +19,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd;
 
-/// <summary>etcd clusters: what watches, observes, decides on and changes them, put together.</summary>
+/// <summary>The etcd domain. It combines the watches, the observer, the planner and the executor for etcd clusters.</summary>
 public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
 {
     private readonly EtcdEndpoints _endpoints;
@@ -117,7 +117,9 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         return base.DisposeAsync();
     }
 
-    /// <summary>The last accepted document stays in force as if it were suspended.</summary>
+    /// <summary>
+    /// Renews certificates according to the last accepted manifest. The cluster is treated as suspended, so no other change is made.
+    /// </summary>
     public override async Task<ImmutableArray<CertificateReport>> RenewAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
         if (Accepted(cluster, new DocumentSource(Repository: "", Commit: "")) is not { Spec.Tls: not null } accepted)
@@ -154,7 +156,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         Func<EtcdStep, bool> mayRun
     )
     {
-        // A recalled tombstone is that of a deletion that has begun: nothing is to bring the members back.
+        // A tombstone that was restored from the record means that deletion has started, so no step may recreate the members.
         var isDeleted = desired is { IsFromGit: false, Tombstone: not null };
         return EtcdPlanner.DecideMeanwhile(desired, live, EtcdHashes.Rendered.Remembering(), step => !isDeleted && mayRun(step));
     }
@@ -172,12 +174,13 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             () => _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken)
         );
 
-    /// <summary>A voter is down: one more, and the cluster may have no quorum.</summary>
+    /// <summary>Returns whether a voter is unhealthy, in which case another failure could cause a loss of quorum.</summary>
     protected override bool IsUrgent(EtcdLive live) =>
         live.Voters.Any(member => !MemberHealth.IsHealthyVoter(member)) || live.ForeignVoters.Any(member => !member.IsHealthy);
 
     /// <summary>
-    /// While an alarm is raised etcd takes no writes. Another version cures none, and what stops the whole cluster repairs nothing.
+    /// Also treats a step as urgent during an alarm, because etcd then rejects writes. An alarm does not make a version change urgent,
+    /// since a new version cannot clear it. Stopping the whole cluster is never urgent.
     /// </summary>
     protected override bool IsUrgent(EtcdLive live, EtcdStep step)
     {

@@ -1,22 +1,22 @@
 namespace GitOpsOperator.Domains.Etcd;
 
-/// <summary>What the management of etcd clusters needs from outside git.</summary>
+/// <summary>The etcd section of the operator's configuration.</summary>
 public sealed class EtcdManagement
 {
     /// <summary>
-    /// Whether documents may have <c>spec.tls</c>. Keys and certificates lie in Secrets, so it needs the rights in deploy/etcd-tls.
+    /// Whether manifests may set <c>spec.tls</c>. Keys and certificates are stored in Secrets, so this option requires the permissions in
+    /// deploy/etcd-tls.
     /// </summary>
     public bool Tls { get; set; }
 
     /// <summary>
-    /// Whether each cluster has a NetworkPolicy: other members alone reach a member's port for peers. It needs the right to write
-    /// them, as deploy/ has it.
+    /// Whether each cluster gets a NetworkPolicy that restricts the peer port to the cluster's members. This option requires permission to
+    /// write NetworkPolicies, which the manifests in deploy/ grant.
     /// </summary>
     public bool NetworkPolicies { get; set; }
 
     /// <summary>
-    /// The image of this operator, which pods run that prove snapshots, and bring them to an object store and back. Default: that of its
-    /// own pod.
+    /// The operator image for the pods that verify, upload and download snapshots. Null selects the image of the operator's own pod.
     /// </summary>
     public string? Image { get; set; }
 }

@@ -10,7 +10,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd;
 
-/// <summary>etcd clusters on Kubernetes.</summary>
+/// <summary>Registers the etcd domain with its manifest kinds, options and commands.</summary>
 public sealed class EtcdModule : IDomainModule
 {
     private readonly EtcdManagement _options = new();

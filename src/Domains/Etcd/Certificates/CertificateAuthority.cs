@@ -5,32 +5,36 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
-/// <summary>Makes the authority of one cluster, and certificates that it signs (RFC 5280). Keys are ECDSA on P-256.</summary>
+/// <summary>Creates a cluster's CA and issues certificates from it (RFC 5280). All generated keys use ECDSA with the P-256 curve.</summary>
 internal static class CertificateAuthority
 {
-    /// <summary>Longer than any cluster should go without a new one; every certificate in use is renewed long before.</summary>
+    /// <summary>
+    /// The lifetime of a CA. It exceeds any reasonable rotation interval, and issued certificates are renewed much sooner.
+    /// </summary>
     public static readonly TimeSpan Life = TimeSpan.FromDays(3650);
 
-    /// <summary>A certificate counts from a moment ago, since clocks of nodes differ.</summary>
+    /// <summary>The time by which certificates are backdated to tolerate clock skew between nodes.</summary>
     public static readonly TimeSpan ClockSkew = TimeSpan.FromMinutes(5);
 
     private const double LifeBeforeRenewal = 2.0 / 3;
 
     private const string NamePrefix = "etcd CA ";
 
-    /// <summary>RFC 5280, appendix A.1: ub-common-name.</summary>
+    /// <summary>The maximum length of a common name (ub-common-name in RFC 5280, appendix A.1).</summary>
     private const int LongestCommonName = 64;
 
     private const int SerialBytes = 16;
 
-    /// <summary>What NIST SP 800-131A still lets sign.</summary>
+    /// <summary>The minimum RSA key size that NIST SP 800-131A allows for signatures.</summary>
     private const int LeastRsaBits = 2048;
 
-    /// <summary>Returns when it is time for another certificate in place of one that is valid for that long.</summary>
+    /// <summary>Returns the time at which a certificate with the given validity period is due for renewal.</summary>
     public static DateTimeOffset RenewalOf(DateTimeOffset begins, DateTimeOffset expires) =>
         begins + ((expires - begins) * LifeBeforeRenewal);
 
-    /// <param name="name">Of the cluster. What follows it in the subject tells a later authority of the same cluster from this one.</param>
+    /// <param name="name">
+    /// The cluster's name. The subject also contains a timestamp, which distinguishes successive CAs of the same cluster.
+    /// </param>
     public static KeyPair Create(string name, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -45,7 +49,7 @@ internal static class CertificateAuthority
         return new(made.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
-    /// <summary>Whether one of these is an authority that <see cref="Create"/> has made for a cluster.</summary>
+    /// <summary>Returns whether the trust bundle contains a CA that <see cref="Create"/> generated for the named cluster.</summary>
     public static bool HasMade(string? trusted, string name) =>
         TrustBundle
             .Read(trusted)
@@ -57,10 +61,10 @@ internal static class CertificateAuthority
             });
 
     /// <summary>
-    /// One that serves is a client, too: members connect to each other, and each member's own gateway connects to it
-    /// (https://github.com/etcd-io/etcd/issues/9785).
+    /// Issues a certificate. Server certificates also allow client authentication, because members connect to each other and each member's
+    /// gRPC gateway connects to that member (https://github.com/etcd-io/etcd/issues/9785).
     /// </summary>
-    /// <param name="life">No longer than the authority's own.</param>
+    /// <param name="life">The requested lifetime. The certificate never outlives the CA.</param>
     public static KeyPair Issue(KeyPair authority, LeafRequest wanted, TimeSpan life, DateTimeOffset now)
     {
         using var issuer = X509Certificate2.CreateFromPem(authority.Certificate, authority.Key);
@@ -78,7 +82,7 @@ internal static class CertificateAuthority
             request.CertificateExtensions.Add(AlternativeNames(wanted));
         }
 
-        // No part of its life lies outside of the authority's.
+        // The certificate's validity period must be within the CA's validity period.
         var begin = now - ClockSkew;
         var end = now + life;
         using var made = request.Create(
@@ -91,7 +95,7 @@ internal static class CertificateAuthority
         return new(made.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
-    /// <summary>An authority of somebody's own may have a key of another kind than those that are made here.</summary>
+    /// <summary>Returns a signature generator for the CA's key type. A user-provided CA may use RSA instead of ECDSA.</summary>
     private static X509SignatureGenerator SignatureOf(X509Certificate2 issuer)
     {
         if (issuer.GetECDsaPrivateKey() is { } ecdsa)
@@ -104,7 +108,7 @@ internal static class CertificateAuthority
             : throw new CryptographicException($"Keys of {issuer.PublicKey.Oid.FriendlyName} sign nothing here");
     }
 
-    /// <summary>Why an authority is not to be used; null where it may be.</summary>
+    /// <summary>Returns the reason why the certificate cannot be used as a CA, or null if it is usable.</summary>
     public static string? FaultOf(X509Certificate2 certificate)
     {
         if (!IsOne(certificate))
@@ -122,7 +126,10 @@ internal static class CertificateAuthority
             : null;
     }
 
-    /// <summary>One that another has signed would have everything accepted that this other one has ever signed.</summary>
+    /// <summary>
+    /// Returns whether the certificate is a self-signed CA. With an intermediate CA, members would accept every certificate that its parent
+    /// CA has signed.
+    /// </summary>
     private static bool IsOne(X509Certificate2 certificate) =>
         certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData)
         && certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(constraints => constraints.CertificateAuthority);
@@ -164,11 +171,11 @@ internal static class CertificateAuthority
             }
         }
 
-        // RFC 5280, 4.2.1.6: where the subject says nothing, these names do.
+        // The extension must be critical if the subject is empty (RFC 5280, 4.2.1.6).
         return names.Build(critical: wanted.CommonName.Length == 0);
     }
 
-    /// <summary>RFC 5280, 4.1.2.2: positive, and at most 20 octets.</summary>
+    /// <summary>Returns a random serial number. It must be positive and at most 20 octets long (RFC 5280, 4.1.2.2).</summary>
     private static byte[] Serial()
     {
         var serial = RandomNumberGenerator.GetBytes(SerialBytes);

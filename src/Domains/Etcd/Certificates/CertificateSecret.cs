@@ -6,8 +6,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
 /// <summary>
-/// A certificate in a Secret, with the keys of <c>kubernetes.io/tls</c>
-/// (https://kubernetes.io/docs/concepts/configuration/secret/#tls-secrets) and cert-manager's <c>ca.crt</c>: whom to trust.
+/// Reads and writes certificate Secrets of type <c>kubernetes.io/tls</c>
+/// (https://kubernetes.io/docs/concepts/configuration/secret/#tls-secrets). As in cert-manager, <c>ca.crt</c> holds the trust bundle.
 /// </summary>
 internal static class CertificateSecret
 {
@@ -16,7 +16,7 @@ internal static class CertificateSecret
     public const string PrivateKey = "tls.key";
     public const string TrustKey = "ca.crt";
 
-    /// <summary>The key of the former authority's certificate, kept until all members trust its successor.</summary>
+    /// <summary>The Secret key for the previous CA's certificate, which is kept until all members trust the new CA.</summary>
     private const string FormerCertificateKey = "former.crt";
     private const string FormerPrivateKey = "former.key";
 
@@ -37,10 +37,10 @@ internal static class CertificateSecret
         return data;
     }
 
-    /// <summary>Null where one of the two is missing.</summary>
+    /// <summary>Returns the certificate and private key, or null if either is missing.</summary>
     public static KeyPair? PairIn(V1Secret secret) => Pair(secret, CertificateKey, PrivateKey);
 
-    /// <summary>The authority before; null where there is none.</summary>
+    /// <summary>Returns the previous CA, or null if the Secret has no previous CA.</summary>
     public static KeyPair? FormerIn(V1Secret secret) => Pair(secret, FormerCertificateKey, FormerPrivateKey);
 
     private static KeyPair? Pair(V1Secret secret, string certificateKey, string privateKey) =>
@@ -49,7 +49,9 @@ internal static class CertificateSecret
     public static string? TextOf(V1Secret secret, string key) =>
         secret.Data?.TryGetValue(key, out var bytes) == true && bytes is { Length: > 0 } ? Encoding.UTF8.GetString(bytes) : null;
 
-    /// <summary>The certificate with its key; null and why where they are no pair.</summary>
+    /// <summary>
+    /// Loads the certificate with its private key. Returns an error message instead if they are missing or do not form a valid pair.
+    /// </summary>
     public static (X509Certificate2? Certificate, string? Fault) Open(V1Secret secret)
     {
         foreach (var key in (string[])[CertificateKey, PrivateKey])
@@ -67,7 +69,7 @@ internal static class CertificateSecret
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
-            // What it says of a key may quote it.
+            // Omit the exception's message, because it might quote the private key.
             return (null, $"{CertificateKey} and {PrivateKey} of Secret {secret.Metadata.Name} are no certificate with its key");
         }
     }

@@ -4,16 +4,14 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
-/// <summary>A certificate that somebody else makes, with its key and whom to trust beside it.</summary>
+/// <summary>Validates an externally issued certificate against the private key and trust bundle in its Secret.</summary>
 internal static class GivenCertificate
 {
     private const string ServerUse = "1.3.6.1.5.5.7.3.1";
     private const string ClientUse = "1.3.6.1.5.5.7.3.2";
 
-    /// <param name="serves">It is shown to clients, too, and not only to members.</param>
-    /// <returns>
-    /// The certificate of the authority that has signed it, in PEM; or null, and why it cannot be used, as a sentence without a full stop.
-    /// </returns>
+    /// <param name="serves">Whether the certificate must also be valid for server authentication.</param>
+    /// <returns>The PEM certificate of the issuing CA if validation succeeds. Otherwise, an error message without a final period.</returns>
     public static (string? Authority, string? Fault) Check(V1Secret secret, bool serves, DateTimeOffset now)
     {
         var name = $"Secret {secret.Metadata.Name}";
@@ -69,7 +67,7 @@ internal static class GivenCertificate
             return "is not valid yet";
         }
 
-        // One without a list of uses is for all.
+        // A certificate without the extended key usage extension is valid for all purposes.
         var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().SingleOrDefault()?.EnhancedKeyUsages.OfType<Oid>();
         if (uses is null)
         {

@@ -1,14 +1,16 @@
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
 /// <summary>
-/// A certificate and its private key, in PEM. It prints as neither, so that no log, status or recording ever has the key.
+/// A certificate and its private key in PEM format. <c>ToString</c> omits both, so the key cannot leak into logs, status or recordings.
 /// </summary>
 public sealed class KeyPair(string certificate, string key)
 {
-    /// <summary>One certificate, which is public.</summary>
+    /// <summary>The single public certificate.</summary>
     public string Certificate => certificate;
 
-    /// <summary>PKCS#8, not encrypted: etcd takes no other (https://etcd.io/docs/latest/op-guide/security/).</summary>
+    /// <summary>
+    /// The private key in unencrypted PKCS#8 format. etcd does not support encrypted keys (https://etcd.io/docs/latest/op-guide/security/).
+    /// </summary>
     internal string Key => key;
 
     public override string ToString() => "certificate and key";

@@ -2,21 +2,23 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
-/// <summary>What a certificate of an authority is to say.</summary>
-/// <param name="CommonName">The user of etcd's authentication that its holder is; empty for none.</param>
-/// <param name="Names">DNS names and IP addresses by which it is reached; empty for one that only connects to others.</param>
+/// <summary>The subject and names of a certificate to issue.</summary>
+/// <param name="CommonName">The holder's etcd user name. Empty if the holder is not an etcd user.</param>
+/// <param name="Names">The DNS names and IP addresses of the server. Empty for a client-only certificate.</param>
 internal sealed record LeafRequest(string CommonName, ImmutableArray<string> Names)
 {
     /// <summary>
-    /// Names that a certificate gets beside these whenever it is issued. One of an earlier release that lacks them is good until it is
-    /// renewed.
+    /// Optional names that every newly issued certificate includes. A certificate from an earlier operator release may lack them and is
+    /// still kept until its regular renewal.
     /// </summary>
     public ImmutableArray<string> Further { get; init; } = [];
 
-    /// <summary>All names in one text that does not depend on their order.</summary>
+    /// <summary>All names as a sorted, comma-separated string.</summary>
     public string AllNames => Joined(Names.Concat(Further));
 
-    /// <summary>Returns whether a certificate with these names, as in <see cref="AllNames"/>, says what is wanted.</summary>
+    /// <summary>
+    /// Returns whether a certificate with the given names satisfies this request. The names use the format of <see cref="AllNames"/>.
+    /// </summary>
     public bool IsMetBy(string names)
     {
         var has = names.Split(',', StringSplitOptions.RemoveEmptyEntries);

@@ -3,16 +3,19 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
-/// <summary>The authority in a Secret that also holds its key.</summary>
-/// <param name="KeyId">Empty if the certificate cannot be read.</param>
-/// <param name="Pem">Empty if the certificate cannot be read, or is none of an authority.</param>
-/// <param name="Fault">Why it can sign nothing, as a sentence without a full stop. Null if it can.</param>
+/// <summary>A CA that was loaded from a Secret that also holds its private key.</summary>
+/// <param name="KeyId">The CA's key ID. Empty if the certificate is unreadable or is not a usable CA.</param>
+/// <param name="Pem">The CA's certificate. Empty if the certificate is unreadable or is not a usable CA.</param>
+/// <param name="Fault">The reason why the CA cannot sign, without a final period. Null if the CA can sign.</param>
 internal sealed record OpenedAuthority(string KeyId, string Pem, DateTimeOffset Begins, DateTimeOffset Expires, string? Fault)
 {
-    /// <summary>Parsing takes milliseconds, and every pass looks at the authority. A changed Secret is another object.</summary>
+    /// <summary>
+    /// Caches parsed CAs, because parsing takes milliseconds and every reconcile pass reads the CA. A modified Secret is a new object, so
+    /// entries never become stale.
+    /// </summary>
     private static readonly ConditionalWeakTable<V1Secret, OpenedAuthority> Parsed = [];
 
-    /// <summary>When it is time for another one.</summary>
+    /// <summary>The time at which the CA is due for renewal.</summary>
     public DateTimeOffset Renews => CertificateAuthority.RenewalOf(Begins, Expires);
 
     public static OpenedAuthority Open(V1Secret secret, DateTimeOffset now)

@@ -4,10 +4,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
-/// <summary>The public facts of the certificate in a Secret.</summary>
-/// <param name="Issuer">Key id of the authority that signed it.</param>
-/// <param name="Names">As <see cref="LeafRequest.AllNames"/>.</param>
-/// <param name="Trusted">Key ids of the authorities that the Secret lists, separated by commas.</param>
+/// <summary>The public attributes of the certificate in a Secret.</summary>
+/// <param name="Issuer">The key ID of the issuing CA.</param>
+/// <param name="Names">The subject alternative names, in the format of <see cref="LeafRequest.AllNames"/>.</param>
+/// <param name="Trusted">The comma-separated key IDs of the CAs in the Secret's trust bundle.</param>
 internal sealed record StoredCertificate(
     string Serial,
     string Issuer,
@@ -17,13 +17,16 @@ internal sealed record StoredCertificate(
     DateTimeOffset Expires
 )
 {
-    /// <summary>Parsing takes milliseconds, and every pass looks at every certificate. A changed Secret is another object.</summary>
+    /// <summary>
+    /// Caches parsed certificates, because parsing takes milliseconds and every reconcile pass reads every certificate. A modified Secret
+    /// is a new object, so entries never become stale.
+    /// </summary>
     private static readonly ConditionalWeakTable<V1Secret, StrongBox<StoredCertificate?>> Parsed = [];
 
-    /// <summary>Returns null if the Secret holds no certificate with its key.</summary>
+    /// <summary>Parses the Secret's certificate. Returns null if the Secret has no valid certificate and key pair.</summary>
     public static StoredCertificate? Read(V1Secret secret) => Parsed.GetValue(secret, unread => new(Parse(unread))).Value;
 
-    /// <summary>Returns its names as <see cref="LeafRequest.AllNames"/>.</summary>
+    /// <summary>Returns the subject alternative names in the format of <see cref="LeafRequest.AllNames"/>.</summary>
     public static string NamesOf(X509Certificate2 certificate) =>
         certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault() is { } names
             ? LeafRequest.Joined(names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => address.ToString())))

@@ -4,11 +4,11 @@ using System.Security.Cryptography.X509Certificates;
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
 /// <summary>
-/// Certificates of authorities, one after the other in PEM. They are told apart by their keys: a name can be had by several.
+/// Reads concatenated CA certificates in PEM format. CAs are identified by key ID, because several CAs can have the same name.
 /// </summary>
 internal static class TrustBundle
 {
-    /// <summary>Empty where the text is no such thing.</summary>
+    /// <summary>Returns the CAs in the bundle, or an empty list if the text is not a valid bundle.</summary>
     public static IReadOnlyList<(string KeyId, string Pem)> Read(string? text)
     {
         if (string.IsNullOrEmpty(text))
@@ -39,7 +39,8 @@ internal static class TrustBundle
         certificate.Extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault()?.SubjectKeyIdentifier
         ?? Convert.ToHexString(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
 
-    /// <param name="trusted">Where to look for an authority of the name that the certificate gives, if it does not give a key.</param>
+    /// <summary>Returns the key ID of the issuing CA, or an empty string if the issuer is unknown.</summary>
+    /// <param name="trusted">The bundle to search by issuer name if the certificate has no authority key identifier.</param>
     public static string IssuerOf(X509Certificate2 certificate, string? trusted)
     {
         if (certificate.Extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault()?.KeyIdentifier is { } id)

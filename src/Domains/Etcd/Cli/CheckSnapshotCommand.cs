@@ -8,8 +8,9 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>
-/// What the pod of a restore runs first. Only the snapshot itself says of which release it is where it comes from a bucket, from another
-/// etcd, or from a cluster that is gone; and an older release may start on it, and never be upgraded again.
+/// The <c>check-snapshot</c> command, which the restore pod runs to check the snapshot's etcd version. For a snapshot from a bucket, an
+/// external etcd or a deleted cluster, only the file itself records that version. An older etcd might start on a newer snapshot, but the
+/// cluster could then never be upgraded.
 /// </summary>
 internal static class CheckSnapshotCommand
 {
@@ -41,10 +42,10 @@ internal static class CheckSnapshotCommand
         return command;
     }
 
-    /// <exception cref="CommandException">It may not.</exception>
+    /// <exception cref="CommandException">The desired version cannot safely start from the snapshot.</exception>
     internal static void Check(string path, EtcdVersion desired)
     {
-        // A cluster that has just been founded still calls itself an old one.
+        // Reject only newer snapshots, because a newly created cluster initially records an old cluster version.
         if (VersionOf(path) is { } of && of.IsOfNewerMinorThan(desired) && EtcdVersionRules.CheckSnapshot(of, desired) is { } refused)
         {
             throw new CommandException(
@@ -54,7 +55,7 @@ internal static class CheckSnapshotCommand
         }
     }
 
-    /// <summary>Reads which version the cluster of a snapshot had, such as 3.6.0. Null if it does not say.</summary>
+    /// <summary>Reads the cluster version from a snapshot, such as 3.6.0. Returns null if the snapshot contains no version.</summary>
     internal static EtcdVersion? VersionOf(string path)
     {
         using var file = File.OpenRead(path);
@@ -68,7 +69,7 @@ internal static class CheckSnapshotCommand
         }
         catch (InvalidDataException)
         {
-            // Whether it is a snapshot at all is etcd's own tool to say.
+            // etcd's own tool is responsible for reporting an invalid snapshot.
             return null;
         }
     }

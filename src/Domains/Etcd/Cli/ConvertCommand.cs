@@ -7,10 +7,12 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
-/// <summary><c>convert</c>: another operator's documents, written in this operator's fields.</summary>
+/// <summary>The <c>convert</c> command, which translates another operator's manifests to this operator's format.</summary>
 internal static class ConvertCommand
 {
-    /// <summary>More than the reader takes, so that it says itself what is too much.</summary>
+    /// <summary>
+    /// The maximum file size. It exceeds the manifest reader's limit, so that the reader normally reports an oversized file.
+    /// </summary>
     private const int MaxFile = 16 * 1024 * 1024;
 
     public static Command Create(ImmutableArray<DocumentKind> kindsOfOthers)

@@ -7,9 +7,9 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>
-/// What the pod of a restore runs for a cluster that serves whoever connects. The snapshot may be of a time when etcd asked for users: only
-/// one of them could switch that off, and in plain text nobody is one. So an etcd is started on the restored data that is heard by its own
-/// pod alone, and knows users by certificates that are made for it.
+/// The commands that the restore pod runs to disable authentication for a cluster that does not require client certificates. A snapshot may
+/// have authentication enabled, and a plaintext client cannot authenticate to disable it. The pod therefore starts a temporary etcd on
+/// loopback and connects as root with a single-use certificate.
 /// </summary>
 internal static class OpenRestoredCommands
 {
@@ -68,8 +68,8 @@ internal static class OpenRestoredCommands
         return command;
     }
 
-    /// <summary>Waits until an etcd answers, and switches its authentication off; where it is off already, it stays so.</summary>
-    /// <exception cref="CommandException">It does not within that time; the message has its last answer.</exception>
+    /// <summary>Waits until etcd responds, and then disables authentication if it is enabled.</summary>
+    /// <exception cref="CommandException">etcd did not respond in time. The message includes the last error.</exception>
     internal static async Task<ServedSnapshot> OpenAsync(
         string url,
         string folder,

@@ -9,15 +9,20 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>
-/// <c>prove-snapshot</c>: asks an etcd that was started on a copy of a snapshot what it serves, and only then stores the snapshot as an
-/// object, where older ones have to go for it.
+/// The <c>prove-snapshot</c> command, which queries an etcd that runs on a copy of a snapshot. The command uploads the snapshot only if the
+/// query succeeds, because an upload causes older snapshots to be deleted.
 /// </summary>
 internal static class ProveSnapshotCommand
 {
-    /// <summary>The file of a container's termination message (Kubernetes, "Customizing the termination message").</summary>
+    /// <summary>
+    /// The path of the container's termination message (see "Customizing the termination message" in the Kubernetes documentation).
+    /// </summary>
     private const string LastWords = "/dev/termination-log";
 
-    /// <summary>etcd reads all that it has stored before it answers: about a minute for the largest that it supports, of 8 GiB.</summary>
+    /// <summary>
+    /// The time limit for etcd's startup. etcd reads its whole database before it responds, which takes about a minute at the supported
+    /// maximum of 8 GiB.
+    /// </summary>
     internal static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
@@ -54,7 +59,7 @@ internal static class ProveSnapshotCommand
                 await WriteProofAsync(
                     new(served, there is null ? null : await StoreAsync(there))
                     {
-                        // Kubernetes keeps 4 KiB of what a container says at its end.
+                        // Omit the CA bundle, because Kubernetes limits a termination message to 4 KiB.
                         Store = there is null ? null : there with { Authorities = null },
                     },
                     cancellationToken
@@ -83,7 +88,7 @@ internal static class ProveSnapshotCommand
         return command;
     }
 
-    /// <summary>Leaves the proof where the operator reads it.</summary>
+    /// <summary>Writes the verification result to the termination message, where the operator reads it.</summary>
     internal static async Task WriteProofAsync(SnapshotProof proof, CancellationToken cancellationToken)
     {
         var words = JsonSerializer.Serialize(proof);
@@ -94,15 +99,15 @@ internal static class ProveSnapshotCommand
         }
     }
 
-    /// <summary>Waits until an etcd serves reads that its quorum stands behind, and has it say what it serves.</summary>
-    /// <exception cref="CommandException">It does not within that time; the message has its last answer.</exception>
+    /// <summary>Waits until etcd serves linearizable reads, and then returns a summary of its content.</summary>
+    /// <exception cref="CommandException">etcd did not serve a read in time. The message includes the last error.</exception>
     internal static async Task<ServedSnapshot> AskAsync(string url, TimeSpan within, TimeProvider time, CancellationToken cancellationToken)
     {
         using var etcd = new EtcdEndpoint(url, EtcdEndpoints.DefaultDeadline, time);
         return await WhenServedAsync(() => ReadAsync(etcd, cancellationToken), within, time, cancellationToken);
     }
 
-    /// <summary>Asks an etcd that is starting until it answers.</summary>
+    /// <summary>Polls a starting etcd until it responds.</summary>
     /// <inheritdoc cref="AskAsync" path="/exception"/>
     internal static async Task<ServedSnapshot> WhenServedAsync(
         Func<Task<ServedContent?>> ask,
@@ -121,7 +126,7 @@ internal static class ProveSnapshotCommand
             }
             catch (EtcdCallException) when (time.GetElapsedTime(begun) < within)
             {
-                // It has not started yet.
+                // etcd has not started yet.
             }
             catch (EtcdCallException e)
             {
@@ -146,7 +151,7 @@ internal static class ProveSnapshotCommand
         }
         catch (EtcdCallException e) when (e.Failure == EtcdFailure.NeedsUser)
         {
-            // That is said after the read went through quorum.
+            // etcd checks permissions after the quorum read, so an authentication error proves that it serves reads.
             return null;
         }
     }

@@ -13,7 +13,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
-/// <summary><c>snapshot</c>: has the operator take a snapshot of a cluster now.</summary>
+/// <summary>The <c>snapshot</c> command, which requests an immediate snapshot from the running operator.</summary>
 internal static class SnapshotCommand
 {
     public static Command Create(ProgramAccess program)
@@ -75,7 +75,7 @@ internal static class SnapshotCommand
         return command;
     }
 
-    /// <param name="namespace">Null where nobody has named one beside the cluster.</param>
+    /// <param name="namespace">The value of <c>--namespace</c>, or null if the option is not set.</param>
     internal static ClusterKey? KeyOf(string named, string? @namespace = null) =>
         ClusterKey.TryParse(named, out var key, @namespace) && key.Domain == "etcd" ? key : null;
 
@@ -112,7 +112,7 @@ internal static class SnapshotCommand
         );
     }
 
-    /// <summary>What the operator answered; null where it did not in time.</summary>
+    /// <summary>Submits the request and returns the operator's result, or null on timeout.</summary>
     private static async Task<AnsweredSnapshot?> AskAndWaitAsync(
         ApiConnection connection,
         ClusterKey cluster,
@@ -176,7 +176,7 @@ internal static class SnapshotCommand
         }
     }
 
-    /// <summary>The newest request counts: one that was left behind is replaced.</summary>
+    /// <summary>Applies the request ConfigMap, replacing any earlier request.</summary>
     private static Task<V1ConfigMap> AskAsync(Kubernetes client, V1ConfigMap request, CancellationToken cancellationToken) =>
         client.CoreV1.PatchNamespacedConfigMapAsync(
             new V1Patch(request, V1Patch.PatchType.ApplyPatch),
@@ -191,13 +191,13 @@ internal static class SnapshotCommand
     {
         try
         {
-            // Also when the command was interrupted: nobody waits for the answer any more.
+            // Use a separate timeout, so that the request is withdrawn even if the command was interrupted.
             using var limit = new CancellationTokenSource(TimeSpan.FromSeconds(5));
             await client.CoreV1.DeleteNamespacedConfigMapAsync(name, @namespace, cancellationToken: limit.Token);
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException or OperationCanceledException)
         {
-            // It stays, names a file that was answered or soon will be, and the next request replaces it.
+            // A leftover request is harmless. The operator handles it only once, and the next request replaces it.
         }
     }
 }

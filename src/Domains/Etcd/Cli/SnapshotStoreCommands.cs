@@ -7,8 +7,8 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>
-/// What pods run that prove snapshots, and bring them to an object store and back. Nobody types them: they are hidden, and take the store
-/// as JSON.
+/// The hidden commands that tool pods run to verify, upload and download snapshots. They are not intended for users and accept the store
+/// settings as JSON.
 /// </summary>
 internal static class SnapshotStoreCommands
 {

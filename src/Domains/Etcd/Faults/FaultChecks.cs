@@ -10,23 +10,23 @@ using GitOpsOperator.Reconcile.Recording;
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
 /// <summary>
-/// Says of plans what one fault at any moment would mean. Clusters that are alike and have the same plan are walked once; so is a pull
-/// request that is looked at again.
+/// Determines how a single fault at any point would affect a plan. Results are cached, so equivalent clusters and repeated reviews of a
+/// pull request share one model check.
 /// </summary>
 internal sealed class FaultChecks(TimeProvider time)
 {
-    /// <summary>Some times what a change of the size or version of seven members needs.</summary>
+    /// <summary>
+    /// The maximum number of states in one check. It is several times the number that resizing or upgrading seven members requires.
+    /// </summary>
     internal const int MaxStates = 10_000;
 
     /// <summary>
-    /// For a machine that is overloaded. What a plan says must not depend on how busy it is, so <see cref="MaxStates"/> ends a long walk
-    /// well before this.
+    /// A time limit for one check that is reached only on an overloaded machine. Results must not depend on load, so
+    /// <see cref="MaxStates"/> normally ends a long check much earlier.
     /// </summary>
     internal static readonly TimeSpan MaxTime = TimeSpan.FromSeconds(20);
 
-    /// <summary>
-    /// The time that all plans together may spend in one minute, so that a review of very many different clusters does not wait.
-    /// </summary>
+    /// <summary>The time budget per minute for all checks together, so that a review of many different clusters is not delayed.</summary>
     internal static readonly TimeSpan MaxTimeInMinute = TimeSpan.FromSeconds(5);
 
     private const int MaxKept = 500;
@@ -36,10 +36,13 @@ internal sealed class FaultChecks(TimeProvider time)
     private long _minute = time.GetTimestamp();
     private TimeSpan _spent;
 
-    /// <summary>How many plans were walked.</summary>
+    /// <summary>The number of plans that have been checked, excluding cache hits.</summary>
     public int Walks { get; private set; }
 
-    /// <summary>The plan with what was found; as it is where there is nothing to walk, or no time now.</summary>
+    /// <summary>
+    /// Returns the plan with the results of the check. Returns the plan unchanged if the check does not apply or the time budget is
+    /// exhausted.
+    /// </summary>
     public PlanForecast Check(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
     {
         if (plan.MajorSteps.FirstOrDefault() is null || desired.Tombstone is not null || !EtcdModel.HasQuorum(live))
@@ -53,7 +56,7 @@ internal sealed class FaultChecks(TimeProvider time)
         }
     }
 
-    /// <returns>Null where there is no time for it now.</returns>
+    /// <returns>The results, or null if the time budget is exhausted.</returns>
     private FaultFindings? Find(EtcdDesired desired, EtcdLive live, PlanForecast plan, EtcdHashes hashes)
     {
         var likeness = Likeness(desired, live, plan);
@@ -93,7 +96,7 @@ internal sealed class FaultChecks(TimeProvider time)
         return _findings[likeness] = findings;
     }
 
-    /// <summary>What two clusters have in common that one walk is enough for: the document, how each member is, and every step.</summary>
+    /// <summary>Returns the cache key, which covers the manifest, the state of each member and the steps of the plan.</summary>
     private static string Likeness(EtcdDesired desired, EtcdLive live, PlanForecast plan)
     {
         var members = live.Members.Select(member =>

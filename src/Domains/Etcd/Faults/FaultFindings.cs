@@ -2,17 +2,17 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
-/// <summary>What a walk through a plan with one fault at every moment has found.</summary>
-/// <param name="Moments">States of the plan itself, at each of which something went wrong.</param>
-/// <param name="States">Different states that were reached with one fault.</param>
-/// <param name="Served">Those of them in which a majority of the voters is up.</param>
+/// <summary>The results of injecting a single fault at every point of a plan.</summary>
+/// <param name="Moments">The number of plan states in which faults were injected.</param>
+/// <param name="States">The number of distinct states that were reached after a fault.</param>
+/// <param name="Served">The number of reached states in which the cluster has quorum.</param>
 /// <param name="WeakSteps">
-/// Numbers of the plan's steps during which one more failure costs the majority; 0 for the time before the first.
+/// The numbers of the steps during which a single fault causes a loss of quorum. 0 denotes the time before the first step.
 /// </param>
-/// <param name="Steps">How many steps the plan has that people care about.</param>
-/// <param name="StoppedByRepair">Faults after which a step of the operator costs the majority, though the fault itself did not.</param>
-/// <param name="Ends">How many faults there were, by what comes of the cluster in the end.</param>
-/// <param name="IsComplete">False where a bound was reached before all was walked.</param>
+/// <param name="Steps">The number of major steps in the plan.</param>
+/// <param name="StoppedByRepair">The number of faults that preserve quorum but are followed by an operator step that loses it.</param>
+/// <param name="Ends">The number of faults for each final outcome.</param>
+/// <param name="IsComplete">False if the check reached a limit before it explored all states.</param>
 internal sealed record FaultFindings(
     int Moments,
     int States,
@@ -24,12 +24,12 @@ internal sealed record FaultFindings(
     bool IsComplete
 )
 {
-    /// <summary>The cluster gets to where the plan ends.</summary>
+    /// <summary>The cluster reaches the plan's final state.</summary>
     public const string AsPlanned = "as planned";
 
-    /// <summary>The operator goes round and round: a defect of the planner.</summary>
+    /// <summary>The operator loops forever, which indicates a bug in the planner.</summary>
     public const string Never = "never";
 
-    /// <summary>The bound was reached before.</summary>
+    /// <summary>The check reached a limit before it determined the outcome.</summary>
     public const string Unknown = "unknown";
 }

@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
-/// <summary>What a walk has found, for people.</summary>
+/// <summary>Formats the results of a fault check for users.</summary>
 internal static class FaultMessages
 {
     public static FaultCheck Summarize(FaultFindings found) =>

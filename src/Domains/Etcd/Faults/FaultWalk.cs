@@ -11,11 +11,11 @@ using GitOpsOperator.Reconcile.Recording;
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
 /// <summary>
-/// Walks a plan with one fault at every moment of it: a member is killed, loses its data or its node, or the operator is killed in the
-/// middle of a step. From there the planner itself decides what is done, on the model that the plan was unfolded on.
+/// Injects a single fault at every point of a plan. A fault kills a member, wipes its data, removes its node, or kills the operator in the
+/// middle of a step. The real planner then handles the fault on the same model that produced the plan.
 /// </summary>
-/// <param name="next">The planner.</param>
-/// <param name="maxTime">After which no further state is walked.</param>
+/// <param name="next">The planner's decision function.</param>
+/// <param name="maxTime">The time after which no further states are explored.</param>
 internal sealed class FaultWalk(
     EtcdDesired desired,
     EtcdHashes hashes,
@@ -27,10 +27,10 @@ internal sealed class FaultWalk(
 {
     private readonly EtcdModel _model = new(desired, hashes);
 
-    /// <summary>What comes of each state that was met.</summary>
+    /// <summary>The outcome of each visited state.</summary>
     private readonly Dictionary<string, Outcome> _outcomes = new(StringComparer.Ordinal);
 
-    /// <summary>What stands in the keys of states for the parts that they have in common.</summary>
+    /// <summary>The cached digests of the objects that several states share.</summary>
     private readonly Dictionary<object, string> _parts = new(ReferenceEqualityComparer.Instance);
     private readonly long _began = time.GetTimestamp();
     private int _states;
@@ -62,7 +62,7 @@ internal sealed class FaultWalk(
         );
     }
 
-    /// <summary>The plan's own states, each with the number of the step that was begun last.</summary>
+    /// <summary>Returns the states of the fault-free plan, each with the number of the most recently started step.</summary>
     private (List<Moment> Moments, int Steps) Plan(EtcdLive start)
     {
         var moments = new List<Moment>();
@@ -116,7 +116,7 @@ internal sealed class FaultWalk(
         }
     }
 
-    /// <summary>What comes of the cluster if nothing more goes wrong.</summary>
+    /// <summary>Returns the outcome for the cluster if no further fault occurs.</summary>
     private Outcome Follow(EtcdLive faulty)
     {
         var way = new List<(string Key, bool HasQuorum)>();
@@ -129,7 +129,7 @@ internal sealed class FaultWalk(
                 break;
             }
 
-            // Met again before it has ended, it never ends.
+            // If this state is visited again before its outcome is known, the path is an endless cycle.
             _outcomes[key] = new(FaultFindings.Never, Stops: false);
             var hasQuorum = EtcdModel.HasQuorum(live);
             way.Add((key, hasQuorum));
@@ -161,9 +161,9 @@ internal sealed class FaultWalk(
     }
 
     /// <summary>
-    /// What the operator does next, or the world by itself; where neither has anything to do, why it rests.
+    /// Returns the next state, which results from an operator step or from the model advancing. If the state is final, returns the reason.
     /// </summary>
-    /// <param name="waits">Whether whoever is silent may go on being so for longer than its grace.</param>
+    /// <param name="waits">Whether the grace period of unresponsive members may expire.</param>
     private (EtcdLive? After, EtcdStep? Step, string? End) Continue(EtcdLive live, bool waits)
     {
         var decision = next(desired, EtcdModel.Observed(live));
@@ -187,13 +187,13 @@ internal sealed class FaultWalk(
             : (null, null, decision.Blocker?.Rule ?? ReconcileBlockers.Waiting.Id);
     }
 
-    /// <summary>Only maintenance windows depend on whether a change has begun, so that states which differ in that alone are one.</summary>
+    /// <summary>Clears <c>HasBegun</c> to merge states that differ only in this flag. The flag affects only maintenance windows.</summary>
     private static EtcdLive WithoutBegun(EtcdLive live) =>
         live.Record is { HasBegun: true } record ? live with { Record = record with { HasBegun = false } } : live;
 
     /// <summary>
-    /// All that the planner is given, so that two states are one only where it cannot tell them apart. The record and most members are the
-    /// same objects as in the state before, and are written once.
+    /// Returns a key that covers the planner's entire input, so that states are merged only if the planner cannot distinguish them.
+    /// Consecutive states share the record and most members, so each of those objects is serialized only once.
     /// </summary>
     private string Key(EtcdLive live) =>
         string.Join(
@@ -214,11 +214,11 @@ internal sealed class FaultWalk(
     private static string Digest(object part) =>
         Convert.ToBase64String(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(part, PassRecorder.Options)));
 
-    /// <param name="End">Where it rests.</param>
-    /// <param name="Stops">Here or later there is no majority.</param>
+    /// <param name="End">The final outcome.</param>
+    /// <param name="Stops">Whether the cluster lacks quorum in this state or a later one.</param>
     private readonly record struct Outcome(string End, bool Stops);
 
-    /// <param name="Number">Of the step that was begun last.</param>
-    /// <param name="Step">What is done next; null where the world goes on by itself.</param>
+    /// <param name="Number">The number of the most recently started step.</param>
+    /// <param name="Step">The operator's next step. Null if the model advances without the operator.</param>
     private sealed record Moment(EtcdLive Live, int Number, EtcdStep? Step, EtcdLive? After);
 }

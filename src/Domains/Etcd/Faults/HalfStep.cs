@@ -3,10 +3,10 @@ using GitOpsOperator.Domains.Etcd.Steps;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
-/// <summary>What an operator leaves behind that is killed in the middle of a step of several calls.</summary>
+/// <summary>Lists the intermediate states that remain if the operator is killed between the API calls of a step.</summary>
 internal static class HalfStep
 {
-    /// <param name="after">What the whole step leads to.</param>
+    /// <param name="after">The state after the complete step.</param>
     public static IEnumerable<EtcdLive> Enumerate(EtcdLive before, EtcdStep step, EtcdLive after)
     {
         switch (step)
@@ -29,7 +29,7 @@ internal static class HalfStep
             case EtcdStep.UpdateMember { Index: var i }:
                 yield return Part(i, (was, now) => was with { StatefulSet = now.StatefulSet });
 
-                // Told to end, it answers until its process has gone.
+                // A terminating member keeps responding until its process exits.
                 yield return Part(i, (was, now) => now with { Endpoint = was.Endpoint });
                 break;
             case EtcdStep.AddToClientService { Index: var i }:

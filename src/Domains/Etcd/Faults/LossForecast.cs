@@ -7,12 +7,12 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
-/// <summary>What would follow now if members were lost: the plan from there, and whether clients could write meanwhile.</summary>
+/// <summary>Forecasts the effect of losing members now: the recovery plan, and whether clients could still write.</summary>
 internal static class LossForecast
 {
     /// <param name="places">
-    /// Where each member is, by index, such as <c>node worker-1</c>; those of one place are lost together. Null: each member is lost by
-    /// itself, with what it has stored.
+    /// The location of each member by index, such as <c>node worker-1</c>. Members in the same location are lost together. If null, each
+    /// member is lost separately, along with its data.
     /// </param>
     public static ImmutableArray<PlanForecast> Unfold(
         EtcdDesired desired,

@@ -2,14 +2,14 @@ using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
-/// <summary>What may go wrong with one member, from outside.</summary>
+/// <summary>The external faults that can affect a single member.</summary>
 internal static class MemberFaults
 {
     public static IEnumerable<(string What, Func<MemberLive, MemberLive> Change)> Enumerate(MemberLive member)
     {
         if (member.Pod is not null)
         {
-            // With what its first start may have said before it found a peer, which stays in the pod and says nothing of now.
+            // Include a stale termination message from the member's first start. The pod keeps that message, although it no longer applies.
             yield return (
                 "is killed",
                 m =>
@@ -55,14 +55,14 @@ internal static class MemberFaults
         }
     }
 
-    /// <summary>Down, and what it had stored is gone. One that has never run has stored nothing.</summary>
+    /// <summary>Returns the member after it has stopped and lost its data. A member that has never run has no data to lose.</summary>
     public static MemberLive WithoutData(MemberLive member) =>
         SilentMember.Silence(member) with
         {
             Pod = SilentMember.Silence(member).Pod! with { DataLost = member.Boot is { Sealed: true } },
         };
 
-    /// <summary>Down, and its node does not say whether it will be back.</summary>
+    /// <summary>Returns the member after its node has become unreachable and may never return.</summary>
     public static MemberLive WithoutNode(MemberLive member) =>
         SilentMember.Silence(member) with
         {

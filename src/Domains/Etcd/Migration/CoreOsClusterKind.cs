@@ -6,7 +6,7 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// <c>EtcdCluster</c> of CoreOS' etcd-operator, with the fields and defaults of its last release
+/// Reads the <c>EtcdCluster</c> kind of the CoreOS etcd-operator, using the fields and defaults of its last release
 /// (https://github.com/coreos/etcd-operator/blob/master/pkg/apis/etcd/v1beta2/cluster.go).
 /// </summary>
 internal sealed class CoreOsClusterKind : OtherClusterKind
@@ -129,7 +129,10 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         }
     }
 
-    /// <summary>etcd takes its flags from variables, too; all others are for whatever else is in the image.</summary>
+    /// <summary>
+    /// Converts <c>ETCD_</c> environment variables to options, because etcd reads them as flags. Other variables are passed to the
+    /// container unchanged.
+    /// </summary>
     private static void TranslateEnvironment(SpecSection pod, TranslatedSpec translated)
     {
         var flags = new List<GivenFlag>();
@@ -156,7 +159,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
 #pragma warning restore CA1308
             if (value is { Length: > 0 })
             {
-                // An empty one is none to etcd.
+                // etcd treats an empty variable as unset.
                 flags.Add(new(flag, value, variable.LocationOf("value"), path));
             }
         }

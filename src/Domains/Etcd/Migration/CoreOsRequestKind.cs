@@ -9,8 +9,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// What CoreOS' etcd-operator is asked beside its clusters. Here it is a part of the cluster's own document, with credentials of another
-/// form, so that each is a finding with what to write there.
+/// The base class for the backup and restore kinds of the CoreOS etcd-operator. This operator configures both in the cluster's manifest and
+/// uses a different credential format. Each such resource therefore produces a finding that describes the replacement.
 /// </summary>
 internal abstract class CoreOsRequestKind : DocumentKind
 {
@@ -28,12 +28,12 @@ internal abstract class CoreOsRequestKind : DocumentKind
 
     public override bool IsRequest => true;
 
-    /// <summary>The path in the bucket, and the fields of <c>s3</c> here, the same for storing and fetching.</summary>
+    /// <summary>Returns the path in the bucket and the equivalent <c>s3</c> fields. Backups and restores use the same fields.</summary>
     protected static (string Path, string Fields) ReadStore(Fields spec)
     {
         if (spec.Nested("s3", StoreAllowed) is not { } store)
         {
-            // Other stores are reached here by S3's protocol, if they speak it.
+            // The operator supports other stores only through their S3-compatible API.
             return ("FILE", "bucket: BUCKET, endpoint: URL, credentialsSecret: NAME");
         }
 
@@ -47,7 +47,7 @@ internal abstract class CoreOsRequestKind : DocumentKind
     }
 }
 
-/// <summary><c>EtcdBackup</c>: one snapshot, or one in each interval.</summary>
+/// <summary>Reads <c>EtcdBackup</c>, which requests a single snapshot or periodic snapshots.</summary>
 internal sealed class CoreOsBackupKind : CoreOsRequestKind
 {
     private const string PolicyAllowed = "give {backupIntervalInSecond: 3600, maxBackups: 7}";
@@ -88,7 +88,10 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
         return null;
     }
 
-    /// <summary>The closest that comes no less often, since a schedule knows no intervals that span hours or days unevenly.</summary>
+    /// <summary>
+    /// Returns the closest cron schedule that fires at least as often as the interval. Cron cannot express an interval that does not divide
+    /// an hour or a day evenly.
+    /// </summary>
     private static string Schedule(BigInteger seconds)
     {
         if (seconds < 3600)
@@ -103,12 +106,12 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
 }
 
 /// <summary>
-/// <c>EtcdRestore</c>: the cluster of its name begins with a snapshot. Until that is said in the cluster's own document the cluster is not
-/// made, since it would begin empty.
+/// Reads <c>EtcdRestore</c>, which restores the cluster of the same name from a snapshot. The operator does not create that cluster until
+/// the restore is moved to the cluster's manifest, because the cluster would start empty.
 /// </summary>
 internal sealed class CoreOsRestoreKind : CoreOsRequestKind
 {
-    /// <summary>A finding is one about the cluster of that name.</summary>
+    /// <summary>The etcd domain, so that a finding applies to the cluster with the same name.</summary>
     public override string Domain => "etcd";
 
     public override string Name => "EtcdRestore";

@@ -6,7 +6,7 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// <c>EtcdCluster</c> of etcd-io's etcd-operator
+/// Reads the <c>EtcdCluster</c> kind of the etcd-io operator
 /// (https://github.com/etcd-io/etcd-operator/blob/main/api/v1alpha1/etcdcluster_types.go).
 /// </summary>
 internal sealed class EtcdIoClusterKind : OtherClusterKind
@@ -51,7 +51,9 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         }
     }
 
-    /// <summary>It is the image's tag there, and names the release in whatever way the tags of that image do.</summary>
+    /// <summary>
+    /// Translates <c>version</c>. The etcd-io operator uses this field as the image tag, so its format depends on the image.
+    /// </summary>
     private static void TranslateVersion(SpecSection spec, TranslatedSpec translated)
     {
         translated.Take(spec, "version", "version");
@@ -142,7 +144,10 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         }
     }
 
-    /// <summary>As Go's flag package reads arguments: one dash or two, and the value behind "=" or as the next argument.</summary>
+    /// <summary>
+    /// Parses <c>etcdOptions</c> like Go's flag package. A flag starts with one or two dashes, and its value follows "=" or is the next
+    /// argument.
+    /// </summary>
     private static IEnumerable<GivenFlag> ReadOptions(SpecSection spec)
     {
         GivenFlag? last = null;

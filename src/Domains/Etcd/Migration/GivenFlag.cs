@@ -3,22 +3,24 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
-/// <summary>A flag of etcd, which other operators pass on as it is written.</summary>
-/// <param name="Name">Without dashes in front.</param>
-/// <param name="Origin">Path of the field that gives it.</param>
+/// <summary>An etcd flag from the manifest of another operator, which would pass it to etcd unchanged.</summary>
+/// <param name="Name">The flag's name without leading dashes.</param>
+/// <param name="Origin">The path of the field that sets the flag.</param>
 internal sealed record GivenFlag(string Name, string Value, SourceLocation Location, string Origin)
 {
     private const string Compaction = "auto-compaction-";
     private const string Mode = Compaction + "mode";
     private const string Retention = Compaction + "retention";
 
-    /// <summary>Gives each flag as the option that stands for it here. Of one that is given twice etcd takes the last.</summary>
+    /// <summary>
+    /// Adds each flag to the spec as the equivalent option. If a flag is repeated, the last value wins, as it does in etcd.
+    /// </summary>
     public static void Put(TranslatedSpec spec, IEnumerable<GivenFlag> flags)
     {
         var given = flags.ToList();
         foreach (var flag in given.Where(flag => flag.Name is Mode or Retention).Take(1).ToList())
         {
-            // etcd's own defaults (server/embed/config.go): periodic, and 0 for never.
+            // Start with etcd's defaults (server/embed/config.go): periodic mode and a retention of 0, which disables compaction.
             given.InsertRange(0, [flag with { Name = Mode, Value = "periodic" }, flag with { Name = Retention, Value = "0" }]);
         }
 

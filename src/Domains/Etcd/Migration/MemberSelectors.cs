@@ -3,13 +3,13 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// Selectors of an affinity that mean members by the labels that another operator gives to their pods. Unchanged they would select none
-/// here, and members that are to stay apart would not.
+/// Rewrites affinity selectors that match members by another operator's pod labels. The original selectors would match no pods of this
+/// operator, so anti-affinity rules would have no effect.
 /// </summary>
-/// <param name="labels">Labels of the other operator, each with the key that this one has for the same value.</param>
+/// <param name="labels">The other operator's labels, each with the key that this operator uses for the same value.</param>
 internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, string Value, string Ours)> labels)
 {
-    /// <summary>The affinity with these labels replaced. Labels of nodes stay what they are.</summary>
+    /// <summary>Returns the affinity with the pod labels replaced. Node labels are not changed.</summary>
     public YamlNode Translate(YamlNode node) =>
         node switch
         {

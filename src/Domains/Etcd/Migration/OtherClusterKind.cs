@@ -8,8 +8,7 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// <c>kind: EtcdCluster</c> of another operator, read unchanged. What it says without saying it, its defaults, is what it says to that
-/// operator.
+/// The base class for reading unmodified <c>EtcdCluster</c> manifests of another operator. Omitted fields get that operator's defaults.
 /// </summary>
 internal abstract class OtherClusterKind : DocumentKind
 {
@@ -21,13 +20,13 @@ internal abstract class OtherClusterKind : DocumentKind
 
     public override string Name => "EtcdCluster";
 
-    /// <summary>They are those of our own kind.</summary>
+    /// <summary>An empty list, because the native kind already declares the rules that apply.</summary>
     public override ImmutableArray<Rule> Rules => [];
 
-    /// <summary>The operator as its users call it.</summary>
+    /// <summary>The display name of the other operator.</summary>
     protected abstract string Project { get; }
 
-    /// <summary>The type of its <c>spec</c> in <c>fields.txt</c>.</summary>
+    /// <summary>The name of the <c>spec</c> type in <c>fields.txt</c>.</summary>
     protected abstract string SpecType { get; }
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
@@ -42,15 +41,15 @@ internal abstract class OtherClusterKind : DocumentKind
 
     protected static SpecReader CreateReader(FindingList findings) => new(findings, Table.Value);
 
-    /// <param name="cluster">Its name; empty where it has none that can be used.</param>
+    /// <param name="cluster">The cluster's name, or an empty string if the manifest has no valid name.</param>
     protected abstract void Translate(SpecSection spec, TranslatedSpec translated, string cluster);
 
-    /// <summary>A field that has no counterpart, and without which the cluster would not be what it was there.</summary>
-    /// <param name="instead">What to do, as the end of a sentence.</param>
+    /// <summary>Reports an error if the manifest sets an unsupported field whose omission would change the cluster's behavior.</summary>
+    /// <param name="instead">The suggested fix, as a clause that completes the message.</param>
     protected static void Refuse(Fields fields, string name, string instead) => Tell(FindingSeverity.Error, fields, name, instead);
 
-    /// <summary>A field that has no counterpart, and that the cluster does without.</summary>
-    /// <param name="why">Why it does, as the end of a sentence.</param>
+    /// <summary>Reports a warning if the manifest sets an unsupported field that can safely be ignored.</summary>
+    /// <param name="why">The reason why the field is not needed, as a clause that completes the message.</param>
     protected static void PassOver(Fields fields, string name, string why) => Tell(FindingSeverity.Warning, fields, name, why);
 
     private static void Tell(FindingSeverity severity, Fields fields, string name, string message)

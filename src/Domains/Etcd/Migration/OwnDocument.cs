@@ -4,7 +4,7 @@ using YamlDotNet.Serialization;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
-/// <summary>A cluster as a document of this operator.</summary>
+/// <summary>Writes a cluster as a native manifest of this operator.</summary>
 internal static class OwnDocument
 {
     private static readonly ISerializer Yaml = new SerializerBuilder()
@@ -13,7 +13,7 @@ internal static class OwnDocument
         .DisableAliases()
         .Build();
 
-    /// <summary>As YAML, beginning with the line that parts it from others.</summary>
+    /// <summary>Returns the manifest as YAML, starting with the <c>---</c> separator.</summary>
     public static string Write(EtcdClusterDocument document)
     {
         var kind = new EtcdClusterKind();
@@ -39,7 +39,7 @@ internal static class OwnDocument
             );
     }
 
-    /// <summary>What the serializer writes as it is.</summary>
+    /// <summary>Converts JSON to plain dictionaries, lists and scalars for the YAML serializer.</summary>
     private static object? Plain(JsonElement element) =>
         element.ValueKind switch
         {

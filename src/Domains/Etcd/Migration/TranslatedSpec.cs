@@ -6,8 +6,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// The spec of another operator's document in this operator's fields. It is read as documents of our own are, so that nothing is judged in
-/// two ways, and what is found in it is told where the other document has it.
+/// The spec of another operator's manifest, translated to this operator's fields. The native reader validates the result, so the same rules
+/// apply to both formats. Findings point to the fields of the original manifest.
 /// </summary>
 internal sealed class TranslatedSpec(Fields theirs)
 {
@@ -17,11 +17,11 @@ internal sealed class TranslatedSpec(Fields theirs)
 
     private readonly YamlMapping _spec = Mapping(theirs.Location);
 
-    /// <summary>The path of each field in the original document, keyed by its translated path.</summary>
+    /// <summary>The path of each field in the original manifest, keyed by its translated path.</summary>
     private readonly Dictionary<string, string> _origins = new(StringComparer.Ordinal);
 
-    /// <summary>Takes over a field whose value means the same here; one that is absent or null says nothing, as in Go.</summary>
-    /// <param name="path">Of the field here, below <c>spec</c>.</param>
+    /// <summary>Copies a field that has the same meaning in both formats. A null field counts as absent, as it does in Go.</summary>
+    /// <param name="path">The path of the target field, relative to <c>spec</c>.</param>
     public void Take(Fields fields, string name, params string[] path)
     {
         if (fields.Has(name))
@@ -30,8 +30,8 @@ internal sealed class TranslatedSpec(Fields theirs)
         }
     }
 
-    /// <param name="origin">Path of the field in the document that says it.</param>
-    /// <param name="path">Of the field here, below <c>spec</c>.</param>
+    /// <param name="origin">The path of the source field in the original manifest.</param>
+    /// <param name="path">The path of the target field, relative to <c>spec</c>.</param>
     public void Put(YamlNode value, string origin, params string[] path)
     {
         var mapping = _spec;
@@ -52,7 +52,7 @@ internal sealed class TranslatedSpec(Fields theirs)
         SetOriginPath(FindingList.Below(below, path[^1]), origin);
     }
 
-    /// <summary>Has what is found below a path of this operator told of another one.</summary>
+    /// <summary>Maps a translated path to a path in the original manifest, so that findings are reported at the original path.</summary>
     public void SetOriginPath(string path, string origin) => _origins[path] = origin;
 
     public static YamlMapping Mapping(SourceLocation location, params IEnumerable<(string Key, YamlNode Value)> entries)
@@ -71,10 +71,10 @@ internal sealed class TranslatedSpec(Fields theirs)
 
     public static YamlScalar Text(SourceLocation location, string text) => new(location, text, plain: false);
 
-    /// <summary>As if it were written without quotes, so that its text decides its type.</summary>
+    /// <summary>Creates an unquoted scalar, whose YAML type is inferred from its text.</summary>
     public static YamlScalar Value(SourceLocation location, string text) => new(location, text, plain: true);
 
-    /// <param name="project">Whose document it is.</param>
+    /// <param name="project">The display name of the operator that the manifest was written for.</param>
     public EtcdClusterDocument? Read(Metadata? metadata, string project)
     {
         var found = new FindingList();

@@ -4,10 +4,10 @@ using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>Compares the newest document with the one that is in force.</summary>
+/// <summary>Compares the latest manifest with the accepted manifest.</summary>
 internal static class EtcdDesiredChanges
 {
-    /// <summary>What git has said since what is in force was accepted.</summary>
+    /// <summary>Returns the changes that were made in Git since the active manifest was accepted.</summary>
     public static IEnumerable<DriftFact> Find(EtcdDesired desired, AcceptedSpec accepted)
     {
         var was = accepted.Spec;

@@ -9,8 +9,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// Compares an etcd cluster's rendering with the objects that the watches have, and adds what <see cref="EtcdStateDrift"/> and
-/// <see cref="EtcdDesiredChanges"/> find. It makes no call.
+/// Compares the rendered objects of an etcd cluster with the watch cache, and adds the differences from <see cref="EtcdStateDrift"/> and
+/// <see cref="EtcdDesiredChanges"/>. It makes no API calls.
 /// </summary>
 internal sealed class EtcdDriftDetection(KubernetesView view)
 {
@@ -19,7 +19,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
 
     public ImmutableArray<DriftFact> DetectDrift(EtcdDesired desired, EtcdLive live)
     {
-        // Before there is a cluster, and where it is not certainly ours, there is nothing that could have drifted.
+        // Drift applies only to an existing cluster that this operator clearly owns.
         if (live.Record is not { ClusterId: not null, Deleted: null, Accepted: { } accepted } record || !live.Foreign.IsEmpty)
         {
             return [];
@@ -77,7 +77,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         var set = EtcdRendering.StatefulSet(own, member.Index, RevertedObject.IsVoter(member));
         var boot = EtcdRendering.SealedBoot(inForce, member.Index, record.Incarnation);
 
-        // Its pod goes and comes back by a step of ours.
+        // The operator is restarting this member, so a missing pod is expected.
         var isRestarting = EtcdStateDrift.IsRestarting(record.Intent, member);
         return
         [
@@ -96,7 +96,9 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         ];
     }
 
-    /// <summary>Somebody has enlarged the volume by hand. It serves its member as well, and another one would get what git says.</summary>
+    /// <summary>
+    /// Reports a PVC that was expanded manually. The member keeps working, but a replacement would get the size in the manifest.
+    /// </summary>
     private static IEnumerable<DriftFact> Volume(EtcdDesired own, MemberLive member, EtcdNames names)
     {
         if (own.Spec.Storage is EtcdStorage.Persistent { Size: var asked } && member.Claim is { Size: { } has } && asked < has)
@@ -114,13 +116,18 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
         }
     }
 
-    /// <summary>A joining member's boot names its peers until it has started and is sealed.</summary>
+    /// <summary>
+    /// Returns whether the operator has yet to seal the boot ConfigMap. A joining member's ConfigMap lists its peers until the member has
+    /// started.
+    /// </summary>
     private bool IsUnsealedByUs(V1ConfigMap sealedBoot) =>
         view.ConfigMaps.Find(sealedBoot.Metadata.NamespaceProperty, sealedBoot.Metadata.Name) is { } live
         && ObjectDrift.HashIsOurs(live.Metadata)
         && live.GetAnnotation(ObjectLabels.SpecHashAnnotation) != sealedBoot.GetAnnotation(ObjectLabels.SpecHashAnnotation);
 
-    /// <param name="seen">As it was when the look began: one that is deleted is back in a moment, and by now may be another.</param>
+    /// <param name="seen">
+    /// The pod at the start of the observation. A deleted pod is recreated quickly, so the cache may already hold its replacement.
+    /// </param>
     private IEnumerable<DriftFact> PodOf(V1StatefulSet set, string name, PodLive? seen)
     {
         if (seen is { Terminating: true })
@@ -133,8 +140,8 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
             return [ObjectDrift.Missing($"Pod/{name}", RecreatedByController)];
         }
 
-        // The spec is the StatefulSet's template as its controller copied it, so it is nobody's addition; the template is compared itself.
-        // The role is given and taken by a rule of its own, which also asks whether the member is fit for clients.
+        // Ignore the pod's spec, because the StatefulSet controller copies it from the template, which is compared separately. The role
+        // label is managed by a dedicated planner rule, which also checks that the member can serve clients.
         var facts = ObjectDrift
             .Compare(ObjectDrift.PodOf(set, name), pod)
             .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" })
@@ -151,7 +158,9 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
             );
     }
 
-    /// <summary>Leaves out what a commit changes: a pod that matches its own template was changed by nobody.</summary>
+    /// <summary>
+    /// Omits differences that result from a pending Git change. A field that matches the pod's applied template has not drifted.
+    /// </summary>
     private IEnumerable<DriftFact> WithoutChangesOfGit(DriftFact[] facts, V1StatefulSet set, V1Pod pod)
     {
         if (

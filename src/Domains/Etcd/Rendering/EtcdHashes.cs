@@ -6,12 +6,14 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// What the objects of a cluster would hash to if they were rendered now. The planner compares hashes and never sees a manifest, so its
-/// rules are tested without rendering anything.
+/// Computes the hashes that a cluster's objects would have if they were rendered now. The planner compares only hashes, so its rules can be
+/// tested without rendering.
 /// </summary>
-/// <param name="StatefulSet">Hash of a member's StatefulSet by index, without the voter role.</param>
-/// <param name="Desired">Hash of what git asks of a member, which no version of this operator changes.</param>
-/// <param name="Shared">Hashes of the shared objects for a disruption budget's minAvailable; null: without a budget.</param>
+/// <param name="StatefulSet">Returns the hash of a member's StatefulSet, excluding the voter label.</param>
+/// <param name="Desired">Returns the hash of a member's settings in Git. This hash is stable across operator versions.</param>
+/// <param name="Shared">
+/// Returns the hashes of the shared objects for a given minAvailable. A null minAvailable omits the PodDisruptionBudget.
+/// </param>
 public sealed record EtcdHashes(
     Func<EtcdDesired, int, string> StatefulSet,
     Func<EtcdDesired, int, string> Desired,
@@ -20,7 +22,7 @@ public sealed record EtcdHashes(
 {
     public static readonly EtcdHashes Rendered = new(EtcdRendering.StatefulSetHash, EtcdRendering.DesiredHash, EtcdRendering.SharedHashes);
 
-    /// <summary>The same, rendering each thing once: for whoever asks again and again, and by one thread.</summary>
+    /// <summary>Returns a copy that caches each hash. The copy is not thread-safe.</summary>
     public EtcdHashes Remembering()
     {
         var sets = new Dictionary<MemberInputs, string>();
@@ -36,8 +38,10 @@ public sealed record EtcdHashes(
     private static T Once<TInputs, T>(Dictionary<TInputs, T> known, TInputs inputs, Func<T> render)
         where TInputs : notnull => known.TryGetValue(inputs, out var rendered) ? rendered : known[inputs] = render();
 
-    /// <summary>All that a member's StatefulSet is rendered from but annotations, which its hash leaves out.</summary>
-    /// <param name="Index">Null for what git asks of every member that connects in the same way.</param>
+    /// <summary>All inputs for rendering a member's StatefulSet, except for the object annotations that its hash excludes.</summary>
+    /// <param name="Index">
+    /// The member's index. Null for the desired hash, which is the same for all members with the same TLS settings.
+    /// </param>
     private readonly record struct MemberInputs(
         ClusterKey Cluster,
         OwnerId Owner,
@@ -61,10 +65,12 @@ public sealed record EtcdHashes(
                 index
             );
 
-        /// <summary>There are few at a time, mostly of one spec: comparing two is cheaper than hashing one.</summary>
+        /// <summary>
+        /// Hashes only the index. The cache holds few entries, mostly for one spec, so comparing specs is cheaper than hashing them.
+        /// </summary>
         public override int GetHashCode() => Index ?? -1;
     }
 
-    /// <summary>All that the shared objects are rendered from.</summary>
+    /// <summary>All inputs for rendering the shared objects.</summary>
     private readonly record struct SharedInputs(ClusterKey Cluster, OwnerId Owner, EtcdClientService? ClientService, int? MinAvailable);
 }

@@ -7,13 +7,13 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 public static partial class EtcdRendering
 {
-    /// <summary>For the seed's first start: it alone makes a new cluster.</summary>
+    /// <summary>Renders the boot ConfigMap for the seed's first start, which creates a new single-member cluster.</summary>
     public static V1ConfigMap NewClusterBoot(EtcdDesired desired, int index, string incarnation) =>
         Boot(desired, index, "new", Alone(desired, index), incarnation);
 
     /// <summary>
-    /// For a learner's first start: etcd dies with "member count is unequal" unless the list is exactly the one that MemberAdd returned,
-    /// the newcomer included.
+    /// Renders the boot ConfigMap for a learner's first start. The list must exactly match the result of MemberAdd, including the new
+    /// member. Otherwise, etcd exits with "member count is unequal".
     /// </summary>
     public static V1ConfigMap JoiningBoot(EtcdDesired desired, int index, ImmutableArray<MemberEntry> members, string incarnation)
     {
@@ -24,7 +24,7 @@ public static partial class EtcdRendering
             .SelectMany(member => member.PeerUrl.Split(',').Select(url => $"{NameOf(member)}={url}"));
         return Boot(desired, index, "existing", string.Join(',', initialCluster), incarnation);
 
-        // A member that has not started yet has no name in etcd's list; ours are told by their peer URLs.
+        // A member that has not started has no name in etcd's member list, so derive the name from its peer URL.
         string NameOf(MemberEntry member)
         {
             if (member.Started)
@@ -42,8 +42,9 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// For every later start. With its data a member ignores this; without it, it finds no peer to ask and exits. Left unsealed, a wiped
-    /// follower rejoins under its old id having forgotten its votes, and a wiped seed acknowledges writes in an empty cluster.
+    /// Renders the sealed boot ConfigMap for all later starts. A member with data ignores these settings, and a member without data finds
+    /// no peers and exits. Without sealing, a wiped follower would rejoin under its old ID with no memory of its votes. A wiped seed would
+    /// create an empty cluster and acknowledge writes.
     /// </summary>
     public static V1ConfigMap SealedBoot(EtcdDesired desired, int index, string incarnation) =>
         Boot(desired, index, "existing", Alone(desired, index), incarnation);

@@ -13,12 +13,12 @@ public static partial class EtcdRendering
 
     private const string CertificatesMount = "/etc/etcd/tls";
 
-    /// <summary>Readable for etcd's group alone, which fsGroup makes the files' own.</summary>
+    /// <summary>File mode 0440. The pod's fsGroup makes etcd's group the owner of the files.</summary>
     private const int CertificatesMode = 0b100_100_000;
 
     /// <summary>
-    /// What a member's certificate says. A member refuses a peer whose certificate has names of which none leads to the peer's address, so
-    /// its own comes first (https://etcd.io/docs/latest/op-guide/security/).
+    /// Returns the certificate request for a member. The member's own host name is listed first, because etcd rejects a peer unless a name
+    /// in its certificate resolves to the peer's address (https://etcd.io/docs/latest/op-guide/security/).
     /// </summary>
     internal static LeafRequest MemberCertificate(EtcdDesired desired, int index)
     {
@@ -27,7 +27,7 @@ public static partial class EtcdRendering
         var service = $"{names.ClientService}.{desired.Cluster.Namespace}";
         var peers = $"{names.PeerService}.{desired.Cluster.Namespace}";
         return new(
-            // Whoever shows it is no user of etcd's authentication.
+            // The common name is empty, so that a member certificate cannot authenticate as an etcd user.
             CommonName: "",
             [
                 .. NamesOfMember(desired, index),
@@ -53,14 +53,14 @@ public static partial class EtcdRendering
         };
     }
 
-    /// <summary>The least that a member's certificate has to be valid for, whoever makes it.</summary>
+    /// <summary>Returns the names that every member certificate must cover, even if it is issued externally.</summary>
     internal static ImmutableArray<string> NamesOfMember(EtcdDesired desired, int index)
     {
         var names = new EtcdNames(desired.Cluster);
         return [names.PodHost(index), .. FullName(desired, names.PodHost(index)), $"{names.ClientService}.{desired.Cluster.Namespace}.svc"];
     }
 
-    /// <summary>Returns the name that ends in the cluster's domain; none where it is too long for a certificate.</summary>
+    /// <summary>Returns the fully qualified host name, or an empty sequence if that name is too long for a certificate.</summary>
     private static IEnumerable<string> FullName(EtcdDesired desired, string host)
     {
         var name = $"{host}.{(desired.Spec.Tls ?? new EtcdTls()).ClusterDomain}";
@@ -68,11 +68,12 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// What a user of etcd's authentication connects with, which means nothing more than its authority while that is off.
+    /// Returns the certificate request for an etcd user. While authentication is disabled, etcd ignores the user name and checks only the
+    /// issuing CA.
     /// </summary>
     internal static LeafRequest UserCertificate(string user) => new(user, ImmutableArray<string>.Empty);
 
-    /// <param name="member">Null for a Secret that is of no member.</param>
+    /// <param name="member">The member's index, or null if the Secret does not belong to a member.</param>
     internal static V1Secret CertificateSecretOf(
         EtcdDesired desired,
         string name,
@@ -88,10 +89,11 @@ public static partial class EtcdRendering
         return secret;
     }
 
-    /// <summary>Renders the Secret of the authority, which no member mounts.</summary>
-    /// <param name="former">The authority before, for certificates of members that join while not all trust the new one. Null for
-    /// none.</param>
-    /// <param name="rotation">The value of <c>spec.tls.rotate</c> that it was made for. Null if there was none.</param>
+    /// <summary>Renders the CA Secret, which no member mounts.</summary>
+    /// <param name="former">
+    /// The previous CA, which signs certificates for joining members until all members trust the new CA. Null if no previous CA is kept.
+    /// </param>
+    /// <param name="rotation">The value of <c>spec.tls.rotate</c> when the CA was created. Null if the field was not set.</param>
     internal static V1Secret AuthoritySecret(EtcdDesired desired, KeyPair pair, string trust, KeyPair? former, string? rotation)
     {
         var secret = SecretOf(desired, new EtcdNames(desired.Cluster).Authority, ClusterLabels(desired));
@@ -127,8 +129,8 @@ public static partial class EtcdRendering
         ];
 
     /// <summary>
-    /// The certificate changes while etcd runs, which reads it at each handshake. Whom it trusts it reads at its start, so that is taken
-    /// from the pod itself: no pod can start with another bundle than the one that it was made for.
+    /// Renders the certificate volume. etcd reloads its certificate for each handshake but reads the trust bundle only at startup. The
+    /// bundle is therefore projected from a pod annotation, so that a pod always starts with the bundle that it was rendered with.
     /// </summary>
     private static V1Volume Certificates(string secret) =>
         new()
@@ -186,7 +188,7 @@ public static partial class EtcdRendering
 
     private static V1Volume OperatorCertificate(EtcdNames names) => SecretAt(names.OperatorCertificate);
 
-    /// <summary>What <see cref="ClientFlags"/> name, as it stands in a Secret.</summary>
+    /// <summary>Renders a volume that provides the files in <see cref="ClientFlags"/> directly from a Secret.</summary>
     private static V1Volume SecretAt(string secret) =>
         new()
         {

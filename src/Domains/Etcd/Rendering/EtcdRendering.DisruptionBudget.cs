@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 public static partial class EtcdRendering
 {
     /// <summary>
-    /// How many voters a drain must leave. An absolute number: a percentage or maxUnavailable is reckoned from the pods that exist just
-    /// then, and lets a drain take quorum while members are being replaced.
+    /// Renders the PodDisruptionBudget for the voters. It uses an absolute minAvailable. A percentage or maxUnavailable depends on the
+    /// current number of pods, so it could let a drain break quorum during a member replacement.
     /// </summary>
     public static V1PodDisruptionBudget DisruptionBudget(EtcdDesired desired, int minAvailable) =>
         WithHash(BareDisruptionBudget(desired, minAvailable));

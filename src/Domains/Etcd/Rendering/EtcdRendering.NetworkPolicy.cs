@@ -10,9 +10,9 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 public static partial class EtcdRendering
 {
     /// <summary>
-    /// Only members reach each other's port for peers, but for the time that another cluster is taken over: its members have other labels,
-    /// or none. Clients' port is open to those whom the document names, or to all. Metrics stay open, since kubelets and Prometheus ask
-    /// there.
+    /// Renders the NetworkPolicy. The peer port accepts only members, except during an import, because imported members lack the cluster's
+    /// labels. The client port accepts the clients in the manifest, or all clients by default. The metrics port is always open for kubelets
+    /// and Prometheus.
     /// </summary>
     public static V1NetworkPolicy NetworkPolicy(EtcdDesired desired) => WithHash(BareNetworkPolicy(desired));
 
@@ -20,7 +20,7 @@ public static partial class EtcdRendering
 
     private static V1NetworkPolicy BareNetworkPolicy(EtcdDesired desired)
     {
-        // With the label of members goes the pod that takes snapshots.
+        // The cluster label selects both the members and the snapshot pod.
         var own = Pods(new() { [ObjectLabels.Cluster] = desired.Cluster.Name });
         var ofOperator = Pods(new() { [ObjectLabels.Application] = ObjectLabels.FieldManager });
         ofOperator.NamespaceSelector = new();
@@ -53,7 +53,7 @@ public static partial class EtcdRendering
     private static V1NetworkPolicyPeer Pods(Dictionary<string, string> labels) =>
         new() { PodSelector = new V1LabelSelector { MatchLabels = labels } };
 
-    /// <param name="from">Null: everybody.</param>
+    /// <param name="from">The allowed sources, or null to allow all sources.</param>
     private static V1NetworkPolicyIngressRule Allow(int port, V1NetworkPolicyPeer[]? from) =>
         new() { Ports = [new V1NetworkPolicyPort { Port = port, Protocol = "TCP" }], FromProperty = from };
 }

@@ -12,7 +12,9 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 public static partial class EtcdRendering
 {
-    /// <summary>User and group that etcd runs as: the "nonroot" of distroless images. fsGroup gives it the volume.</summary>
+    /// <summary>
+    /// The user and group ID for etcd, which is "nonroot" in distroless images. The pod's fsGroup grants this group access to the volume.
+    /// </summary>
     private const long NonRoot = 65532;
 
     private const string EtcdContainer = "etcd";
@@ -21,7 +23,7 @@ public static partial class EtcdRendering
 
     private static V1PodSpec PodSpec(EtcdDesired desired, EtcdNames names, int index)
     {
-        // The names are those of a PodSpec, so what the document says is one that says nothing else.
+        // The manifest uses the PodSpec field names, so its pod settings deserialize as a partial PodSpec.
         var given = KubernetesJson.Deserialize<V1PodSpec>(desired.Spec.Pods.Spec);
         var spec = BarePodSpec(desired, names, index);
         spec.NodeSelector = given.NodeSelector;
@@ -31,7 +33,7 @@ public static partial class EtcdRendering
         spec.ImagePullSecrets = given.ImagePullSecrets;
         if (given.Affinity is { } affinity)
         {
-            // Members stay apart from each other unless the document says itself how they do.
+            // Keep the default anti-affinity unless the manifest specifies its own.
             affinity.PodAntiAffinity ??= spec.Affinity.PodAntiAffinity;
             spec.Affinity = affinity;
         }
@@ -103,7 +105,7 @@ public static partial class EtcdRendering
             ReadinessProbe = Readiness(),
             LivenessProbe = Liveness(),
 
-            // The last words of a container that failed are how a wiped volume is told from other faults.
+            // The operator uses the termination message to distinguish a wiped volume from other failures.
             TerminationMessagePolicy = "FallbackToLogsOnError",
             VolumeMounts =
             [
@@ -113,8 +115,9 @@ public static partial class EtcdRendering
         };
 
     /// <summary>
-    /// The initial cluster, its state and its token come from the boot ConfigMap instead. The snapshot count is said because its default
-    /// differs between versions. The data folder lies below the mount, since etcd wants it with mode 0700 and volumes may hold lost+found.
+    /// Returns etcd's arguments. The initial cluster, its state and its token are set by the boot ConfigMap instead. The snapshot count is
+    /// always set, because its default differs between versions. The data directory is a subdirectory of the mount, because etcd requires
+    /// mode 0700 and a volume may contain lost+found.
     /// </summary>
     private static string[] Arguments(EtcdDesired desired, EtcdNames names, int index)
     {
@@ -139,7 +142,10 @@ public static partial class EtcdRendering
         ];
     }
 
-    /// <summary>Both kinds of connections come in at one port; a certificate is asked of those alone that are encrypted.</summary>
+    /// <summary>
+    /// Returns the client listen URLs. Plaintext and TLS connections can share one port, and only TLS connections require a client
+    /// certificate.
+    /// </summary>
     private static string ForClients(TlsMode mode) =>
         mode switch
         {
@@ -152,10 +158,11 @@ public static partial class EtcdRendering
         string.Create(CultureInfo.InvariantCulture, $"{(encrypted ? "https" : "http")}://0.0.0.0:{port}");
 
     /// <summary>
-    /// /health does a linearizable read, so a member cut off from the others gets no clients, and answers alike on 3.4 and 3.5, for voters
-    /// and learners. /readyz does not exist before 3.4.29 and 3.5.11, and later ones call a learner unready. A member without space still
-    /// serves reads and deletes, and taking all of them out would bar the cure. It is asked every second, as kubeadm has it for its own
-    /// etcd: a rolling change goes on when the last member is ready, and clients get a restarted member back that much sooner.
+    /// Renders the readiness probe. /health performs a linearizable read, so a partitioned member receives no client traffic. It also
+    /// behaves the same on 3.4 and 3.5 for voters and learners. /readyz is unsuitable, because it is missing before 3.4.29 and 3.5.11, and
+    /// later releases report learners as unready. The NOSPACE alarm is excluded, because recovery needs the reads and deletes that a full
+    /// member still serves. The probe runs every second, as in kubeadm, so that rolling updates proceed sooner and a restarted member
+    /// serves clients sooner.
     /// </summary>
     private static V1Probe Readiness() =>
         new()
@@ -172,7 +179,9 @@ public static partial class EtcdRendering
             SuccessThreshold = 1,
         };
 
-    /// <summary>Must not need quorum: restarting the members of a cluster that has lost it would only keep it from healing.</summary>
+    /// <summary>
+    /// Renders the liveness probe. It must not depend on quorum, because restarting members after a quorum loss would prevent recovery.
+    /// </summary>
     private static V1Probe Liveness() =>
         new()
         {
@@ -184,7 +193,10 @@ public static partial class EtcdRendering
             SuccessThreshold = 1,
         };
 
-    /// <summary>Preferred, not required: with fewer nodes than members the last ones would wait for ever.</summary>
+    /// <summary>
+    /// Renders the default anti-affinity. It is preferred instead of required, so that all members can be scheduled even if there are fewer
+    /// nodes than members.
+    /// </summary>
     private static V1Affinity ApartFromEachOther(EtcdDesired desired) =>
         new()
         {

@@ -11,14 +11,17 @@ public static partial class EtcdRendering
     private const string LoopbackKeysMount = "/keys";
     private static readonly string LoopbackUrl = $"https://127.0.0.1:{EtcdNames.ClientPort}";
 
-    /// <summary>More revisions than a cluster makes between two snapshots: 10,000 a second for a day.</summary>
+    /// <summary>
+    /// The flags that raise the revision by more than a cluster can advance between snapshots, assuming 10,000 revisions per second for a
+    /// day.
+    /// </summary>
     private static readonly string[] RaisedRevisions = ["--bump-revision=1000000000", "--mark-compacted"];
 
-    /// <summary>Whether a release's tool can.</summary>
+    /// <summary>Returns whether the release's restore tool supports <c>--bump-revision</c>.</summary>
     private static bool RaisesRevisions(EtcdVersion version) =>
         version >= new EtcdVersion(3, 5, 10) || (version.Minor == 4 && version >= new EtcdVersion(3, 4, 27));
 
-    /// <summary>The claim of a member that is to begin with a snapshot, as its StatefulSet would make it.</summary>
+    /// <summary>Renders the PVC for a restored member exactly as its StatefulSet would create it.</summary>
     public static V1PersistentVolumeClaim RestoredClaim(EtcdDesired desired, int index)
     {
         var storage =
@@ -30,14 +33,14 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// etcd's own tool opens the snapshot, and writes it to the volume of a member that is alone in a new cluster. Clients that watch, or
-    /// keep what they have read, must not take its revisions for those that they know: they are raised beyond all that there can have been,
-    /// and what is below counts as compacted, so that such a client begins anew (etcd's documentation, disaster recovery).
+    /// Renders the pod that restores a snapshot to the volume of a new cluster's only member. The restore raises the revision above any
+    /// value that clients can have seen and marks older revisions as compacted. This forces clients with watches or caches to resynchronize
+    /// (see "Disaster recovery" in the etcd documentation).
     /// </summary>
-    /// <param name="incarnation">Token of the new cluster.</param>
+    /// <param name="incarnation">The initial cluster token of the new cluster.</param>
     /// <param name="own">
-    /// This operator's own image, which fetches snapshots from object stores, and has etcd ask for no users where nobody could be one; null
-    /// where it is not known.
+    /// The operator's image, or null if it is unknown. It downloads the snapshot from an object store, and disables authentication if the
+    /// cluster does not require client certificates.
     /// </param>
     public static V1Pod RestorePod(EtcdDesired desired, int index, string incarnation, EtcdRestore from, string? own = null)
     {
@@ -113,7 +116,9 @@ public static partial class EtcdRendering
 
     private static V1VolumeMount KeysMount() => new() { Name = LoopbackKeysVolume, MountPath = LoopbackKeysMount };
 
-    /// <summary>It is heard by its own pod alone, and knows whoever connects by a certificate.</summary>
+    /// <summary>
+    /// Renders a temporary etcd on the restored data. It listens only on loopback and authenticates clients by certificate.
+    /// </summary>
     private static V1Container ServeRestored(EtcdDesired desired, int index) =>
         Tool(
             SnapshotLive.ServingContainer,
@@ -154,7 +159,7 @@ public static partial class EtcdRendering
             [Snapshots(), .. other.Secret is null ? Array.Empty<V1VolumeMount>() : [CertificatesAt()]]
         );
 
-    /// <summary>What tells one restore from another.</summary>
+    /// <summary>Returns a string that identifies a restore by its source and its target PVC.</summary>
     public static string RestoredAs(ClusterKey cluster, int index, EtcdRestore from)
     {
         var names = new EtcdNames(cluster);

@@ -8,10 +8,13 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 public static partial class EtcdRendering
 {
-    /// <summary>Gives every member its DNS name, ready or not: a member must be found by its peers before it can become ready.</summary>
+    /// <summary>
+    /// Renders the headless Service that gives each member a DNS name. It includes unready pods, because a member cannot become ready until
+    /// its peers can reach it.
+    /// </summary>
     public static V1Service PeerService(EtcdDesired desired) => WithHash(BarePeerService(desired));
 
-    /// <summary>Renders the Service for clients. It selects voters only, since a learner refuses clients.</summary>
+    /// <summary>Renders the client Service. It selects only voters, because a learner rejects client requests.</summary>
     public static V1Service ClientService(EtcdDesired desired)
     {
         var rendered = BareClientService(desired);
@@ -26,7 +29,7 @@ public static partial class EtcdRendering
 
     private static EtcdClientService Clients(EtcdDesired desired) => desired.Spec.ClientService ?? EtcdClientService.Default;
 
-    /// <remarks>As with pods, annotations of its own are added where there are any.</remarks>
+    /// <remarks><c>HashOf</c> ignores annotations, so any annotations from the manifest are added to the hash separately.</remarks>
     private static string ClientServiceHash(EtcdDesired desired)
     {
         var hash = HashOf(BareClientService(desired));

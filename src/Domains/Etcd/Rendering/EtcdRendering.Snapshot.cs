@@ -14,8 +14,8 @@ public static partial class EtcdRendering
     private static readonly string CopyUrl = $"http://127.0.0.1:{EtcdNames.ClientPort}";
 
     /// <summary>
-    /// As large as a member's, or as the snapshots that are kept and the one that is being written need if the data fills its quota. Null
-    /// where there are no claims at all.
+    /// Renders the snapshot PVC, or returns null for ephemeral storage. The PVC is at least as large as a member's PVC. It also fits all
+    /// retained snapshots plus a new one, even if the database reaches its quota.
     /// </summary>
     public static V1PersistentVolumeClaim? SnapshotClaim(EtcdDesired desired)
     {
@@ -39,16 +39,19 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// Three programs of etcd's own, one after the other: save; open and sum up; restore into a scratch folder, which compares the
-    /// checksum that the server sent along. Then an etcd serves what came of it, and is asked what that is: a backup is what can be served.
+    /// Renders the pod that takes and verifies a snapshot. etcd's tools save the snapshot, read its status and restore it to a scratch
+    /// directory, which verifies the checksum. A temporary etcd then serves the restored data, and a query confirms that the backup is
+    /// usable.
     /// </summary>
-    /// <param name="file">What it is for.</param>
-    /// <param name="place">The file on the claim.</param>
-    /// <param name="index">The member that it is taken from.</param>
-    /// <param name="of">The version of that member.</param>
-    /// <param name="image">What holds etcd's programs.</param>
-    /// <param name="encrypted">That member is asked over TLS, with this operator's own certificate.</param>
-    /// <param name="prover">Null where this operator's image is not known: then it is restored, and not served.</param>
+    /// <param name="file">The logical name of the snapshot, which identifies its purpose.</param>
+    /// <param name="place">The name of the file on the PVC.</param>
+    /// <param name="index">The index of the member to take the snapshot from.</param>
+    /// <param name="of">The etcd version of that member.</param>
+    /// <param name="image">The image that contains the etcd binaries.</param>
+    /// <param name="encrypted">Whether the pod connects to the member over TLS with the operator's certificate.</param>
+    /// <param name="prover">
+    /// The verification settings. Null if the operator's image is unknown, in which case the snapshot is restored but not served.
+    /// </param>
     public static V1Pod SnapshotPod(
         EtcdDesired desired,
         string file,
@@ -63,7 +66,7 @@ public static partial class EtcdRendering
         var names = new EtcdNames(desired.Cluster);
         var path = $"{SnapshotsMount}/{place}";
 
-        // Where the member's own image can open no snapshot, the one that is to follow may.
+        // If the member's image has no snapshot tool, try the image of the target version.
         var opener = EtcdImage.SnapshotTool(image, of) is null && prover is not null ? prover.Etcd : image;
         var tool = SnapshotTool(desired, opener, of);
         var scratch = new V1VolumeMount { Name = "scratch", MountPath = ScratchMount };
@@ -106,7 +109,8 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// It has no peers and is heard by its own pod alone, whatever the cluster's own connections are: what it serves is a copy of all data.
+    /// Renders a temporary etcd that serves the restored snapshot. It has no peers and always listens only on loopback, because it exposes
+    /// all of the cluster's data.
     /// </summary>
     private static V1Container Serve(EtcdDesired desired, SnapshotProver prover, V1VolumeMount scratch) =>
         Tool(

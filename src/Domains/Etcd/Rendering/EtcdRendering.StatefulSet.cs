@@ -11,8 +11,8 @@ public static partial class EtcdRendering
     private const string DataVolume = "data";
 
     /// <summary>
-    /// One StatefulSet with one replica for each member, so that any member can be the one to go, each has its own spec, and pods come
-    /// back without this operator. Updates are OnDelete: only the planner takes a member down.
+    /// Renders a single-replica StatefulSet for one member. With separate StatefulSets, any member can be removed, each member can have its
+    /// own spec, and pods are recreated without the operator. The OnDelete update strategy ensures that only the planner triggers restarts.
     /// </summary>
     public static V1StatefulSet StatefulSet(EtcdDesired desired, int index, bool voter)
     {

@@ -27,13 +27,16 @@ public static partial class EtcdRendering
             PersistentVolumeClaim = new V1PersistentVolumeClaimVolumeSource { ClaimName = claim },
         };
 
-    /// <summary>Returns what opens and restores snapshots. An image without it is tried all the same, and its pod says so.</summary>
+    /// <summary>
+    /// Returns the path of the tool that inspects and restores snapshots. If the image is known to lack the tool, the pod still tries
+    /// etcdutl and reports the failure.
+    /// </summary>
     private static string SnapshotTool(EtcdDesired desired, string image, EtcdVersion version) =>
         $"{Programs(desired)}/{EtcdImage.SnapshotTool(image, version) ?? "etcdutl"}";
 
     /// <summary>
-    /// Ends a snapshot that does not come: etcdctl waits for ever for a member that it cannot reach. Whatever the quota lets in can be read
-    /// in that time, at 10 MiB a second.
+    /// Returns the timeout flag for saving a snapshot, because etcdctl otherwise waits forever for an unreachable member. The timeout is
+    /// sufficient to transfer a database of the quota's size at 10 MiB per second.
     /// </summary>
     private static string SaveLimit(EtcdSpec spec)
     {
@@ -42,15 +45,15 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// The flags of a document, for an etcd that only shows whether it starts with them. Those that name files are left out: what pods get
-    /// from a template is not in the pod of a tool.
+    /// Returns the manifest's extra flags for a temporary etcd that tests whether it can start with them. Flags with file paths are
+    /// omitted, because the tool pod lacks the volumes from the pod template.
     /// </summary>
     private static IEnumerable<string> FlagsOfTrial(EtcdSpec spec) =>
         spec
             .Options.ExtraFlags.Where(flag => !flag.Value.StartsWith('/') && !flag.Value.Contains("=/", StringComparison.Ordinal))
             .Select(flag => $"--{flag.Key}={flag.Value}");
 
-    /// <summary>A program of etcd's image.</summary>
+    /// <summary>Renders a container that runs a binary from the etcd image.</summary>
     private static V1Container Tool(string name, string image, string[] command, params V1VolumeMount[] mounts) =>
         new()
         {
@@ -61,8 +64,8 @@ public static partial class EtcdRendering
             VolumeMounts = mounts,
         };
 
-    /// <summary>This operator's own program. It needs as much, whatever etcd may use.</summary>
-    /// <param name="store">The object store that it reaches; null for none.</param>
+    /// <summary>Renders a container that runs an operator command. Its resource requirements are fixed and independent of etcd's.</summary>
+    /// <param name="store">The object store that the command accesses, or null if it needs no store.</param>
     private static V1Container OwnTool(string name, string image, EtcdObjectStore? store, string[] arguments, V1VolumeMount mount) =>
         new()
         {
@@ -79,9 +82,15 @@ public static partial class EtcdRendering
             VolumeMounts = [mount],
         };
 
-    /// <summary>A pod that runs programs one after the other. etcd's images have no shell, so that the pod's end says all.</summary>
-    /// <param name="index">What lets this member's pod on a node lets it, too. It need not keep away from members.</param>
-    /// <param name="atLast">Those that run together once all others have ended; none: the last of <paramref name="programs"/>.</param>
+    /// <summary>
+    /// Renders a pod that runs the given containers in sequence. etcd images have no shell, so each command is a separate container and the
+    /// pod's final status is the result.
+    /// </summary>
+    /// <param name="index">The member whose scheduling settings the pod inherits, except for pod affinity and anti-affinity.</param>
+    /// <param name="atLast">
+    /// The containers that run concurrently after all other containers finish. If empty, the last of <paramref name="programs"/> is the
+    /// main container.
+    /// </param>
     private static V1Pod ToolPod(
         EtcdDesired desired,
         string name,
@@ -132,7 +141,10 @@ public static partial class EtcdRendering
         };
     }
 
-    /// <summary>None that a Service, a disruption budget or a StatefulSet selects; the last is what pods are watched by.</summary>
+    /// <summary>
+    /// Returns the labels for a tool pod. No Service, PodDisruptionBudget or StatefulSet selects these labels. The member label is included
+    /// because the operator's pod watch requires it.
+    /// </summary>
     private static Dictionary<string, string> ToolLabels(EtcdDesired desired, string name) =>
         new(ClusterLabels(desired)) { ["app.kubernetes.io/name"] = "etcd-snapshot", [ObjectLabels.Member] = name };
 }

@@ -10,12 +10,12 @@ using static GitOpsOperator.Reconcile.Rendering.RenderedHash;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// The Kubernetes objects of an etcd cluster: pure functions of what is desired. Nothing here has an owner reference, so that removing
-/// the operator, or anything of it, never collects an object that holds or serves data.
+/// Renders the Kubernetes objects of an etcd cluster as pure functions of the desired state. The objects have no owner references, so
+/// uninstalling the operator never garbage-collects an object that stores or serves data.
 /// </summary>
 public static partial class EtcdRendering
 {
-    /// <summary>Fields that say nothing of one member.</summary>
+    /// <summary>The spec fields that do not affect an individual member.</summary>
     private static readonly string[] OfTheClusterAsAWhole =
     [
         "size",
@@ -35,8 +35,8 @@ public static partial class EtcdRendering
         "hibernate",
     ];
 
-    /// <summary>Hash of a member's StatefulSet, the same whether or not its pod is a voter.</summary>
-    /// <remarks>Annotations of pods are the one kind that is of the object, so they are added where there are any.</remarks>
+    /// <summary>Returns the hash of a member's StatefulSet, which is independent of the voter label.</summary>
+    /// <remarks><c>HashOf</c> ignores annotations, so any pod annotations from the manifest are added to the hash separately.</remarks>
     public static string StatefulSetHash(EtcdDesired desired, int index) => StatefulSetHash(desired, BareStatefulSet(desired, index));
 
     private static string StatefulSetHash(EtcdDesired desired, V1StatefulSet bare)
@@ -47,12 +47,12 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// Hash of all that the document says of each member, in the document's own fields: they outlive every version of this operator, and a
-    /// field that a later one brings is not among them until a document gives it.
+    /// Returns the hash of the manifest fields that affect a member. The hash is stable across operator versions, because a newly
+    /// introduced field is included only when the manifest sets it.
     /// </summary>
     /// <remarks>
-    /// On the way from one kind of connection to another members are asked for different things under one document. Of certificates only
-    /// whom to trust counts: how long they are valid, and for which names, changes while members run.
+    /// During a migration to or from TLS, members of the same manifest can have different hashes. The hash includes the trust bundle but
+    /// not certificate lifetimes or names, which can change without a restart.
     /// </remarks>
     public static string DesiredHash(EtcdDesired desired, int index)
     {
@@ -71,7 +71,7 @@ public static partial class EtcdRendering
         return Hash(CanonicalJson.Serialize(JsonSerializer.SerializeToElement(fields)));
     }
 
-    /// <param name="minAvailable">Null where there is to be no disruption budget.</param>
+    /// <param name="minAvailable">The minAvailable of the PodDisruptionBudget, or null to omit the budget.</param>
     public static SharedObjectsLive SharedHashes(EtcdDesired desired, int? minAvailable) =>
         new(
             HashOf(BarePeerService(desired)),
@@ -92,7 +92,9 @@ public static partial class EtcdRendering
     private static Dictionary<string, string> MemberLabels(EtcdDesired desired, int index) =>
         new(ClusterLabels(desired)) { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).Member(index) };
 
-    /// <summary>What selects a cluster's pods. A StatefulSet's selector can never be changed, so it holds no more than identity.</summary>
+    /// <summary>
+    /// Returns the selector for a cluster's pods. It contains only identifying labels, because a StatefulSet's selector is immutable.
+    /// </summary>
     private static Dictionary<string, string> ClusterSelector(EtcdDesired desired) =>
         new() { ["app.kubernetes.io/name"] = "etcd", [ObjectLabels.Cluster] = desired.Cluster.Name };
 

@@ -4,7 +4,7 @@ using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>Compares what is in force with what etcd itself says: versions, data, membership, users and roles.</summary>
+/// <summary>Compares the active desired state with the state that etcd reports: versions, data, membership, users and roles.</summary>
 internal static class EtcdStateDrift
 {
     private const string Members = "etcd/members";
@@ -14,7 +14,7 @@ internal static class EtcdStateDrift
         var version = inForce.Spec.Version.ToString();
         if (MemberHealth.Status(member) is { } status && status.Version != version)
         {
-            // One that runs what it was last given waits for its turn, or for what stops the change.
+            // An outdated member is a pending change instead of drift. It is waiting for its restart, or the rollout is blocked.
             yield return new(
                 Members,
                 $"{names.Member(member.Index)}.version",
@@ -101,7 +101,7 @@ internal static class EtcdStateDrift
         }
     }
 
-    /// <summary>Users and roles of etcd, once it goes by them.</summary>
+    /// <summary>Returns the differences in users and roles. They are compared only after the operator has enabled authentication.</summary>
     public static IEnumerable<DriftFact> Authentication(EtcdDesired inForce, EtcdLive live)
     {
         if (inForce.Spec.Auth is not { } wanted || live is not { Auth: { } auth, Record.HasAuth: true })
@@ -148,7 +148,8 @@ internal static class EtcdStateDrift
     }
 
     /// <summary>
-    /// On its way in or out by a step of ours. One that etcd no longer lists though we did not remove it is still a difference.
+    /// Returns whether the operator is adding or removing the member. A member that was removed by another client is excluded, so that it
+    /// is reported as drift.
     /// </summary>
     public static bool IsMoving(EtcdIntent? intent, MemberLive member) =>
         intent?.Index == member.Index && intent is not (EtcdIntent.Update or EtcdIntent.Remove { Reason: RemovalReason.Departed });

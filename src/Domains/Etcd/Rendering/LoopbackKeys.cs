@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// Files with which an etcd that only its own pod reaches serves, and with which its user root connects to it: one certificate, and the
-/// authority that nobody else has ever trusted.
+/// Manages the TLS files for a temporary etcd that listens only on loopback. One certificate acts as both the server certificate and the
+/// client certificate of the root user. A single-use CA signs that certificate.
 /// </summary>
 internal static class LoopbackKeys
 {
@@ -13,7 +13,7 @@ internal static class LoopbackKeys
     public const string Certificate = "tls.crt";
     public const string Key = "tls.key";
 
-    /// <summary>Longer than an etcd takes to open the largest database that it supports.</summary>
+    /// <summary>The certificate's lifetime, which exceeds the time that etcd needs to open the largest supported database.</summary>
     private static readonly TimeSpan Life = TimeSpan.FromDays(1);
 
     public static async Task WriteAsync(string folder, TimeProvider time, CancellationToken cancellationToken)
@@ -26,7 +26,7 @@ internal static class LoopbackKeys
         await File.WriteAllTextAsync(Path.Combine(folder, Key), pair.Key, cancellationToken);
     }
 
-    /// <summary>Returns the pair, and the certificate of the authority that is to be trusted.</summary>
+    /// <summary>Returns the key pair and the certificate of the CA to trust.</summary>
     public static async Task<(KeyPair Pair, string Trust)> ReadAsync(string folder, CancellationToken cancellationToken) =>
         (
             new(

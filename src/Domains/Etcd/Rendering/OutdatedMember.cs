@@ -4,13 +4,13 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>Whether a member runs what is desired of it.</summary>
+/// <summary>Determines whether a member needs a restart to reach its desired state.</summary>
 internal static class OutdatedMember
 {
     /// <summary>
-    /// Somebody has asked for a restart, or its StatefulSet or its pod was made from something else than is desired now. That this version
-    /// of the operator would render the same desired state differently counts only where <see cref="EtcdSpec.RolloutPolicy"/> says so, and
-    /// what git says in other words than before does not count at all.
+    /// Returns true if a restart was requested, or if the member's StatefulSet or pod was created from a different desired state. A
+    /// rendering change in a new operator version counts only if <see cref="EtcdSpec.RolloutPolicy"/> is <c>Always</c>. A manifest edit
+    /// that renders the same objects never counts.
     /// </summary>
     public static bool Is(EtcdDesired inForce, MemberLive member, EtcdHashes hashes)
     {
@@ -26,14 +26,14 @@ internal static class OutdatedMember
 
         if (member.Claim is { } claim && inForce.Spec.Storage is EtcdStorage.Persistent { Size: var size } && claim.IsRefused(size))
         {
-            // No restart enlarges the volume.
+            // The expansion was rejected, and a restart would not expand the volume either.
             inForce = inForce.WithVolumesOf(set);
         }
 
         return Differs(set.SpecHash, set.DesiredHash)
             || (member.Pod is { Terminating: false, SpecHash: not null } pod && Differs(pod.SpecHash, pod.DesiredHash));
 
-        // What does not say what was asked for can only be judged by what it was rendered as; else nothing has to be rendered.
+        // An object without a desired hash can be compared only by its spec hash. Otherwise, a matching desired hash avoids rendering.
         bool Differs(string? spec, string? desired) =>
             desired is null || inForce.Spec.RolloutPolicy == RolloutPolicy.Always
                 ? spec != hashes.StatefulSet(inForce, member.Index)

@@ -5,12 +5,12 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>An object that somebody has changed, as it is to be again. Pure.</summary>
+/// <summary>Renders the desired state of an object that has drifted. This class has no side effects.</summary>
 internal static class RevertedObject
 {
-    /// <summary>Null where it is not there any more.</summary>
-    /// <param name="target">Kind and name, as in <see cref="DriftFact.Target"/>.</param>
-    /// <param name="index">Of the member that it belongs to; null for a shared object.</param>
+    /// <summary>Returns the rendered object, or null if the object is no longer part of the cluster.</summary>
+    /// <param name="target">The object's kind and name, as in <see cref="DriftFact.Target"/>.</param>
+    /// <param name="index">The index of the member that the object belongs to. Null for a shared object.</param>
     public static IKubernetesObject<V1ObjectMeta>? Render(EtcdDesired inForce, EtcdLive live, string target, int? index, int? minAvailable)
     {
         var names = new EtcdNames(live.Cluster);
@@ -32,6 +32,8 @@ internal static class RevertedObject
         };
     }
 
-    /// <summary>It serves clients, by its template or by its pod: either may have lost the label.</summary>
+    /// <summary>
+    /// Returns whether the template or the pod has the voter label. Both are checked, because either may have lost the label.
+    /// </summary>
     public static bool IsVoter(MemberLive member) => member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true };
 }

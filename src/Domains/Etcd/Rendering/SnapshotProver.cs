@@ -1,11 +1,13 @@
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>What proves a snapshot, and then stores it as an object where the document names a store.</summary>
-/// <param name="Image">This operator's own.</param>
-/// <param name="Etcd">Image of the etcd that has to serve a copy.</param>
-/// <param name="Incarnation">Of the cluster: two of one name, one after the other, have nothing to do with each other.</param>
+/// <summary>The settings for verifying a snapshot and then uploading it if the manifest specifies an object store.</summary>
+/// <param name="Image">The operator's own image.</param>
+/// <param name="Etcd">The etcd image that must be able to serve a copy of the snapshot.</param>
+/// <param name="Incarnation">The cluster's incarnation ID, which separates the snapshots of successive clusters with the same name.</param>
 public sealed record SnapshotProver(string Image, string Etcd, string Incarnation)
 {
-    /// <summary>That etcd is one that no member runs yet, and has to start with the flags of the document.</summary>
+    /// <summary>
+    /// Whether the etcd image is a new version that no member runs yet. If so, it must also start with the manifest's flags.
+    /// </summary>
     public bool IsTrial { get; init; }
 }

@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Etcd.Live;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// Finds what a member's StatefulSet was made from: the accepted document, or until its turn the one before. What somebody has changed of
-/// the object is told by that, and reverted to it, so that nothing of git's own change comes early.
+/// Finds the manifest that a member's StatefulSet was rendered from. During a rollout, this is the previous manifest until the member is
+/// updated. Drift is detected and reverted against this manifest, so that a revert never applies a Git change early.
 /// </summary>
 internal static class StatefulSetOrigin
 {
@@ -15,14 +15,14 @@ internal static class StatefulSetOrigin
             return inForce;
         }
 
-        // Its volumes can never be changed, so they are nobody's change either.
+        // Volume claim templates are immutable, so a difference in them is never drift.
         var accepted = inForce.WithVolumesOf(set);
         if (live.Record?.Waiting is not { } waiting || hashes.Desired(accepted, member.Index) == set.DesiredHash)
         {
             return accepted;
         }
 
-        // The second is what a member gets that joins before the accepted version was tried.
+        // The second candidate applies to a member that joined before the accepted version was tested.
         EtcdDesired[] former = [inForce.BeforeItsTurn(live, waiting, member.Index).WithVolumesOf(set), accepted.WithReleaseOf(waiting)];
         return Array.Find(former, document => hashes.Desired(document, member.Index) == set.DesiredHash) ?? accepted;
     }

@@ -2,14 +2,14 @@ using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>What the disruption budget of the voters is to say.</summary>
+/// <summary>Calculates the minAvailable of the voters' PodDisruptionBudget.</summary>
 internal static class VoterBudget
 {
     /// <summary>
-    /// How many voters the disruption budget keeps: never fewer than a quorum of what is, nor of what is being built. What is are those
-    /// listed and those that serve clients, since either may be unknown to the other. Members are restarted before others are added, so
-    /// while some are outdated a quorum of those that are to come would forbid every restart; so it would that of one that is to connect
-    /// anew, and while no newcomer comes up: it would forbid every drain. Null where the API server has no budgets.
+    /// Returns the quorum of the current or the desired voter count, whichever is larger. The current count is the larger of the listed
+    /// voters and the labeled voters, because either set can lag. The desired count is ignored while members need a restart or a scale-up
+    /// is stalled, because it could block every restart and node drain. Returns null if the API server does not support
+    /// PodDisruptionBudgets.
     /// </summary>
     public static int? MinAvailable(EtcdDesired inForce, EtcdLive live, EtcdHashes hashes)
     {
@@ -32,7 +32,9 @@ internal static class VoterBudget
         );
     }
 
-    /// <summary>No node takes the newcomer, or none of the last ones came up: what is being built may be long in coming.</summary>
+    /// <summary>
+    /// Returns whether a scale-up may take a long time, because Kubernetes cannot run the new member or several joins have failed in a row.
+    /// </summary>
     private static bool IsGrowthStalled(EtcdLive live) =>
         live.Record?.Intent is EtcdIntent.Add { Index: var index }
             ? live.Members.Any(m => m.Index == index && MemberHealth.Hindrance(m) is not null)

@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
-/// <summary>The conditions of an etcd cluster. What is not known is said to be unknown, and is neither fine nor broken.</summary>
+/// <summary>Builds the status conditions of an etcd cluster. A condition that cannot be determined is reported as unknown.</summary>
 internal static class EtcdConditions
 {
     public static ImmutableArray<Condition> Create(EtcdPlanningContext context, ClusterPhase phase, Decision<EtcdStep> decision) =>
@@ -33,7 +33,9 @@ internal static class EtcdConditions
             .. Deletion(context),
         ];
 
-    /// <summary>Why the newest document is not taken, also where something else is said first.</summary>
+    /// <summary>
+    /// Returns the reason why the latest manifest is rejected, even if another decision has priority. Returns null if it is not rejected.
+    /// </summary>
     private static Blocker? Refusal(EtcdPlanningContext context, Decision<EtcdStep> decision)
     {
         if (decision is Decision<EtcdStep>.Refused refused)
@@ -49,7 +51,7 @@ internal static class EtcdConditions
             : null;
     }
 
-    /// <summary>Said only where something is amiss: a node that is drained may take more voters than a quorum can spare.</summary>
+    /// <summary>Reports a condition only if PodDisruptionBudgets are unavailable, in which case a node drain could break quorum.</summary>
     private static ImmutableArray<Condition> Protection(EtcdLive live)
     {
         if (live.ServesDisruptionBudgets)
@@ -147,7 +149,7 @@ internal static class EtcdConditions
         ];
     }
 
-    /// <summary>What a tombstone has deleted, for as long as it stands in git.</summary>
+    /// <summary>Reports the members and volumes that a tombstone deleted, for as long as the tombstone remains in Git.</summary>
     private static ImmutableArray<Condition> Deletion(EtcdPlanningContext context)
     {
         if (context.Live.Record is not { Deleted: { } deleted })

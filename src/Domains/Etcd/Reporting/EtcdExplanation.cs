@@ -11,16 +11,17 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
 /// <summary>
-/// Why a cluster is where it is: what was seen, what the gate says to it, what comes next and what would unblock it. Pure.
+/// Explains a cluster's state: the observation, the quorum gate's verdict, the next step and the fix for any blocker. This class has no
+/// side effects.
 /// </summary>
 public static class EtcdExplanation
 {
-    /// <param name="note">What has to be known of how it was seen; null where nothing has.</param>
+    /// <param name="note">An optional caveat about the observation.</param>
     public static string Write(EtcdDesired desired, EtcdLive live, string? note = null) => Write(desired, live, EtcdHashes.Rendered, note);
 
     internal static string Write(EtcdDesired desired, EtcdLive live, EtcdHashes hashes, string? note = null)
     {
-        // The planner itself is asked, and the gate is overheard: what it was asked about and what it said.
+        // Run the real planner and capture the first step that it submits to the quorum gate, along with the verdict.
         (EtcdStep Step, GateResult Result)? heard = null;
         var (decision, rule) = EtcdPlanner.Decide(
             desired,

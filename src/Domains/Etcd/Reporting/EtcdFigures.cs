@@ -6,10 +6,10 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
-/// <summary>What a member says of itself in numbers.</summary>
+/// <summary>Converts a member's status into numeric values for the report.</summary>
 internal static class EtcdFigures
 {
-    /// <param name="leader">Null where there is none, or it does not answer.</param>
+    /// <param name="leader">The leader's status. Null if the cluster has no leader or the leader does not respond.</param>
     public static ImmutableArray<Figure> FromStatus(EndpointStatus status, EndpointStatus? leader, EtcdSpec spec)
     {
         var quota = EtcdVolumeSizing.QuotaOf(spec);

@@ -9,10 +9,10 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
-/// <summary>Says of an etcd cluster what is, what is done and what is not done, in the words that every domain's status uses.</summary>
+/// <summary>Builds the status report of an etcd cluster in the format that all domains share.</summary>
 public static class EtcdReport
 {
-    /// <param name="note">Why the step could not be taken just now, in etcd's or the API server's words; null where it could.</param>
+    /// <param name="note">The error from etcd or the API server that delayed the current step. Null if the step was not delayed.</param>
     public static ClusterReport Create(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision, string? note)
     {
         var situation = EtcdPlanner.Context(desired, live);
@@ -47,12 +47,12 @@ public static class EtcdReport
             Backup = Backup(situation),
             CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
             Remaining = DecisionReport.Remaining(decision, () => EtcdForecast.Unfold(desired, live)),
-            // That a change is held back is said also while something is repaired first.
+            // Report a held change even while a repair has priority.
             Blocker = decision.Blocker ?? ReviewRules.WorseThanReviewed(situation)?.By,
         };
     }
 
-    /// <summary>The entries, with what becomes of them in the mode that the cluster is in.</summary>
+    /// <summary>Adds to each drift entry the action that the operator takes in the cluster's drift mode.</summary>
     public static ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "nothing while spec.suspend is true" : null);
 
@@ -105,7 +105,7 @@ public static class EtcdReport
         };
     }
 
-    /// <summary>Whether nobody misses a backup or a certificate, since the cluster sleeps or is deleted.</summary>
+    /// <summary>Returns whether the cluster is hibernating or deleted, in which case backups and certificates are not reported.</summary>
     private static bool IsStopped(EtcdPlanningContext context) => context.Live.Record is { Hibernates: true } or { Deleted: not null };
 
     private static BackupReport? Backup(EtcdPlanningContext context)

@@ -9,7 +9,7 @@ internal static class HealthConditions
 {
     private const string Hibernating = "Hibernating";
 
-    /// <summary>Whether clients can write.</summary>
+    /// <summary>Returns the Ready condition, which indicates whether clients can write.</summary>
     public static Condition Ready(EtcdPlanningContext context)
     {
         var live = context.Live;
@@ -42,7 +42,7 @@ internal static class HealthConditions
         return new("Ready", status, reason, message);
     }
 
-    /// <summary>Whether something is broken, be it that clients notice or not.</summary>
+    /// <summary>Returns the Degraded condition, which indicates a problem even if clients are not affected.</summary>
     public static Condition Degraded(EtcdPlanningContext context)
     {
         var live = context.Live;
@@ -66,7 +66,7 @@ internal static class HealthConditions
                 $"{voters} of {live.Record.Voters} voters are left; {tolerates} more may fail"
             ),
 
-            // While a new one is elected they disagree for a moment; where they keep to it, some follow another history.
+            // Members disagree briefly during an election. A lasting disagreement means that their histories have diverged.
             _ when context is { Live.Settled: true, Leader: null, ForeignLeader: null } && context.Statuses.Skip(1).Any() => (
                 true,
                 "LeaderUnclear",

@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Warnings about a document that is right and will yet disappoint: what people learn of on the day it costs them.</summary>
+/// <summary>Warns about settings that are valid but likely to cause problems in production.</summary>
 internal static class EtcdAdvice
 {
     public static void Give(Fields spec, EtcdSpec read)

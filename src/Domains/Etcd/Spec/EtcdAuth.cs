@@ -4,30 +4,30 @@ using System.Text.Json.Serialization;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// Who may read and write what, by etcd's own authentication (https://etcd.io/docs/latest/op-guide/authentication/rbac/). Users are known
-/// by the names in their certificates.
+/// The users and roles for etcd's role-based access control (https://etcd.io/docs/latest/op-guide/authentication/rbac/). etcd identifies a
+/// user by the common name in the client certificate.
 /// </summary>
-/// <param name="Users">By name.</param>
-/// <param name="Roles">By name.</param>
+/// <param name="Users">The users, sorted by name.</param>
+/// <param name="Roles">The roles, sorted by name.</param>
 public sealed record EtcdAuth(ImmutableArray<EtcdUser> Users, ImmutableArray<EtcdRole> Roles)
 {
-    /// <summary>The user, and the role, that may do everything. This operator connects as that user.</summary>
+    /// <summary>The name of the user and of the role that have full access. The operator connects as this user.</summary>
     public const string Root = "root";
 
-    /// <summary>Whoever connects with the certificate that every cluster with TLS has for its applications.</summary>
+    /// <summary>The user name in the default client certificate, which every cluster with TLS provides for applications.</summary>
     public const string Client = "client";
 
     /// <summary>Sorts users and roles, so that two values with the same meaning are equal.</summary>
     public static EtcdAuth Create(IEnumerable<EtcdUser> users, IEnumerable<EtcdRole> roles) =>
         new([.. users.OrderBy(user => user.Name, StringComparer.Ordinal)], [.. roles.OrderBy(role => role.Name, StringComparer.Ordinal)]);
 
-    // Immutable arrays compare by reference; a spec that says the same must be equal.
+    // ImmutableArray compares by reference, but specs with the same content must be equal.
     public bool Equals(EtcdAuth? other) => other is not null && Users.SequenceEqual(other.Users) && Roles.SequenceEqual(other.Roles);
 
     public override int GetHashCode() => HashCode.Combine(Users.Length, Roles.Length);
 }
 
-/// <param name="Roles">In order.</param>
+/// <param name="Roles">The names of the user's roles, sorted.</param>
 public sealed record EtcdUser(string Name, ImmutableArray<string> Roles)
 {
     public bool Equals(EtcdUser? other) => other is not null && Name == other.Name && Roles.SequenceEqual(other.Roles);
@@ -35,7 +35,7 @@ public sealed record EtcdUser(string Name, ImmutableArray<string> Roles)
     public override int GetHashCode() => HashCode.Combine(Name, Roles.Length);
 }
 
-/// <param name="Permissions">In the order of their keys; none has the same keys as another.</param>
+/// <param name="Permissions">The permissions, sorted by key range. Each key range occurs only once.</param>
 public sealed record EtcdRole(string Name, ImmutableArray<EtcdPermission> Permissions)
 {
     /// <inheritdoc cref="EtcdAuth.Create"/>
@@ -52,7 +52,7 @@ public sealed record EtcdRole(string Name, ImmutableArray<EtcdPermission> Permis
 
 public sealed record EtcdPermission(PermissionType Type, KeyRange Keys);
 
-/// <summary>As etcd has them.</summary>
+/// <summary>The permission types that etcd defines.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<PermissionType>))]
 public enum PermissionType
 {

@@ -50,7 +50,7 @@ internal static class EtcdAuthReader
     {
         if (EtcdReleases.Find(version) is not { } release)
         {
-            // That is a finding of its own.
+            // EtcdImageReader already reports the unknown release.
             return;
         }
 
@@ -116,7 +116,7 @@ internal static class EtcdAuthReader
         var type = permission.GetChoice<PermissionType>("type");
         if (type is null && permission["type"].Exists)
         {
-            // That is a finding of its own.
+            // The field table check already reports the invalid type.
             return null;
         }
 

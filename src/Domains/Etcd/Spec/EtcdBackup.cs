@@ -2,30 +2,32 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Snapshots that are taken by a schedule.</summary>
-/// <param name="Schedule">When.</param>
-/// <param name="Keep">So many are kept, the newest.</param>
+/// <summary>The settings for scheduled snapshots.</summary>
+/// <param name="Schedule">The times at which the operator takes a snapshot.</param>
+/// <param name="Keep">The number of most recent snapshots to keep.</param>
 public sealed record EtcdBackup(EtcdSchedule Schedule, int Keep)
 {
-    /// <summary>The object store that gets a copy of each snapshot. Null if snapshots are only on the claim beside the cluster.</summary>
+    /// <summary>
+    /// The object store that receives a copy of each snapshot. Null if snapshots are stored only on the cluster's snapshot PVC.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 
-    /// <summary>What stays there for longer.</summary>
+    /// <summary>The policy for keeping older snapshots in the object store. Null if only the most recent snapshots are kept.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SnapshotRetention? Retain { get; init; }
 
-    /// <summary>While one is written the one before it is there.</summary>
+    /// <summary>The minimum number of snapshots to keep, so that the previous snapshot is available while a new one is written.</summary>
     public const int FewestKept = 2;
 
-    /// <summary>The longest that one cluster waits for the sake of others.</summary>
+    /// <summary>The maximum delay that is added to a cluster's scheduled time to spread the load.</summary>
     private static readonly TimeSpan Spread = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// When the next one is begun after another one; null where there is none any more. Of many clusters with one schedule each has its own
-    /// minute after the time that it names, so that their pods and the object store are not all busy at once.
+    /// Returns the start time of the next snapshot, or null if the schedule never fires again. Each cluster adds its own fixed delay, so
+    /// that clusters with the same schedule do not all start pods and upload snapshots simultaneously.
     /// </summary>
-    /// <param name="incarnation">Of the cluster; its minute is made of it.</param>
+    /// <param name="incarnation">The cluster's incarnation ID, from which the delay is derived.</param>
     public DateTimeOffset? Next(DateTimeOffset after, string incarnation)
     {
         var named = Schedule.Next(after);

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>The cipher suites that etcd takes, by the names of Go's crypto/tls.</summary>
+/// <summary>The cipher suites that etcd accepts, named as in Go's crypto/tls package.</summary>
 internal static class EtcdCipherSuites
 {
     public const string Flag = "cipher-suites";
@@ -38,7 +38,10 @@ internal static class EtcdCipherSuites
         "TLS_RSA_WITH_RC4_128_SHA",
     ];
 
-    /// <summary>Warns of a name that is not known. It is no error: the names depend on the Go that etcd was built with.</summary>
+    /// <summary>
+    /// Returns a warning if the value contains an unknown cipher suite, or null otherwise. An unknown name is not an error, because the
+    /// valid names depend on the Go version that etcd was built with.
+    /// </summary>
     public static string? Caveat(string value) =>
         value.Length > 0 && value.Split(',').FirstOrDefault(name => !Known.Contains(name)) is { } unknown
             ? $"'{unknown}' is no known cipher suite, and etcd does not start with one that it does not know; give names of Go's "

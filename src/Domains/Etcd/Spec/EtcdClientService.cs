@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>How the Service that clients connect to is reached.</summary>
-/// <param name="Type">As Kubernetes has it: ClusterIP, NodePort or LoadBalancer.</param>
-/// <param name="Annotations">A mapping as JSON, such as what a cloud's load balancers go by.</param>
+/// <summary>The settings of the Service that clients connect to.</summary>
+/// <param name="Type">The Service type: ClusterIP, NodePort or LoadBalancer.</param>
+/// <param name="Annotations">The Service's annotations as a JSON object, for example to configure a cloud load balancer.</param>
 public sealed record EtcdClientService(string Type, string Annotations)
 {
     public const string DefaultType = "ClusterIP";

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary><c>kind: EtcdCluster</c> of <c>gitops-operator.dev/v1alpha1</c>.</summary>
+/// <summary>A manifest of kind <c>EtcdCluster</c> in <c>gitops-operator.dev/v1alpha1</c>.</summary>
 public sealed record EtcdClusterDocument(
     ClusterKey Key,
     SourceLocation Location,
@@ -14,15 +14,15 @@ public sealed record EtcdClusterDocument(
     EtcdSpec Spec
 ) : ClusterDocument(Key, Location, BlobId, Labels, Annotations)
 {
-    /// <summary>The other operator whose document it is, as its users call it; null where it is ours.</summary>
+    /// <summary>The display name of the third-party operator that the manifest was written for. Null for a native manifest.</summary>
     public string? WrittenFor { get; init; }
 
-    /// <summary>Null where the cluster is to live.</summary>
+    /// <summary>The value of the tombstone annotation. Null if the annotation is missing or the deletion policy forbids deletion.</summary>
     public string? Tombstone => Spec.MayBeDeleted ? Annotations.GetValueOrDefault(TombstoneAnnotation) : null;
 
     public override bool DeletesVolumes => Spec.DeleteVolumes;
 
-    /// <summary>StatefulSets of members, and Secrets with certificates.</summary>
+    /// <summary>Returns an object if the suffix belongs to a member's StatefulSet or to a certificate Secret, or null otherwise.</summary>
     public override OwnObject? FindObject(string suffix) =>
         EtcdSecretSuffixes.IsIndex(suffix)
         || (Spec.Tls is not null && ($"-{suffix}" == EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsOfCertificate($"-{suffix}")))

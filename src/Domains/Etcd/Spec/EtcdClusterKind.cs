@@ -5,7 +5,7 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary><c>kind: EtcdCluster</c>.</summary>
+/// <summary>Reads and validates manifests of kind <c>EtcdCluster</c>.</summary>
 public sealed class EtcdClusterKind : DocumentKind
 {
     internal const string DeletePolicy = "Delete";
@@ -34,7 +34,9 @@ public sealed class EtcdClusterKind : DocumentKind
         return Read(metadata, reader, reader.Open(spec, EtcdFieldTable.Spec));
     }
 
-    /// <summary>Makes the record of what the table has checked, and applies the rules about several fields.</summary>
+    /// <summary>
+    /// Builds the manifest from the fields that the field table has validated, and applies the rules that span several fields.
+    /// </summary>
     private static EtcdClusterDocument? Read(Metadata? metadata, SpecReader reader, SpecSection spec)
     {
         var size = ReadSize(spec);
@@ -117,7 +119,7 @@ public sealed class EtcdClusterKind : DocumentKind
     private static RelatedKind Other(string group, string project, params ImmutableArray<string> kinds) =>
         new(group, kinds, project, "docs/migrating.md says how to come over");
 
-    /// <summary>One whose documents can be read where somebody asks for it.</summary>
+    /// <summary>Describes a third-party API group whose manifests the operator can read if the user passes <c>--also-read</c>.</summary>
     private static RelatedKind Readable(string group, string project, params ImmutableArray<string> kinds) =>
         new(group, kinds, project, $"validate --also-read {group} says what it would make of it, and docs/migrating.md how to come over");
 

@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// The names that the flag <c>feature-gates</c> takes, by release (server/features/etcd_features.go of etcd-io/etcd, v3.6.14 and v3.7.1).
-/// With any other etcd does not start.
+/// The names that each etcd release accepts in the <c>feature-gates</c> flag. etcd fails to start with any other name. The list is based on
+/// server/features/etcd_features.go in etcd-io/etcd v3.6.14 and v3.7.1.
 /// </summary>
 internal static class EtcdFeatureGates
 {
@@ -25,7 +25,9 @@ internal static class EtcdFeatureGates
         new("TxnModeWriteWithSharedBuffer", 6, "experimental-txn-mode-write-with-shared-buffer"),
     ];
 
-    /// <summary>Returns what a release does not take in a value of the flag, and what to give; null where it takes all of it.</summary>
+    /// <summary>
+    /// Returns an error message with a suggested fix if the release rejects the flag's value. Returns null if the value is valid.
+    /// </summary>
     public static string? Refusal(string value, EtcdVersion version)
     {
         foreach (var (name, state) in Split(value))
@@ -50,15 +52,20 @@ internal static class EtcdFeatureGates
         return null;
     }
 
-    /// <summary>Returns the gate that has taken the place of a switch; null where none has.</summary>
-    /// <param name="value">What the switch was set to; null for on.</param>
+    /// <summary>
+    /// Returns the feature gate setting that replaces a Boolean flag in the given release, or null if the flag has no replacement.
+    /// </summary>
+    /// <param name="value">The value of the Boolean flag. Null counts as true.</param>
     public static string? InPlaceOf(string flag, string? value, EtcdVersion version) =>
         Known.FirstOrDefault(gate => gate.Switch is { } former && (flag == former || flag == EtcdFlags.OtherName(former))) is { } gate
         && gate.First <= version.Minor
             ? $"{Flag}: {gate.Name}={(value is null || EtcdFlagValues.IsOn(value) ? "true" : "false")}"
             : null;
 
-    /// <summary>Returns the switches of a release without the flag that do the same; null where it has not all of them.</summary>
+    /// <summary>
+    /// Suggests equivalent Boolean flags for a release that predates <c>feature-gates</c>. Returns null unless the release has a flag for
+    /// every gate in the value.
+    /// </summary>
     public static string? AsFlags(string flag, string? value, EtcdVersion version)
     {
         if (flag != Flag || value is null)
@@ -72,17 +79,17 @@ internal static class EtcdFeatureGates
             : null;
     }
 
-    /// <summary>Returns whether a value turns a gate on; null where it does not name the gate.</summary>
+    /// <summary>Returns whether the value enables the gate, or null if the value does not mention the gate.</summary>
     public static bool? IsOn(string value, string gate) =>
         Split(value).Where(given => given.Name == gate).Select(given => (bool?)EtcdFlagValues.IsOn(given.State ?? "")).LastOrDefault();
 
-    /// <summary>Returns the gate that does the same as a switch; null where none does.</summary>
+    /// <summary>Returns the gate that is equivalent to a Boolean flag, or null if no such gate exists.</summary>
     public static string? OfSwitch(string flag) => Known.Where(gate => gate.Switch == flag).Select(gate => gate.Name).FirstOrDefault();
 
     private static IEnumerable<string> NamesIn(EtcdVersion version) =>
         Known.Where(gate => gate.First <= version.Minor).Select(gate => gate.Name);
 
-    /// <summary>As etcd reads it (pkg/featuregate/feature_gate.go).</summary>
+    /// <summary>Splits the value into names and states in the same way as etcd (pkg/featuregate/feature_gate.go).</summary>
     private static IEnumerable<(string Name, string? State)> Split(string value) =>
         value
             .Split(',')
@@ -90,7 +97,7 @@ internal static class EtcdFeatureGates
             .Select(part => part.Split('=', 2, StringSplitOptions.TrimEntries))
             .Select(pair => (pair[0], pair.Length > 1 ? pair[1] : null));
 
-    /// <param name="First">The minor of etcd 3 that brought it.</param>
-    /// <param name="Switch">The flag of releases before that does the same; null where there was none.</param>
+    /// <param name="First">The minor version of etcd 3 that introduced the gate.</param>
+    /// <param name="Switch">The equivalent Boolean flag in earlier releases. Null if no such flag existed.</param>
     private sealed record FeatureGate(string Name, int First, string? Switch = null);
 }

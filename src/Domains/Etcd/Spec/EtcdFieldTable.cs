@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Every field of an EtcdCluster, from <c>fields.txt</c>, over Kubernetes' own types.</summary>
+/// <summary>The table of all EtcdCluster fields. It is loaded from <c>fields.txt</c> and extends the table of Kubernetes types.</summary>
 internal static class EtcdFieldTable
 {
     /// <summary>The type of <c>spec</c> in the table.</summary>

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Flags that etcd takes one by one, and not together.</summary>
+/// <summary>Detects flags that are valid individually but that etcd rejects in combination.</summary>
 internal static class EtcdFlagPairs
 {
     private const string CheckpointSwitch = "experimental-enable-lease-checkpoint";
@@ -8,7 +8,7 @@ internal static class EtcdFlagPairs
     private const string Checkpoint = "LeaseCheckpoint";
     private const string Persist = "LeaseCheckpointPersist";
 
-    /// <summary>The gate for all that are new, both of these among them.</summary>
+    /// <summary>The gate that enables all alpha features, including both lease checkpoint gates.</summary>
     private const string AllAlpha = "AllAlpha";
 
     private const string FormerApi = "enable-v2";
@@ -16,7 +16,7 @@ internal static class EtcdFlagPairs
     private const string MinTls = "tls-min-version";
     private const string MaxTls = "tls-max-version";
 
-    /// <summary>Returns the flags that a release does not take beside another one.</summary>
+    /// <summary>Returns the flags that conflict with another flag in the given release.</summary>
     public static IEnumerable<FlagConflict> Conflicts(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
         flags
             .Keys.Select(flag => SaidTwice(flags, flag, version))
@@ -24,7 +24,7 @@ internal static class EtcdFlagPairs
             .OfType<FlagConflict>()
             .Concat(BesideNewestTls(flags, version));
 
-    /// <summary>TLS 1.3 has no cipher suites to choose from.</summary>
+    /// <summary>Returns the flags that conflict with a minimum version of TLS 1.3, whose cipher suites are not configurable.</summary>
     private static IEnumerable<FlagConflict> BesideNewestTls(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
     {
         if (!EtcdFlags.Has(version, MinTls) || flags.GetValueOrDefault(MinTls) != "TLS1.3")
@@ -43,7 +43,7 @@ internal static class EtcdFlagPairs
         }
     }
 
-    /// <summary>3.6 has flags by their old names and by their new ones.</summary>
+    /// <summary>Detects a setting that is specified twice. etcd 3.6 accepts some settings under both an old and a new name.</summary>
     private static FlagConflict? SaidTwice(IReadOnlyDictionary<string, string> flags, string flag, EtcdVersion version)
     {
         var other = EtcdFlags.OtherName(flag);
@@ -88,7 +88,9 @@ internal static class EtcdFlagPairs
     private static bool IsOn(IReadOnlyDictionary<string, string> flags, string name, EtcdVersion version) =>
         EtcdFlags.Has(version, name) && flags.TryGetValue(name, out var value) && EtcdFlagValues.IsOn(value);
 
-    /// <summary>3.5 serves the former API only while it still keeps its data.</summary>
+    /// <summary>
+    /// Detects that the v2 API is enabled although its store is deprecated. etcd 3.5 serves that API only at the stage <c>not-yet</c>.
+    /// </summary>
     private static FlagConflict? WithoutStore(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
         IsOn(flags, FormerApi, version)
         && EtcdFlags.Has(version, Deprecation)
@@ -98,5 +100,5 @@ internal static class EtcdFlagPairs
             : null;
 }
 
-/// <param name="Flag">The one of the two that the document does better without.</param>
+/// <param name="Flag">The flag in the conflicting pair that should be removed from the manifest.</param>
 internal sealed record FlagConflict(string Flag, string Reason, string Advice);

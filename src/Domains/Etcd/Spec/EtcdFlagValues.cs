@@ -4,13 +4,15 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>The values that etcd takes for its flags. With any other it does not start.</summary>
+/// <summary>Validates the values of etcd flags. etcd fails to start if a value is invalid.</summary>
 internal static partial class EtcdFlagValues
 {
     private const string V2Deprecation = "v2-deprecation";
     private const string LogLevel = "log-level";
 
-    /// <summary>Flags that take one of some words, written just so. Only zap knows its levels in capitals, too.</summary>
+    /// <summary>
+    /// The flags that accept a fixed set of values. Values are case-sensitive, except for the log levels that zap parses.
+    /// </summary>
     private static readonly ImmutableDictionary<string, ImmutableArray<string>> Words = new Dictionary<string, ImmutableArray<string>>
     {
         ["log-format"] = ["json", "console"],
@@ -19,7 +21,10 @@ internal static partial class EtcdFlagValues
         ["tls-max-version"] = ["TLS1.2", "TLS1.3"],
     }.ToImmutableDictionary();
 
-    /// <summary>Returns what a release of etcd takes instead of a value; null where it takes the value, or has no such flag.</summary>
+    /// <summary>
+    /// Returns a description of the valid values if the release rejects the value. Returns null if the value is valid or the flag is
+    /// unknown.
+    /// </summary>
     public static string? Refusal(string name, string value, EtcdVersion version) =>
         name switch
         {
@@ -32,7 +37,7 @@ internal static partial class EtcdFlagValues
             _ => RefusalByType(EtcdFlags.TypeOf(name), value),
         };
 
-    /// <summary>Returns what a value that is not refused may lead to; null where that is nothing.</summary>
+    /// <summary>Returns a warning about an accepted but risky value, or null if the value has no known risk.</summary>
     public static string? Caveat(string name, string value) =>
         name switch
         {
@@ -43,10 +48,10 @@ internal static partial class EtcdFlagValues
             _ => null,
         };
 
-    /// <summary>Whether Go's strconv.ParseBool takes a text.</summary>
+    /// <summary>Returns whether Go's strconv.ParseBool accepts the value.</summary>
     public static bool IsBoolean(string value) => Boolean().IsMatch(value);
 
-    /// <summary>Whether Go's strconv.ParseBool takes a text for true.</summary>
+    /// <summary>Returns whether Go's strconv.ParseBool parses the value as true.</summary>
     public static bool IsOn(string value) => value is "1" or "t" or "T" or "true" or "TRUE" or "True";
 
     private static string? RefusalByType(string? type, string value) =>
@@ -60,7 +65,7 @@ internal static partial class EtcdFlagValues
             _ => null,
         };
 
-    /// <summary>The stages of the end of etcd's v2 store that a release may be told (server/etcdmain/config.go).</summary>
+    /// <summary>Returns the values of <c>v2-deprecation</c> that the release accepts (server/etcdmain/config.go).</summary>
     private static ImmutableArray<string> StagesOf(EtcdVersion version)
     {
         ImmutableArray<string> stages = ["write-only", "write-only-drop-data", "gone"];
@@ -85,11 +90,11 @@ internal static partial class EtcdFlagValues
 
     private static bool IsNothing(string value) => Duration().IsMatch(value) && !value.Any(digit => digit is >= '1' and <= '9');
 
-    /// <summary>As Go's strconv.ParseBool takes it.</summary>
+    /// <summary>Matches the values that Go's strconv.ParseBool accepts.</summary>
     [GeneratedRegex(@"\A(?:1|0|t|f|T|F|true|false|TRUE|FALSE|True|False)\z", RegexOptions.CultureInvariant)]
     private static partial Regex Boolean();
 
-    /// <summary>As Go's time.ParseDuration takes it.</summary>
+    /// <summary>Matches a duration in the format of Go's time.ParseDuration.</summary>
     [GeneratedRegex(@"\A-?(?:0|(?:[0-9]+(?:\.[0-9]*)?(?:ns|us|µs|ms|s|m|h))+)\z", RegexOptions.CultureInvariant)]
     private static partial Regex Duration();
 }

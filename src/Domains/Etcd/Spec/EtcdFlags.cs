@@ -5,19 +5,21 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>The flags that each release of etcd has, from <c>flags.txt</c>. With any other etcd does not start.</summary>
+/// <summary>The flags that each etcd release supports, loaded from <c>flags.txt</c>. etcd fails to start with an unknown flag.</summary>
 internal static partial class EtcdFlags
 {
     private const string Experimental = "experimental-";
 
     private static readonly FrozenDictionary<string, EtcdFlag> Known = Read().ToFrozenDictionary(flag => flag.Name);
 
-    /// <summary>All of them, of whichever release.</summary>
+    /// <summary>The names of the flags of all known releases.</summary>
     public static IEnumerable<string> Names => Known.Keys;
 
-    /// <summary>Returns why a release does not start with a flag, and what to give in its place; null where the release has it.</summary>
-    /// <param name="name">Without dashes in front.</param>
-    /// <param name="value">What the flag is set to; null where that does not matter.</param>
+    /// <summary>
+    /// Returns an error message with a suggested fix if the release does not support the flag. Returns null if the flag is supported.
+    /// </summary>
+    /// <param name="name">The flag's name without leading dashes.</param>
+    /// <param name="value">The flag's value, or null if the value is irrelevant.</param>
     public static string? Refusal(string name, EtcdVersion version, string? value = null)
     {
         var flag = Known.GetValueOrDefault(name);
@@ -52,7 +54,7 @@ internal static partial class EtcdFlags
             : $"{missing} any more, and would not start; remove it ({EtcdReleases.Find(version)?.Source})";
     }
 
-    /// <summary>Returns flags without those that keep a release from starting: by name, by value, or beside another one.</summary>
+    /// <summary>Returns the flags that the release accepts. Omits unknown flags, flags with invalid values and conflicting flags.</summary>
     public static ImmutableSortedDictionary<string, string> TakenBy(EtcdVersion version, ImmutableSortedDictionary<string, string> flags)
     {
         var taken = flags.RemoveRange(
@@ -66,13 +68,13 @@ internal static partial class EtcdFlags
         return taken;
     }
 
-    /// <summary>Returns the type of a flag's value, such as <c>boolean</c>; null where no release has the flag.</summary>
+    /// <summary>Returns the type of a flag's value, such as <c>boolean</c>, or null if no release has the flag.</summary>
     public static string? TypeOf(string name) => Known.GetValueOrDefault(name)?.Type;
 
-    /// <summary>Whether a release has a flag.</summary>
+    /// <summary>Returns whether the release supports the flag.</summary>
     public static bool Has(EtcdVersion version, string name) => Known.GetValueOrDefault(name)?.IsIn(version) == true;
 
-    /// <summary>Returns the other name of a flag: flags lose <c>experimental-</c> when they come of age.</summary>
+    /// <summary>Adds or removes the <c>experimental-</c> prefix. etcd drops this prefix when a flag becomes stable.</summary>
     public static string OtherName(string name) =>
         name.StartsWith(Experimental, StringComparison.Ordinal) ? name[Experimental.Length..] : Experimental + name;
 
@@ -114,16 +116,18 @@ internal static partial class EtcdFlags
             EtcdVersion.TryParse(text, out var patch) ? patch : throw new FormatException($"flags.txt: {text} is no release");
     }
 
-    /// <param name="First">The minor of etcd 3 that brought it, or 4 where it is older.</param>
-    /// <param name="Last">The last minor that has it.</param>
+    /// <param name="First">The minor version of etcd 3 that introduced the flag, or 4 if the flag predates 3.4.</param>
+    /// <param name="Last">The last minor version that supports the flag.</param>
     private sealed record EtcdFlag(string Name, string Type, int First, int Last)
     {
-        /// <summary>The patches that brought it, one a minor, where it came after the first release of that minor.</summary>
+        /// <summary>The patch releases that introduced the flag, for each minor version whose first release lacked it.</summary>
         public ImmutableArray<EtcdVersion> Since { get; init; } = [];
 
         public bool IsIn(EtcdVersion version) => IsInMinor(version) && BroughtBy(version) is null;
 
-        /// <summary>Returns the later patch of the same minor that brought it; null where there is none.</summary>
+        /// <summary>
+        /// Returns the patch release that introduces the flag if it is a later patch of the same minor version, or null otherwise.
+        /// </summary>
         public EtcdVersion? BroughtBy(EtcdVersion version) =>
             Since
                 .Where(patch => patch.FirstOfMinor == version.FirstOfMinor && version < patch)

@@ -3,8 +3,8 @@ using System.Collections.Frozen;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// What fields of other etcd operators, and of charts, are called here: whoever comes from there writes them first. The names are those of
-/// CoreOS' and etcd-io's operators, etcd-druid, cozystack's and Bitnami's chart.
+/// Suggests the equivalent field when a manifest uses a field name from another etcd operator or a Helm chart. It covers the CoreOS,
+/// etcd-io and Cozystack operators, etcd-druid and the Bitnami chart.
 /// </summary>
 internal static class EtcdForeignFieldNames
 {
@@ -110,6 +110,6 @@ internal static class EtcdForeignFieldNames
         ["podDisruptionBudgetTemplate"] = "a disruption budget is not supported here: the operator keeps one that follows the voters",
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Null for a word that is nobody's.</summary>
+    /// <summary>Returns the hint for a third-party field name, or null if the name is unknown.</summary>
     public static string? FindFieldHint(string field) => Words.GetValueOrDefault(field);
 }

@@ -8,10 +8,12 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>The forms of text that <c>fields.txt</c> names. Advice stands here only where code decides it.</summary>
+/// <summary>
+/// The string formats that <c>fields.txt</c> refers to. A format defines its advice here only if code has to compute that advice.
+/// </summary>
 internal static partial class EtcdFormats
 {
-    /// <summary>Characters that a repository and a path of an image may have; tags and digests are shorter by their patterns.</summary>
+    /// <summary>The maximum length of an image repository or path. The patterns for tags and digests impose lower limits.</summary>
     private const int LongestImagePart = 255;
     private const int LongestStorePart = 200;
     private const int LongestSchedulePart = 100;
@@ -67,7 +69,7 @@ internal static partial class EtcdFormats
         },
     ];
 
-    /// <summary>Returns whether a text is the URL of a server, and of nothing below it.</summary>
+    /// <summary>Returns whether the text is an HTTP or HTTPS URL without a path, query, fragment or credentials.</summary>
     public static bool IsServer(string text) =>
         text.Length <= LongestStorePart
         && Uri.TryCreate(text, UriKind.Absolute, out var url)
@@ -120,7 +122,7 @@ internal static partial class EtcdFormats
     [GeneratedRegex(@"\A[a-z0-9-]+\z", RegexOptions.CultureInvariant)]
     private static partial Regex Region();
 
-    /// <summary>It is part of a Secret's name, and the name in a certificate.</summary>
+    /// <summary>Matches a user or role name. A user name must be valid both in a Secret name and as a certificate's common name.</summary>
     [GeneratedRegex(@"\A[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
     private static partial Regex Account();
 }

@@ -3,31 +3,36 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>What names the image beside its repository. All of it is left out where the image is tagged as etcd's own are.</summary>
-/// <param name="Tag">Null: that of etcd's own images, such as <c>v3.6.17</c>.</param>
-/// <param name="Digest">Such as <c>sha256:…</c>; null where the tag is enough.</param>
-/// <param name="Path">The folder of etcd's programs in it; null: <see cref="DefaultPath"/>.</param>
+/// <summary>
+/// The image settings other than the repository. All values are null for an image that follows the official etcd conventions.
+/// </summary>
+/// <param name="Tag">The image tag. Null selects the official tag format, such as <c>v3.6.17</c>.</param>
+/// <param name="Digest">The image digest, such as <c>sha256:…</c>. Null if the image is not pinned to a digest.</param>
+/// <param name="Path">The directory that contains the etcd binaries. Null selects <see cref="DefaultPath"/>.</param>
 public sealed partial record EtcdImage(string? Tag, string? Digest, string? Path)
 {
     public const string DefaultPath = "/usr/local/bin";
 
     public static readonly EtcdImage Own = new(null, null, null);
 
-    /// <summary>The first of Kubernetes' images that are etcd's own (https://github.com/kubernetes/kubernetes/pull/134251).</summary>
+    /// <summary>
+    /// The first version for which Kubernetes republishes the official etcd image, which includes etcdutl
+    /// (https://github.com/kubernetes/kubernetes/pull/134251).
+    /// </summary>
     private static readonly EtcdVersion KubernetesHasTools = new(3, 6, 5);
 
     [JsonIgnore]
     public string Programs => Path ?? DefaultPath;
 
-    /// <summary>The version that an image's tag names; null where it has no tag, or one that names none.</summary>
-    /// <param name="image">As containers name it, with or without a digest.</param>
+    /// <summary>Returns the etcd version in an image's tag, or null if the tag is missing or contains no version.</summary>
+    /// <param name="image">The image reference, with or without a digest.</param>
     public static EtcdVersion? VersionOf(string image) => Parse(image).Tag is { } tag ? VersionIn(tag) : null;
 
     /// <summary>
-    /// Returns the program in an image that opens and restores snapshots: etcdutl came with 3.5, and 3.6 took these commands away from
-    /// etcdctl. Null where the image has none, since those of registry.k8s.io had etcd and etcdctl alone for long.
+    /// Returns the tool in the image that can inspect and restore snapshots, or null if the image has no such tool. etcd 3.5 introduced
+    /// etcdutl, and 3.6 removed these commands from etcdctl. Older registry.k8s.io images contain only etcd and etcdctl.
     /// </summary>
-    /// <param name="version">That the image holds.</param>
+    /// <param name="version">The etcd version in the image.</param>
     public static string? SnapshotTool(string image, EtcdVersion version)
     {
         var hasOnlyEtcdctl = version < new EtcdVersion(3, 5, 0) || (version < KubernetesHasTools && IsOfKubernetes(Parse(image)));
@@ -39,11 +44,14 @@ public sealed partial record EtcdImage(string? Tag, string? Digest, string? Path
         return version < new EtcdVersion(3, 6, 0) ? "etcdctl" : null;
     }
 
-    /// <summary>A mirror may give it any name, but keeps its tag. With a digest there may be none.</summary>
+    /// <summary>
+    /// Recognizes an image that Kubernetes publishes. A mirror may rename the repository but keeps the tag. A reference with a digest may
+    /// have no tag.
+    /// </summary>
     private static bool IsOfKubernetes((string Repository, string? Tag, string? Digest) image) =>
         image.Repository.EndsWith("k8s.io/etcd", StringComparison.Ordinal) || (image.Tag is { } tag && KubernetesTag().IsMatch(tag));
 
-    /// <summary>The parts of an image as containers name it; null for a tag or a digest that it has not.</summary>
+    /// <summary>Splits an image reference into its parts. A missing tag or digest is returned as null.</summary>
     public static (string Repository, string? Tag, string? Digest) Parse(string image)
     {
         var parts = image.Split('@', 2);
@@ -56,12 +64,13 @@ public sealed partial record EtcdImage(string? Tag, string? Digest, string? Path
     }
 
     /// <summary>
-    /// The version in a tag such as <c>v3.6.17</c>, <c>3.6.17-0</c> or <c>3.6.17-debian-12-r0</c>; null where none of etcd 3 begins it.
+    /// Returns the version in a tag such as <c>v3.6.17</c>, <c>3.6.17-0</c> or <c>3.6.17-debian-12-r0</c>. Returns null if the tag does not
+    /// start with an etcd 3 version.
     /// </summary>
     public static EtcdVersion? VersionIn(string tag) =>
         EtcdVersion.TryParse(tag.TrimStart('v').Split('-', '_')[0], out var version) && version.Major == 3 ? version : null;
 
-    /// <summary>As the images of Kubernetes are tagged, also where somebody mirrors them.</summary>
+    /// <summary>Matches the tag format of the etcd images that Kubernetes publishes, such as <c>3.6.17-0</c>.</summary>
     [GeneratedRegex(@"\A[0-9]+\.[0-9]+\.[0-9]+-[0-9]+\z", RegexOptions.CultureInvariant)]
     private static partial Regex KubernetesTag();
 }

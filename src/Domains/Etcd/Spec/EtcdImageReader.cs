@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Reads <c>spec.version</c> and <c>spec.image</c>: which etcd the members run.</summary>
+/// <summary>Reads <c>spec.version</c> and <c>spec.image</c>.</summary>
 internal static class EtcdImageReader
 {
     public static EtcdVersion? ReadVersion(SpecSection spec)

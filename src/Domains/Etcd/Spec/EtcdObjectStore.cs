@@ -3,31 +3,32 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>An object store that speaks Amazon's S3, and what snapshots are kept in of it.</summary>
+/// <summary>The location of snapshots in an S3-compatible object store.</summary>
 public sealed record EtcdObjectStore(string Bucket)
 {
-    /// <summary>What the names of all objects begin with; empty, or with a slash at its end.</summary>
+    /// <summary>The prefix of all object keys. It is either empty or ends with a slash.</summary>
     public string Prefix { get; init; } = "";
 
-    /// <summary>Null where the store has none, or the pod's surroundings say it.</summary>
+    /// <summary>The bucket's region. Null if the store has no regions or the pod's environment provides the region.</summary>
     public string? Region { get; init; }
 
-    /// <summary>Its URL; null for Amazon's own.</summary>
+    /// <summary>The store's URL. Null selects Amazon S3.</summary>
     public string? Endpoint { get; init; }
 
     /// <summary>
-    /// The Secret of the cluster's namespace with <c>AWS_ACCESS_KEY_ID</c> and <c>AWS_SECRET_ACCESS_KEY</c>; null where the pod has an
-    /// identity of its own.
+    /// The name of a Secret in the cluster's namespace that contains <c>AWS_ACCESS_KEY_ID</c> and <c>AWS_SECRET_ACCESS_KEY</c>. Null if the
+    /// pod uses workload identity.
     /// </summary>
     public string? Secret { get; init; }
 
     /// <summary>
-    /// Certificates in PEM of the authorities that the store is trusted by, and no others; null for those of the operator's image.
+    /// The PEM-encoded CA certificates for verifying the store. They replace the CAs in the operator's image, which are used if this value
+    /// is null.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Authorities { get; init; }
 
-    /// <summary>Reads the field <c>s3</c> of a mapping; null where it names no bucket.</summary>
+    /// <summary>Reads the <c>s3</c> field of a section. Returns null if no bucket is specified.</summary>
     internal static EtcdObjectStore? Read(SpecSection parent)
     {
         if (parent.GetSection("s3") is not { } store || store["bucket"].Text is not { } bucket)

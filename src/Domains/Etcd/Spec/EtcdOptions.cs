@@ -4,12 +4,12 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>How etcd itself is set, below <c>spec.options</c>. Null where etcd's own default, or this operator's, is to hold.</summary>
+/// <summary>The etcd settings in <c>spec.options</c>. A null property selects the default of etcd or of the operator.</summary>
 public sealed record EtcdOptions
 {
     public static readonly EtcdOptions None = new();
 
-    /// <summary>The options that are one number each. It ties their lines in <c>fields.txt</c> to properties and flags.</summary>
+    /// <summary>The numeric options. Each entry links a field in <c>fields.txt</c> to a property and an etcd flag.</summary>
     internal static readonly ImmutableArray<EtcdNumericOption> Numbers =
     [
         new("snapshotCount", "snapshot-count", options => options.SnapshotCount, (options, value) => options with { SnapshotCount = value })
@@ -30,15 +30,15 @@ public sealed record EtcdOptions
         ),
     ];
 
-    // etcd's own bound (server/embed/config.go, Validate).
+    // etcd requires the election timeout to span at least this many heartbeats (Validate in server/embed/config.go).
     internal const int HeartbeatsPerElection = 5;
 
-    /// <summary>Size of the data, in bytes, at which a member takes no more writes.</summary>
+    /// <summary>The database size in bytes at which a member starts to reject writes.</summary>
     public long? QuotaBackendBytes { get; init; }
 
     public EtcdAutoCompaction? AutoCompaction { get; init; }
 
-    /// <summary>Committed entries between two snapshots of raft to disk.</summary>
+    /// <summary>The number of committed entries between two Raft snapshots.</summary>
     public long? SnapshotCount { get; init; }
 
     /// <summary>The time between heartbeats, in milliseconds.</summary>
@@ -47,11 +47,11 @@ public sealed record EtcdOptions
     /// <summary>The election timeout in milliseconds, at least five heartbeats.</summary>
     public int? ElectionTimeout { get; init; }
 
-    /// <summary>Flags by their names without dashes in front.</summary>
+    /// <summary>Additional etcd flags, keyed by name without leading dashes.</summary>
     public ImmutableSortedDictionary<string, string> ExtraFlags { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>
-    /// All of it but what has a default of this operator, as etcd's command line has it, in an order that does not change.
+    /// The options as etcd command-line arguments, in a stable order. Options for which the operator has its own default are omitted.
     /// </summary>
     [JsonIgnore]
     public ImmutableArray<string> Flags =>
@@ -64,7 +64,7 @@ public sealed record EtcdOptions
             .. ExtraFlags.Select(flag => $"--{flag.Key}={flag.Value}"),
         ];
 
-    // Immutable dictionaries compare by reference; a spec that says the same must be equal.
+    // Immutable dictionaries compare by reference, but specs with the same content must be equal.
     public bool Equals(EtcdOptions? other) =>
         other is not null && Numbers.All(option => option.Of(this) == option.Of(other)) && Flags.SequenceEqual(other.Flags);
 
@@ -75,12 +75,12 @@ public sealed record EtcdOptions
         value is { } number ? [string.Create(CultureInfo.InvariantCulture, $"--{name}={number}")] : [];
 }
 
-/// <param name="Name">Below <c>spec.options</c>.</param>
-/// <param name="Flag">Of etcd, without dashes.</param>
-/// <param name="Of">Null where the document does not give it.</param>
+/// <param name="Name">The name of the field in <c>spec.options</c>.</param>
+/// <param name="Flag">The name of the etcd flag without leading dashes.</param>
+/// <param name="Of">Returns the option's value, or null if the manifest does not set it.</param>
 internal sealed record EtcdNumericOption(string Name, string Flag, Func<EtcdOptions, long?> Of, Func<EtcdOptions, long?, EtcdOptions> With)
 {
-    /// <summary>This operator has a default of its own, so the rendering gives the flag in any case.</summary>
+    /// <summary>Whether the operator has its own default for the option. If so, the rendered pod always has the flag.</summary>
     public bool HasOwnDefault { get; init; }
 }
 

@@ -16,7 +16,7 @@ internal static partial class EtcdOptionsReader
     private const int DefaultHeartbeat = 100;
     private const int DefaultElection = 1000;
 
-    /// <param name="version">Decides which flags there are; null where it is not known.</param>
+    /// <param name="version">The etcd version, which determines the valid flags. Null if the version is unknown.</param>
     public static EtcdOptions Read(SpecSection spec, EtcdVersion? version)
     {
         if (spec.GetSection("options") is not { } options)
@@ -132,7 +132,10 @@ internal static partial class EtcdOptionsReader
         return read.ToImmutable();
     }
 
-    /// <summary>Other operators take etcd's flags themselves as fields.</summary>
+    /// <summary>
+    /// Returns a hint for an unknown field in <c>spec.options</c>. The field may be an etcd flag, because other operators accept flags as
+    /// fields.
+    /// </summary>
     public static string? FlagHere(string field)
     {
         if (FlagOf(field) is var flag && (!FlagName().IsMatch(flag) || !flag.Contains('-', StringComparison.Ordinal)))
@@ -144,8 +147,7 @@ internal static partial class EtcdOptionsReader
     }
 
     /// <summary>
-    /// Returns the flag that a field names in the form of a command line (<c>--snapshot-count</c>) or a variable
-    /// (<c>ETCD_SNAPSHOT_COUNT</c>).
+    /// Converts a command-line argument (<c>--snapshot-count</c>) or environment variable (<c>ETCD_SNAPSHOT_COUNT</c>) to a flag name.
     /// </summary>
     private static string FlagOf(string field)
     {
@@ -159,13 +161,13 @@ internal static partial class EtcdOptionsReader
     {
         if (version is not { } release || EtcdReleases.Find(release) is not { } known)
         {
-            // That is a finding of its own.
+            // The missing or unknown version is already reported.
             return;
         }
 
         if (EtcdFlags.Refusal(name, release, value.Text) is { } refusal)
         {
-            // A patch that is younger than this operator may have brought one.
+            // A patch release that is newer than the operator may have added the flag.
             var severity = release > known.Latest ? FindingSeverity.Warning : FindingSeverity.Error;
             flags.Findings.Add(severity, flags.LocationOf(name), flags.PathOf(name), refusal, EtcdRules.EtcdFlag);
         }
@@ -185,7 +187,7 @@ internal static partial class EtcdOptionsReader
     [GeneratedRegex(@"\A(?:0|[1-9][0-9]{0,17})\z", RegexOptions.CultureInvariant)]
     private static partial Regex Revisions();
 
-    /// <summary>As etcd reads it: hours where no unit is given.</summary>
+    /// <summary>Matches a retention period. etcd interprets a number without a unit as hours.</summary>
     [GeneratedRegex(@"\A(?:0|[1-9][0-9]{0,8})(?:ms|s|m|h)?\z", RegexOptions.CultureInvariant)]
     private static partial Regex Duration();
 }

@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>The flags of etcd that this operator sets, or that would undo what it relies on.</summary>
+/// <summary>The etcd flags that manifests must not set, because the operator sets them or depends on their defaults.</summary>
 internal static class EtcdOwnedFlags
 {
-    /// <summary>Flags, or beginnings of flags where they end with a dash, and what documents give in their place.</summary>
+    /// <summary>The reserved flags, each with the advice for the error message. An entry that ends with a dash is a prefix.</summary>
     private static readonly ImmutableArray<(string Flag, string Instead)> Owned =
     [
         ("quota-backend-bytes", "give options.quotaBackendBytes"),
@@ -42,7 +42,7 @@ internal static class EtcdOwnedFlags
         ("help", "it ends etcd at once"),
     ];
 
-    /// <summary>Returns what a document gives in the place of a flag; null where the flag is its own to set.</summary>
+    /// <summary>Returns the advice for a reserved flag, or null if a manifest may set the flag.</summary>
     public static string? Instead(string flag) =>
         Owned.Where(owned => IsOwned(flag, owned.Flag)).Select(owned => owned.Instead).FirstOrDefault();
 

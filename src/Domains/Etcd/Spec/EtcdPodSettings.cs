@@ -4,27 +4,27 @@ using System.Text.Json.Serialization;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// What the document says of its members' pods beyond etcd: fields of Kubernetes, kept as JSON and unchanged, so that nothing of them
-/// has to be said twice. Equal where they say the same in the same order.
+/// The Kubernetes settings for member pods. They are stored as unmodified JSON, so that the operator does not have to duplicate the
+/// Kubernetes types. Two instances are equal if they have the same fields in the same order.
 /// </summary>
 /// <param name="Spec">
-/// nodeSelector, affinity, tolerations, topologySpreadConstraints, priorityClassName, imagePullSecrets: fields of a PodSpec.
+/// The PodSpec fields nodeSelector, affinity, tolerations, topologySpreadConstraints, priorityClassName and imagePullSecrets.
 /// </param>
-/// <param name="Labels">A mapping of further labels.</param>
-/// <param name="Annotations">A mapping of further annotations.</param>
+/// <param name="Labels">Additional pod labels as a JSON object.</param>
+/// <param name="Annotations">Additional pod annotations as a JSON object.</param>
 public sealed record EtcdPodSettings(string Spec, string Labels, string Annotations)
 {
     public const string Nothing = "{}";
 
-    /// <summary>A part of a PodSpec that is laid over what is rendered; null where there is none.</summary>
+    /// <summary>A partial PodSpec that is merged into the rendered pod. Null if the manifest has no pod template.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Template { get; init; }
 
-    /// <summary>Images of the containers that <see cref="Template"/> adds, with their fields.</summary>
+    /// <summary>The images of the containers that <see cref="Template"/> adds, each with its field path.</summary>
     [JsonIgnore]
     public ImmutableArray<(string Field, string Image)> FurtherImages { get; init; } = [];
 
-    /// <summary>The images follow from the template.</summary>
+    /// <summary>Compares the settings. The images are ignored, because they are derived from the template.</summary>
     public bool Equals(EtcdPodSettings? other) =>
         other is not null && (Spec, Labels, Annotations, Template) == (other.Spec, other.Labels, other.Annotations, other.Template);
 

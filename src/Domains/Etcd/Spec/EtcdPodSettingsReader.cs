@@ -6,13 +6,13 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Reads the fields of <see cref="EtcdPodSettings"/>, each checked field by field against Kubernetes' own.</summary>
+/// <summary>Reads the fields of <see cref="EtcdPodSettings"/> and validates them against the Kubernetes types.</summary>
 internal static class EtcdPodSettingsReader
 {
     private const string Labels = "podLabels";
     private const string Annotations = "podAnnotations";
 
-    /// <summary>What this operator sets itself, beside all that is below its own domain.</summary>
+    /// <summary>The labels that the operator sets in addition to the labels with its own domain prefix.</summary>
     private static readonly ImmutableArray<string> OwnLabels =
     [
         "app.kubernetes.io/instance",
@@ -30,7 +30,7 @@ internal static class EtcdPodSettingsReader
         return new(settings, labels, annotations) { Template = template, FurtherImages = images };
     }
 
-    /// <summary>Returns a mapping of labels or annotations as JSON, checked as Kubernetes checks it.</summary>
+    /// <summary>Validates labels or annotations by the Kubernetes rules and returns them as a JSON object.</summary>
     public static string ReadMetadata(SpecSection spec, string name, bool isLabel)
     {
         if (spec.Mapping[name] is YamlMapping mapping)
@@ -41,7 +41,7 @@ internal static class EtcdPodSettingsReader
         return spec[name] is { IsMapping: true } read ? read.ToString() : EtcdPodSettings.Nothing;
     }
 
-    /// <summary>Returns as a JSON object the fields of <c>spec</c> that become those of the same names in each member's pod.</summary>
+    /// <summary>Returns a JSON object with the <c>spec</c> fields that are copied unchanged to each member's pod.</summary>
     private static string ReadPodFields(SpecSection spec)
     {
         var fields = EtcdFieldTable

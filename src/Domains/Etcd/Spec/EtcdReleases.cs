@@ -2,49 +2,53 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>What one minor release of etcd asks of those who come to it, as its own guides say.</summary>
-/// <param name="Floor">The lowest patch of the minor before from which its members may be replaced one by one.</param>
-/// <param name="Caveat">A condition that cannot be seen from outside; printed with the plan.</param>
-/// <param name="Latest">The last patch that was out when this operator was.</param>
-/// <param name="Source">Where that is written.</param>
+/// <summary>The requirements for upgrading to a minor release of etcd, according to its upgrade guide.</summary>
+/// <param name="Floor">The lowest patch of the previous minor release from which a rolling upgrade is supported.</param>
+/// <param name="Caveat">
+/// A prerequisite that the operator cannot verify and therefore prints with the plan. Null if the release has no such prerequisite.
+/// </param>
+/// <param name="Latest">The latest patch that was available when this operator version was released.</param>
+/// <param name="Source">The URL of the upgrade guide.</param>
 public sealed record EtcdRelease(int Major, int Minor, EtcdVersion Latest, EtcdVersion Floor, string? Caveat, string Source)
 {
     /// <summary>
-    /// The lowest patch whose users keep to their permissions when they write, and when they read (CVE-2026-33413, CVE-2026-44283); null
-    /// where the minor release cannot say whether authentication is on.
+    /// The lowest patch that enforces permissions for reads and writes (CVE-2026-33413, CVE-2026-44283). Null if the minor release cannot
+    /// report whether authentication is enabled.
     /// </summary>
     public EtcdVersion? FirstWithAuth { get; init; }
 
     /// <summary>
-    /// The address of etcd's guide for a downgrade to the previous minor. Null if its data cannot be prepared for that. A member goes back
-    /// to <see cref="Floor"/> or later, so that it can be upgraded again.
+    /// The URL of etcd's guide for downgrading to the previous minor release. Null if the release does not support downgrades. The target
+    /// must be <see cref="Floor"/> or later, so that the cluster can be upgraded again.
     /// </summary>
     public string? Downgrade { get; init; }
 
-    /// <summary>The lowest whose users keep to them when they watch, too (CVE-2026-73499).</summary>
+    /// <summary>The lowest patch that also enforces permissions for watches (CVE-2026-73499).</summary>
     public EtcdVersion? FirstWithAuthOfWatches { get; init; }
 
-    /// <summary>Since when its makers mend nothing in it any more, and where they say so; null while they do.</summary>
+    /// <summary>The date on which upstream support ended, with a link to the announcement. Null while the release is supported.</summary>
     public string? EndOfSupport { get; init; }
 }
 
-/// <summary>A fault that etcd's makers warn of, and that has been mended.</summary>
-/// <param name="Harm">What it does to a cluster.</param>
-/// <param name="Source">Where its makers say so.</param>
-/// <param name="MendedIn">The first patch of each minor release without it. Others never had it, or are not mended any more.</param>
+/// <summary>A known etcd bug for which a fix is available.</summary>
+/// <param name="Harm">The bug's effect on a cluster.</param>
+/// <param name="Source">The URL of the upstream advisory or fix.</param>
+/// <param name="MendedIn">
+/// The first fixed patch of each minor release. Unlisted minor releases are unaffected or no longer supported.
+/// </param>
 public sealed record EtcdAdvisory(string Harm, string Source, ImmutableArray<EtcdVersion> MendedIn)
 {
-    /// <summary>It harms only clusters with TLS.</summary>
+    /// <summary>Whether the bug affects only clusters that use TLS.</summary>
     public bool IsOfTls { get; init; }
 
-    /// <summary>Whether a release has the fault.</summary>
+    /// <summary>Returns whether the version is affected.</summary>
     public bool Concerns(EtcdVersion version) => MendedIn.Any(mended => mended.FirstOfMinor == version.FirstOfMinor && version < mended);
 }
 
 /// <summary>
-/// The minor releases whose rules are known. Members are replaced one by one only between neighbours: etcd promises that a mixed cluster
-/// works across one minor and no further. Once every member is new the cluster's version rises, and only a downgrade leads back. Which
-/// patches there are: https://pkg.go.dev/go.etcd.io/etcd/server/v3?tab=versions, as of December 2026.
+/// The minor releases of etcd that the operator supports. A rolling upgrade advances by one minor release, because etcd supports no wider
+/// version skew. After the last member is upgraded, the cluster version increases, and a rollback requires etcd's downgrade procedure. The
+/// patch versions are from https://pkg.go.dev/go.etcd.io/etcd/server/v3?tab=versions, as of December 2026.
 /// </summary>
 public static class EtcdReleases
 {
@@ -67,8 +71,8 @@ public static class EtcdReleases
             FirstWithAuth = new(3, 5, 30),
             FirstWithAuthOfWatches = new(3, 5, 33),
         },
-        // 3.5.26 was the first to keep "zombie members" out of 3.6 (etcd.io/blog/2025/zombie_members_upgrade); the guide asks for more
-        // since.
+        // 3.5.26 fixed the "zombie members" that appear after an upgrade to 3.6 (etcd.io/blog/2025/zombie_members_upgrade). The upgrade
+        // guide requires an even later patch.
         new(
             3,
             6,
@@ -91,11 +95,12 @@ public static class EtcdReleases
     ];
 
     /// <summary>
-    /// For whoever has to choose one: the minor before the newest, which both its makers mend and the next one is reached from.
+    /// The version that messages suggest: the latest patch of the second-newest minor release. That release is still supported upstream and
+    /// can be upgraded directly to the newest one.
     /// </summary>
     public static EtcdVersion Recommended => Known[^2].Latest;
 
-    /// <summary>Faults that cost data or service, and that some patches of what is supported still have.</summary>
+    /// <summary>The bugs in supported releases that can cause data loss or an outage.</summary>
     private static readonly ImmutableArray<EtcdAdvisory> Advisories =
     [
         new(
@@ -113,7 +118,7 @@ public static class EtcdReleases
         },
     ];
 
-    /// <summary>Releases that their makers warn against, lowest and highest, with the reason.</summary>
+    /// <summary>The inclusive version ranges that the etcd project advises against, each with the reason.</summary>
     private static readonly ImmutableArray<(EtcdVersion First, EtcdVersion Last, string Reason)> Withdrawn =
     [
         (
@@ -132,14 +137,14 @@ public static class EtcdReleases
     public static EtcdRelease? Find(EtcdVersion version) =>
         Known.FirstOrDefault(release => (release.Major, release.Minor) == (version.Major, version.Minor));
 
-    /// <summary>Returns the minor release after one; null after the newest.</summary>
+    /// <summary>Returns the next minor release, or null if the given release is the newest.</summary>
     public static EtcdRelease? Next(EtcdRelease release) => Known.SkipWhile(known => known != release).Skip(1).FirstOrDefault();
 
-    /// <summary>Why a release is not to be used; null where it may be.</summary>
+    /// <summary>Returns the reason why the version must not be used, or null if the version is allowed.</summary>
     public static string? WithdrawalOf(EtcdVersion version) =>
         Withdrawn.Where(w => w.First <= version && version <= w.Last).Select(w => w.Reason).FirstOrDefault();
 
-    /// <summary>Returns the faults of a release that a cluster has to fear.</summary>
+    /// <summary>Returns the advisories that apply to a cluster with the given version and TLS setting.</summary>
     public static IEnumerable<EtcdAdvisory> AdvisoriesFor(EtcdVersion version, bool hasTls) =>
         Advisories.Where(advisory => advisory.Concerns(version) && (hasTls || !advisory.IsOfTls));
 }

@@ -2,20 +2,24 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>The snapshot that a cluster begins with: a file, an object, or one of another etcd that is taken for it.</summary>
-/// <param name="Claim">The claim that it is on, in the cluster's namespace; null: the cluster's own claim of snapshots.</param>
-/// <param name="File">Its name there; empty where it is taken of an <see cref="Etcd"/>.</param>
+/// <summary>
+/// The source of a cluster's initial data: a snapshot file on a PVC, a snapshot in an object store, or another running etcd cluster.
+/// </summary>
+/// <param name="Claim">The PVC in the cluster's namespace that holds the file. Null selects the cluster's own snapshot PVC.</param>
+/// <param name="File">The name of the snapshot file. Empty if the data is copied from <see cref="Etcd"/>.</param>
 public sealed record EtcdRestore(string? Claim, string File)
 {
-    /// <summary>It is an object in here, and <see cref="File"/> its whole name; null where it is none.</summary>
+    /// <summary>
+    /// The object store that holds the snapshot, in which case <see cref="File"/> is the object's full name. Null for other sources.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
 
-    /// <summary>The etcd that it is taken of; null where it is there already.</summary>
+    /// <summary>The running etcd cluster to take the snapshot from. Null if the snapshot already exists.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public OtherEtcd? Etcd { get; init; }
 
-    /// <summary>Whether the data is the same, by whatever credentials it is reached.</summary>
+    /// <summary>Returns whether both values refer to the same data, ignoring credentials.</summary>
     public bool IsSameDataAs(EtcdRestore? other) => other is not null && WithoutAccess == other.WithoutAccess;
 
     private EtcdRestore WithoutAccess =>
@@ -25,8 +29,8 @@ public sealed record EtcdRestore(string? Claim, string File)
             Etcd = Etcd is null ? null : Etcd with { Secret = null },
         };
 
-    /// <summary>What it is and where, in words.</summary>
-    /// <param name="own">The cluster's own claim of snapshots.</param>
+    /// <summary>Returns a description of the source for use in messages.</summary>
+    /// <param name="own">The name of the cluster's own snapshot PVC.</param>
     public string Describe(string own)
     {
         if (Etcd is { } other)
@@ -38,9 +42,9 @@ public sealed record EtcdRestore(string? Claim, string File)
     }
 }
 
-/// <summary>An etcd of anybody's.</summary>
-/// <param name="Endpoint">URL of a member, or of a Service in front of them.</param>
+/// <summary>The connection settings for an external etcd cluster.</summary>
+/// <param name="Endpoint">The URL of a member, or of a Service in front of the members.</param>
 /// <param name="Secret">
-/// Secret of the cluster's namespace with <c>tls.crt</c>, <c>tls.key</c> and <c>ca.crt</c> to connect with; null for plain text.
+/// The name of a Secret in the cluster's namespace with <c>tls.crt</c>, <c>tls.key</c> and <c>ca.crt</c>. Null for a plaintext connection.
 /// </param>
 public sealed record OtherEtcd(string Endpoint, string? Secret);

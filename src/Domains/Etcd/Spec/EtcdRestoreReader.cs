@@ -70,7 +70,7 @@ internal static partial class EtcdRestoreReader
         return file is null ? null : new(claim, file) { Store = store };
     }
 
-    /// <summary>It becomes a part of a path, and an argument of a program.</summary>
+    /// <summary>Matches a file name that is safe to use in a path and as a command-line argument.</summary>
     [GeneratedRegex(@"\A[A-Za-z0-9][A-Za-z0-9._-]{0,200}\z", RegexOptions.CultureInvariant)]
     private static partial Regex FileName();
 

@@ -3,7 +3,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>What an EtcdCluster is held to beside <see cref="DocumentRules"/>.</summary>
+/// <summary>The validation rules that apply to an EtcdCluster in addition to <see cref="DocumentRules"/>.</summary>
 public static class EtcdRules
 {
     public static readonly Rule SizeRange = new("size-range", "An etcd cluster has 1 to 7 voting members.");

@@ -7,39 +7,40 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Times that come again and again.</summary>
+/// <summary>A cron schedule with an optional time zone.</summary>
 [JsonConverter(typeof(EtcdScheduleJsonConverter))]
 public sealed record EtcdSchedule
 {
     private readonly TimeZoneInfo _zone;
     private readonly CronTimes _times;
 
-    /// <param name="cron">In the five fields of a Kubernetes CronJob, or a macro such as <c>@daily</c>.</param>
-    /// <param name="timeZone">Name of the IANA database, as in a CronJob's <c>timeZone</c>; null for UTC.</param>
-    /// <exception cref="CronFormatException">It is no schedule.</exception>
+    /// <param name="cron">A five-field expression as in a Kubernetes CronJob, or a macro such as <c>@daily</c>.</param>
+    /// <param name="timeZone">An IANA time zone name, as in a CronJob's <c>timeZone</c>. Null selects UTC.</param>
+    /// <exception cref="CronFormatException">The expression is invalid.</exception>
     public EtcdSchedule(string cron, string? timeZone = null)
     {
         Cron = CronTimes.Normalize(cron);
         TimeZone = timeZone;
         _times = new(Cron);
 
-        // The reader of documents refuses a zone that is unknown. One in the record was known to the release that wrote it.
+        // Validation rejects unknown time zones in manifests. However, the record may contain a zone that only another operator release
+        // knows.
         _zone = timeZone is not null && TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out var zone) ? zone : TimeZoneInfo.Utc;
     }
 
-    /// <summary>The schedule with one blank between two fields.</summary>
+    /// <summary>The cron expression, with its fields separated by single spaces.</summary>
     public string Cron { get; }
 
     public string? TimeZone { get; }
 
-    /// <summary>Returns the first time after another one; null where there is none any more, as of 30 February.</summary>
+    /// <summary>Returns the next occurrence after the given time. Returns null if the schedule never fires, as with February 30.</summary>
     public DateTimeOffset? Next(DateTimeOffset after) => _times.Next(after, _zone);
 
     public bool Equals(EtcdSchedule? other) => other is not null && (Cron, TimeZone) == (other.Cron, other.TimeZone);
 
     public override int GetHashCode() => HashCode.Combine(Cron, TimeZone);
 
-    /// <summary>Reads <c>schedule</c> and <c>timeZone</c>; null where they cannot be used.</summary>
+    /// <summary>Reads <c>schedule</c> and <c>timeZone</c>. Returns null if the schedule is missing or either value is malformed.</summary>
     internal static EtcdSchedule? Read(SpecSection fields, Rule rule)
     {
         if (fields["schedule"].Text is not { } schedule || !EtcdFormats.IsSchedule(schedule))
@@ -59,7 +60,7 @@ public sealed record EtcdSchedule
     }
 }
 
-/// <summary>Writes a schedule as one text: its fields or its macro, and after them the time zone where there is one.</summary>
+/// <summary>Serializes a schedule as a single string: the cron expression, followed by the time zone if one is set.</summary>
 internal sealed class EtcdScheduleJsonConverter : JsonConverter<EtcdSchedule>
 {
     public override EtcdSchedule Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

@@ -3,23 +3,25 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>What git says of one etcd cluster. Serialises to JSON with System.Text.Json's defaults, for the record.</summary>
+/// <summary>
+/// The desired state of an etcd cluster as declared in Git. The record stores it as JSON, using the System.Text.Json defaults.
+/// </summary>
 public sealed record EtcdSpec
 {
     public const string DefaultImageRepository = "gcr.io/etcd-development/etcd";
 
-    /// <summary>Voting members desired, 1 to 7 (etcd FAQ, "What is maximum cluster size?").</summary>
+    /// <summary>The desired number of voting members, from 1 to 7 (etcd FAQ, "What is maximum cluster size?").</summary>
     public required int Size { get; init; }
 
     public required EtcdVersion Version { get; init; }
 
     public string ImageRepository { get; init; } = DefaultImageRepository;
 
-    /// <summary>Null where the image is tagged as etcd's own are.</summary>
+    /// <summary>The image's tag, digest and binary path. Null if the image follows the official etcd conventions.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdImage? ImageDetails { get; init; }
 
-    /// <summary>The image as containers name it.</summary>
+    /// <summary>The full image reference for the etcd container.</summary>
     [JsonIgnore]
     public string Image =>
         $"{ImageRepository}:{ImageDetails?.Tag ?? $"v{Version}"}{(ImageDetails?.Digest is { } digest ? $"@{digest}" : "")}";
@@ -33,60 +35,62 @@ public sealed record EtcdSpec
     /// <summary>The placement and other settings of the members' pods.</summary>
     public EtcdPodSettings Pods { get; init; } = EtcdPodSettings.None;
 
-    /// <summary>The Service that clients connect to; null where it is as the operator makes it.</summary>
+    /// <summary>The settings of the client Service. Null selects the defaults.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdClientService? ClientService { get; init; }
 
-    /// <summary>Who may connect as a client, as the peers of a NetworkPolicy in JSON; null: everybody.</summary>
+    /// <summary>The allowed clients, as a JSON list of NetworkPolicy peers. Null allows all clients.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Clients { get; init; }
 
-    /// <summary>How connections are encrypted; null where they are plain text.</summary>
+    /// <summary>The TLS settings. Null if connections use plaintext.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdTls? Tls { get; init; }
 
-    /// <summary>Who may read and write what; null where every client may do everything.</summary>
+    /// <summary>The users and roles. Null if authentication is disabled and every client has full access.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdAuth? Auth { get; init; }
 
-    /// <summary>When snapshots are taken; null where only people ask for them, and changes of the version.</summary>
+    /// <summary>The settings for scheduled snapshots. If null, snapshots are taken only on request and before version changes.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdBackup? Backup { get; init; }
 
-    /// <summary>When members may be defragmented; null where only a full quota is a reason for it.</summary>
+    /// <summary>The defragmentation schedule. If null, members are defragmented only when they reach the storage quota.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdSchedule? Maintenance { get; init; }
 
-    /// <summary>The snapshot that the cluster begins with; null where it begins empty.</summary>
+    /// <summary>The source of the cluster's initial data. Null if the cluster starts empty.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRestore? Restore { get; init; }
 
-    /// <summary>The running cluster that this one takes over; null where it begins by itself.</summary>
+    /// <summary>The running cluster that this cluster takes over. Null if no cluster is imported.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public OtherEtcd? ImportFrom { get; init; }
 
-    /// <summary>So many snapshots are kept.</summary>
+    /// <summary>The number of snapshots to keep.</summary>
     [JsonIgnore]
     public int KeptSnapshots => Backup?.Keep ?? EtcdBackup.FewestKept;
 
     /// <summary>
-    /// How long a member may be silent before it is taken for lost; null where the operator's configuration says it.
+    /// The time for which a member may be unresponsive before it is considered lost. Null selects the value in the operator's
+    /// configuration.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeSpan? Grace { get; init; }
 
-    /// <summary>While true the operator observes and reports, and changes nothing.</summary>
+    /// <summary>Whether the operator only observes the cluster and reports its status, without making changes.</summary>
     public bool Suspend { get; init; }
 
-    /// <summary>Its members are stopped, and their volumes kept, for as long as this is true.</summary>
+    /// <summary>Whether all members are stopped. Their volumes are kept.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Hibernate { get; init; }
 
-    /// <summary>What is done about drift; null where the document leaves it to the repository's configuration.</summary>
+    /// <summary>Whether drift is corrected or only reported. Null selects the mode in the repository's configuration.</summary>
     public DriftMode? Mode { get; init; }
 
     /// <summary>
-    /// A tombstone in git may delete the cluster. Without it, and without a tombstone, a cluster outlives its document.
+    /// Whether a tombstone annotation in Git may delete the cluster. Deletion requires both this setting and the annotation. Removing the
+    /// manifest leaves the cluster running.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool MayBeDeleted { get; init; }
@@ -95,7 +99,7 @@ public sealed record EtcdSpec
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool DeleteVolumes { get; init; }
 
-    /// <summary>When members are restarted.</summary>
+    /// <summary>The policy that determines when members are restarted.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public RolloutPolicy RolloutPolicy { get; init; }
 }
@@ -105,9 +109,9 @@ public sealed record EtcdSpec
 [JsonDerivedType(typeof(Ephemeral), "ephemeral")]
 public abstract record EtcdStorage
 {
-    /// <summary>A claim per member that outlives its pod.</summary>
+    /// <summary>A PVC for each member, which outlives the member's pod.</summary>
     public sealed record Persistent(Quantity Size, string? StorageClassName) : EtcdStorage;
 
-    /// <summary>An emptyDir: a pod that is lost takes its member's data along, and the member is replaced.</summary>
+    /// <summary>An emptyDir volume. If the pod is lost, its data is lost too, and the operator replaces the member.</summary>
     public sealed record Ephemeral : EtcdStorage;
 }

@@ -5,10 +5,12 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>A spec in the fields of its document, so that what is in force can be shown in the same words.</summary>
+/// <summary>Converts a spec back to manifest fields, so that the active spec can be shown in the format that users write.</summary>
 public static partial class EtcdSpecFields
 {
-    /// <summary>A spec never changes, and is written at each look at its cluster and each step of a plan.</summary>
+    /// <summary>
+    /// Caches the JSON for each spec. Specs are immutable, and the JSON is needed for every observation and every step of a plan.
+    /// </summary>
     private static readonly ConditionalWeakTable<EtcdSpec, string> Known = [];
 
     public static string Write(EtcdSpec spec) => Known.GetValue(spec, WriteAnew);

@@ -4,13 +4,13 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>How much a document may say: the record keeps what was accepted, in one ConfigMap.</summary>
+/// <summary>Limits the size of a spec, because the accepted spec must fit into the record ConfigMap.</summary>
 internal static class EtcdSpecSize
 {
-    /// <summary>The limit in bytes, of the form that the record stores.</summary>
+    /// <summary>The maximum size in bytes of the spec as serialized in the record.</summary>
     public const int Most = 192 * 1024;
 
-    /// <summary>Quotes and letters beyond ASCII as they are: nobody puts a record into a page of HTML.</summary>
+    /// <summary>The serializer options for the record. Relaxed escaping is safe, because a record is never embedded in HTML.</summary>
     public static readonly JsonSerializerOptions AsInTheRecord = new()
     {
         WriteIndented = true,

@@ -3,39 +3,40 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>What <c>spec.tls</c> says of connections to members. An empty mapping asks for all that there is.</summary>
+/// <summary>The settings in <c>spec.tls</c>. An empty mapping requires mutual TLS for both peer and client connections.</summary>
 public sealed record EtcdTls
 {
     public const string DefaultClusterDomain = "cluster.local";
 
     public static readonly TimeSpan DefaultDuration = TimeSpan.FromDays(90);
 
-    /// <summary>Between members.</summary>
+    /// <summary>The TLS mode for connections between members.</summary>
     public TlsMode Peers { get; init; } = TlsMode.Required;
 
     /// <summary>The TLS mode for clients.</summary>
     public TlsMode Clients { get; init; } = TlsMode.Required;
 
-    /// <summary>Secret with an authority of one's own; null where the operator makes one.</summary>
+    /// <summary>The name of the Secret with a user-provided CA. Null if the operator generates the CA.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Issuer { get; init; }
 
-    /// <summary>Certificates that somebody else makes; null where the operator does.</summary>
+    /// <summary>The externally issued certificates. Null if the operator issues the certificates.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public GivenCertificates? Certificates { get; init; }
 
     /// <summary>
-    /// Name of the Secret that others replace when they want to: of an authority, or of what it has signed; null where there is none.
+    /// The name of the externally managed Secret with the CA or the member certificate. Its content can change at any time. Null if the
+    /// operator manages all certificates.
     /// </summary>
     [JsonIgnore]
     public string? Outside => Issuer ?? Certificates?.MemberSecret;
 
-    /// <summary>How long a certificate is valid; it is renewed after two thirds of that.</summary>
+    /// <summary>The lifetime of a certificate. The operator renews a certificate after two thirds of its lifetime.</summary>
     public TimeSpan Duration { get; init; } = DefaultDuration;
 
     /// <summary>
-    /// Names and addresses by which clients reach members beside those in the cluster, separated by commas: as certificates have them, in
-    /// order, and without any that no certificate can have. Records of former releases have them as they were written in git.
+    /// Additional DNS names and IP addresses for member certificates, separated by commas. The setter normalizes and sorts the names and
+    /// drops invalid ones, because records from earlier operator releases contain them as written in Git.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? SubjectAltNames
@@ -44,21 +45,19 @@ public sealed record EtcdTls
         init => field = Joined(value?.Split(',') ?? []);
     }
 
-    /// <summary>Another value than before asks for another authority; null where nobody has asked for one.</summary>
+    /// <summary>A marker that triggers a CA rotation whenever its value changes. Null if no rotation was requested.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rotate { get; init; }
 
-    /// <summary>
-    /// How long certificates of the authority before are still accepted; null: for as long as a certificate is valid.
-    /// </summary>
+    /// <summary>The time for which certificates from the previous CA remain trusted. Null selects the certificate lifetime.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TimeSpan? Overlap { get; init; }
 
-    /// <summary>How long certificates of a former authority are accepted once another one has taken its place.</summary>
+    /// <summary>The effective time for which certificates from a replaced CA remain trusted.</summary>
     [JsonIgnore]
     public TimeSpan TimeToChangeOver => Overlap ?? Duration;
 
-    /// <summary>The domain that names in the cluster end in; the default in the place of one that no certificate can have.</summary>
+    /// <summary>The DNS domain of the Kubernetes cluster. A value that is invalid in a certificate is replaced with the default.</summary>
     public string ClusterDomain
     {
         get;
@@ -74,20 +73,20 @@ public sealed record EtcdTls
     }
 }
 
-/// <param name="MemberSecret">What members serve with, and connect to each other; one for all of them.</param>
-/// <param name="ClientSecret">What this operator, and applications, connect with.</param>
+/// <param name="MemberSecret">The Secret with the certificate that all members share for serving and for peer connections.</param>
+/// <param name="ClientSecret">The Secret with the client certificate for the operator and for applications.</param>
 public sealed record GivenCertificates(string MemberSecret, string ClientSecret);
 
-/// <summary>Whether connections are encrypted, and both sides show a certificate.</summary>
+/// <summary>Specifies whether connections use mutual TLS.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<TlsMode>))]
 public enum TlsMode
 {
-    /// <summary>They are plain text.</summary>
+    /// <summary>Connections use plaintext.</summary>
     Disabled,
 
-    /// <summary>They may be either.</summary>
+    /// <summary>Both TLS and plaintext connections are accepted.</summary>
     Allowed,
 
-    /// <summary>No other is accepted.</summary>
+    /// <summary>Only TLS connections are accepted.</summary>
     Required,
 }

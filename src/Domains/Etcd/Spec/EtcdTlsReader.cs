@@ -10,7 +10,7 @@ internal static class EtcdTlsReader
 {
     private const string LabelLimit = "DNS takes at most 63 characters between two dots";
 
-    /// <summary>They mean nothing of a certificate that somebody else makes.</summary>
+    /// <summary>The fields that apply only to certificates that the operator issues.</summary>
     private static readonly string[] OfMaking = ["issuer", "duration", "subjectAltNames", "rotate"];
 
     public static EtcdTls? Read(SpecSection spec, Metadata? metadata)
@@ -64,7 +64,9 @@ internal static class EtcdTlsReader
         return member is null || client is null ? null : new(member, client);
     }
 
-    /// <summary>A Secret that the operator writes would wait for itself.</summary>
+    /// <summary>
+    /// Reads the name of a user-provided Secret. Rejects a Secret that the operator writes, because that Secret would be its own source.
+    /// </summary>
     private static string? ReadGiven(SpecSection certificates, string name, Metadata? metadata)
     {
         var secret = certificates[name].Text;
@@ -80,7 +82,7 @@ internal static class EtcdTlsReader
         return secret;
     }
 
-    /// <summary>Whether the operator puts certificates of the cluster into a Secret of that name.</summary>
+    /// <summary>Returns whether the operator stores one of the cluster's certificates in the Secret with this name.</summary>
     private static bool IsWritten(string secret, string cluster) =>
         secret.StartsWith(cluster, StringComparison.Ordinal) && EtcdSecretSuffixes.IsOfCertificate(secret[cluster.Length..]);
 
@@ -144,7 +146,9 @@ internal static class EtcdTlsReader
         return domain;
     }
 
-    /// <summary>The longest name of a member, <c>NAME-INDEX-0.NAME-peers.NAMESPACE.svc.</c>, in characters.</summary>
+    /// <summary>
+    /// Returns the maximum length of a member's host name without the cluster domain: <c>NAME-INDEX-0.NAME-peers.NAMESPACE.svc.</c>
+    /// </summary>
     private static int LongestHost(ClusterKey cluster) =>
         (2 * cluster.Name.Length) + cluster.Namespace.Length + "-1000000-0.-peers..svc.".Length;
 }

@@ -6,7 +6,7 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>A release of etcd: <c>3.6.17</c>, or <c>v3.6.17</c> when read. Pre-releases are not taken.</summary>
+/// <summary>An etcd version, such as <c>3.6.17</c>. Parsing accepts a leading <c>v</c> and rejects prerelease versions.</summary>
 [JsonConverter(typeof(EtcdVersionJsonConverter))]
 public readonly partial record struct EtcdVersion(int Major, int Minor, int Patch) : IComparable<EtcdVersion>
 {
@@ -26,10 +26,10 @@ public readonly partial record struct EtcdVersion(int Major, int Minor, int Patc
 
     public override string ToString() => $"{Major}.{Minor}.{Patch}";
 
-    /// <summary>The minor release that it is of, such as <c>3.5</c>.</summary>
+    /// <summary>The major and minor version, such as <c>3.5</c>.</summary>
     public string MinorRelease => $"{Major}.{Minor}";
 
-    /// <summary>As etcd itself names a minor release.</summary>
+    /// <summary>This version with the patch number 0, which is how etcd identifies a minor release.</summary>
     public EtcdVersion FirstOfMinor => this with { Patch = 0 };
 
     public bool IsOfNewerMinorThan(EtcdVersion other) => (Major, Minor).CompareTo((other.Major, other.Minor)) > 0;

@@ -6,19 +6,21 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// The keys that a permission is for, as etcd has them: one key, or all from the first up to the end, which is not among them
-/// (https://etcd.io/docs/latest/learning/api/#key-ranges). Keys are bytes: one that is no printable ASCII is written <c>\x</c> and two
-/// digits, and so is a backslash.
+/// The keys that a permission covers: a single key, or a range that excludes its end
+/// (https://etcd.io/docs/latest/learning/api/#key-ranges). Keys are byte strings. Backslashes and bytes other than printable ASCII are
+/// escaped as <c>\x</c> followed by two hexadecimal digits.
 /// </summary>
-/// <param name="End">Empty for one key; <c>\x00</c> where there is no end.</param>
+/// <param name="End">The exclusive end of the range. It is empty for a single key and <c>\x00</c> for an unbounded range.</param>
 public readonly partial record struct KeyRange(string Key, string End)
 {
     private const string Zero = @"\x00";
 
-    /// <summary>Every key that there is.</summary>
+    /// <summary>The range that covers all keys.</summary>
     public static readonly KeyRange All = new(Zero, Zero);
 
-    /// <summary>What all its keys begin with; null where that is not what it is. Empty for all keys.</summary>
+    /// <summary>
+    /// The prefix that defines the range. It is empty for the range of all keys and null if the range is not a prefix range.
+    /// </summary>
     [JsonIgnore]
     public string? Prefix
     {
@@ -33,7 +35,7 @@ public readonly partial record struct KeyRange(string Key, string End)
         }
     }
 
-    /// <summary>For people: <c>/orders/*</c>, <c>/a</c> or <c>/a to /b</c>.</summary>
+    /// <summary>The range as shown in messages: <c>/orders/*</c>, <c>/a</c> or <c>/a to /b</c>.</summary>
     [JsonIgnore]
     public string Display
     {
@@ -60,7 +62,7 @@ public readonly partial record struct KeyRange(string Key, string End)
 
     public static KeyRange FromBytes(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end) => new(Written(key), Written(end));
 
-    /// <summary>The bytes of what is written as <see cref="Key"/> and <see cref="End"/> are.</summary>
+    /// <summary>Decodes the escaped format of <see cref="Key"/> and <see cref="End"/> into bytes.</summary>
     public static byte[] Bytes(string written)
     {
         var bytes = new List<byte>(written.Length);
@@ -80,13 +82,13 @@ public readonly partial record struct KeyRange(string Key, string End)
         return [.. bytes];
     }
 
-    /// <summary>Whether a text is written as <see cref="Key"/> and <see cref="End"/> are.</summary>
+    /// <summary>Returns whether the text is in the escaped format of <see cref="Key"/> and <see cref="End"/>.</summary>
     public static bool IsWritten(string? text) => text is not null && Form().IsMatch(text);
 
-    /// <summary>As a document has it.</summary>
+    /// <summary>Decodes an escaped key into the text that appears in a manifest.</summary>
     public static string Text(string written) => Encoding.UTF8.GetString(Bytes(written));
 
-    /// <summary>The first key that does not begin with the prefix: its last byte is one more.</summary>
+    /// <summary>Returns the first key after all keys with the prefix, by incrementing the last byte of the prefix.</summary>
     private static byte[] AfterPrefix(byte[] prefix)
     {
         var last = Array.FindLastIndex(prefix, one => one < byte.MaxValue);

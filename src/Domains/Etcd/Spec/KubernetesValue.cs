@@ -6,11 +6,11 @@ using k8s;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Fields of Kubernetes in a document, read once as the types that they are rendered from.</summary>
+/// <summary>Validates the Kubernetes fields in a manifest by deserializing them into the types that rendering uses.</summary>
 internal static class KubernetesValue
 {
-    /// <summary>Reports each field that the type cannot hold: nothing could be rendered from it.</summary>
-    /// <param name="json">The fields as they were read; where one of them has an error already, nothing more is said.</param>
+    /// <summary>Reports each field that cannot be deserialized, because rendering would fail on that field.</summary>
+    /// <param name="json">The fields as JSON. They are not checked if the manifest already has validation errors.</param>
     public static void Check<T>(Fields fields, string json)
     {
         if (fields.Findings.HasErrors)
@@ -18,7 +18,7 @@ internal static class KubernetesValue
             return;
         }
 
-        // One by one, since not every fault says in which field it is.
+        // Deserialize each field separately, because some errors do not identify the field.
         foreach (var (name, value) in JsonNode.Parse(json)!.AsObject())
         {
             var field = new JsonObject { [name] = value?.DeepClone() }.ToJsonString();

@@ -8,8 +8,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// Reads <c>spec.podTemplate</c>: a part of a pod that is laid over what this operator renders. What the operator relies on, or what has a
-/// field of its own in the document, is refused there.
+/// Reads <c>spec.podTemplate</c>, a partial pod that is merged into the rendered pod. Rejects settings that the operator depends on or that
+/// have a dedicated field in the manifest.
 /// </summary>
 internal static class PodTemplateReader
 {
@@ -26,7 +26,7 @@ internal static class PodTemplateReader
         ["restartPolicy"] = "members are restarted by Kubernetes",
     };
 
-    /// <returns>The part as JSON, null where there is none; and the images of containers that it adds.</returns>
+    /// <returns>The partial PodSpec as JSON (null if it is absent), and the images of the containers that it adds.</returns>
     public static (string? Template, ImmutableArray<(string Field, string Image)> Images) Read(SpecSection spec)
     {
         if (spec.GetSection("podTemplate") is not { } template || template.GetSection("spec") is not { } pod)

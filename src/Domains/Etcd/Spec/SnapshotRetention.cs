@@ -2,14 +2,17 @@ using System.Globalization;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Which objects stay beside the newest ones: of each of so many days, weeks and months the newest.</summary>
+/// <summary>
+/// The retention policy for older snapshots in the object store. It keeps the newest snapshot of each day, week and month, up to the
+/// specified counts.
+/// </summary>
 public sealed record SnapshotRetention(int Daily, int Weekly, int Monthly)
 {
     public static readonly SnapshotRetention None = new(0, 0, 0);
 
-    /// <summary>Those that stay.</summary>
-    /// <param name="taken">When each was taken, in any order.</param>
-    /// <param name="newest">So many of the newest stay, whatever their days.</param>
+    /// <summary>Returns the timestamps of the snapshots to keep.</summary>
+    /// <param name="taken">The timestamps of all snapshots, in any order.</param>
+    /// <param name="newest">The number of most recent snapshots to keep regardless of their dates.</param>
     public IReadOnlySet<DateTime> Kept(IEnumerable<DateTime> taken, int newest)
     {
         var all = taken.OrderDescending().ToArray();

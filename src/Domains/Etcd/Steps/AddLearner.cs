@@ -7,9 +7,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// MemberAdd as a learner at the index's peer URL. The list is read again first: an add that was sent before the operator was stopped
-    /// is found by its peer URL and not sent twice. etcd itself refuses a second member at the same URL, should two operators ever get here
-    /// at once.
+    /// Adds a learner with the member's peer URL by calling MemberAdd. The step rereads the member list first, so it does not repeat a
+    /// request that was sent before an operator restart. If two operators race, etcd rejects the duplicate peer URL.
     /// </summary>
     public sealed record AddLearner(int Index) : EtcdStep, IGatedStep
     {
@@ -31,7 +30,7 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        /// <summary>The cluster had more voters than are left, and nobody has asked for fewer.</summary>
+        /// <summary>Returns whether the cluster has fewer voters than the record expects, which means that a voter was lost.</summary>
         private static bool IsReplacement(EtcdLive before) =>
             before is { Record.Voters: var had, Membership: { } members } && members.Entries.Count(entry => !entry.IsLearner) < had;
 
@@ -49,8 +48,8 @@ public abstract partial record EtcdStep
                 return Done;
             }
 
-            // Each member goes by the connections that it has itself, and may take a peer for unhealthy whose address has changed long
-            // after the others have found it again. Whether a member may be added is the same question to all of them.
+            // Each voter checks cluster health using its own peer connections. After a peer's address changes, one voter may consider that
+            // peer unhealthy long after the other voters have reconnected. Any voter can accept the request, so try them all.
             EtcdCallException? refusal = null;
             foreach (var asked in execution.Voters())
             {

@@ -5,7 +5,9 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Give pod and template the voter label, so that the client Service and the budget select it.</summary>
+    /// <summary>
+    /// Adds the voter label to the pod and its template, so that the client Service and the PodDisruptionBudget select the pod.
+    /// </summary>
     public sealed record AddToClientService(int Index) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Say who may connect to members.</summary>
+    /// <summary>Applies the NetworkPolicy that restricts connections to the members.</summary>
     public sealed record ApplyNetworkPolicy : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Give a role of etcd's authentication its permissions, and no others.</summary>
+    /// <summary>Creates or updates an etcd role so that it has exactly the desired permissions.</summary>
     public sealed record ApplyRole(EtcdRole Role) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before)

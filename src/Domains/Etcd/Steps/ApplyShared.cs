@@ -6,14 +6,16 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Apply the Services and the disruption budget.</summary>
-    /// <param name="MinAvailable">How many voters the budget keeps; null where the API server has no budgets, and none is applied.</param>
+    /// <summary>Applies the Services and the PodDisruptionBudget.</summary>
+    /// <param name="MinAvailable">
+    /// The number of voters that must remain available. Null if the API server does not support PodDisruptionBudgets.
+    /// </param>
     public sealed record ApplyShared(int? MinAvailable) : EtcdStep
     {
-        /// <summary>The type of the Service that clients connect to, where that Service is there and changes; else null.</summary>
+        /// <summary>The desired type of the client Service if this step changes an existing Service, or null otherwise.</summary>
         public string? ClientServiceType { get; init; }
 
-        /// <summary>Whether the Service for clients is left as it is, since the repository's policy refuses it.</summary>
+        /// <summary>Whether the step skips the client Service because the repository's policy rejects it.</summary>
         internal bool SkipsClientService { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>
@@ -59,7 +61,7 @@ public abstract partial record EtcdStep
                 return Done;
             }
 
-            // A load balancer may be refused for good, which is to keep none of the others from being applied.
+            // Apply the client Service last. The API server may permanently reject a load balancer, which must not block the other objects.
             await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.ClientService(execution.Desired), cancellationToken);
             return Done;
         }

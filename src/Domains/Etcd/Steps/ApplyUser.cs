@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Give a user of etcd's authentication its roles, and no others.</summary>
+    /// <summary>Creates or updates an etcd user so that it has exactly the desired roles.</summary>
     public sealed record ApplyUser(EtcdUser User) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before)

@@ -7,10 +7,10 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Has the cluster go back no further. Members that run the older release go on with it, and while one does, the data of the others
-    /// stays ready for it.
+    /// Cancels a downgrade that is in progress. Members that already run the older release keep running it. While any such member remains,
+    /// the data of all members remains compatible with that release.
     /// </summary>
-    /// <param name="Why">The end of a sentence.</param>
+    /// <param name="Why">The reason for the cancellation, as a clause that completes the step's description.</param>
     public sealed record CancelDowngrade(EtcdVersion To, string Why) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
@@ -28,7 +28,8 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            // Not the leader as such: etcd 3.5 carries it out and never answers (https://github.com/etcd-io/etcd/issues/15878).
+            // Choose a voter that reports the downgrade, which may not be the leader. An etcd 3.5 member executes this request but never
+            // responds (https://github.com/etcd-io/etcd/issues/15878).
             if (
                 execution.Live.Members.FirstOrDefault(m =>
                     MemberHealth.IsHealthyVoter(m) && MemberHealth.Status(m)!.DowngradeTarget is not null

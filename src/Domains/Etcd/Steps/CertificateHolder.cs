@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>Whose a certificate is.</summary>
+/// <summary>Identifies the owner of a certificate.</summary>
 public abstract record CertificateHolder
 {
     private CertificateHolder() { }
@@ -14,16 +14,17 @@ public abstract record CertificateHolder
 
     internal abstract string Describe(EtcdNames names);
 
-    /// <summary>What its certificate is to say.</summary>
+    /// <summary>Returns the subject and names that the holder's certificate must have.</summary>
     internal abstract LeafRequest Wanted(EtcdDesired desired);
 
-    /// <summary>Null where it has none.</summary>
+    /// <summary>Returns the holder's current certificate, or null if the holder has no certificate.</summary>
     internal abstract CertificateLive? Has(CertificatesLive certificates);
 
-    /// <param name="issued">Null: it has none any more.</param>
+    /// <summary>Returns the state with the holder's certificate replaced.</summary>
+    /// <param name="issued">The new certificate, or null to remove the certificate.</param>
     internal abstract CertificatesLive Give(CertificatesLive certificates, CertificateLive? issued);
 
-    /// <summary>It serves with it, and connects to the others.</summary>
+    /// <summary>A member, which uses its certificate both for serving and for connecting to peers.</summary>
     public sealed record Member(int Index) : CertificateHolder
     {
         internal override string Secret(EtcdNames names) => names.MemberCertificate(Index);
@@ -41,7 +42,7 @@ public abstract record CertificateHolder
             };
     }
 
-    /// <summary>Applications that have no user of their own.</summary>
+    /// <summary>The applications that have no dedicated etcd user.</summary>
     public sealed record Clients : CertificateHolder
     {
         internal override string Secret(EtcdNames names) => names.ClientCertificate;
@@ -59,7 +60,7 @@ public abstract record CertificateHolder
             };
     }
 
-    /// <summary>A user of etcd's authentication.</summary>
+    /// <summary>An etcd user.</summary>
     public sealed record User(string Name) : CertificateHolder
     {
         internal override string Secret(EtcdNames names) => names.UserCertificate(Name);

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Drop the values that were written over, where etcd has no space for new ones.</summary>
+    /// <summary>Compacts the key history to discard superseded revisions when etcd has run out of space.</summary>
     public sealed record Compact : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

@@ -9,13 +9,12 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Make the authority that signs the cluster's certificates. One that exists stays. Members that trust others go on trusting them, as
-    /// in
-    /// <see cref="RotateAuthority"/>.
+    /// Creates the CA that signs the cluster's certificates. By default, an existing CA is kept. Members continue to trust any other CAs
+    /// that they already trust, as in <see cref="RotateAuthority"/>.
     /// </summary>
     public sealed record CreateAuthority : EtcdStep
     {
-        /// <summary>Replaces one that cannot be used any more, or that nobody uses yet.</summary>
+        /// <summary>Whether the step replaces an existing CA that is unusable or not yet in use.</summary>
         public bool Anew { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>

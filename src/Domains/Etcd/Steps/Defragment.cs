@@ -7,17 +7,19 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Have a member write its data anew, without the gaps that it has come to have.</summary>
+    /// <summary>Defragments a member's database to reclaim unused space.</summary>
     public sealed record Defragment(int Index) : EtcdStep, IStep<EtcdLive>, IGatedStep
     {
-        /// <summary>A little longer than the call may take, so that its own error is reported.</summary>
+        /// <summary>
+        /// The step's time limit. It slightly exceeds the deadline of the etcd call, so that the call's own error is reported.
+        /// </summary>
         private static readonly TimeSpan Limit = EtcdEndpoint.LongDeadline + TimeSpan.FromSeconds(10);
 
         TimeSpan? IStep<EtcdLive>.TimeLimit => Limit;
 
         int? IGatedStep.Subject => Index;
 
-        // For as long as it takes the member answers nobody.
+        // The member is unresponsive during defragmentation, so the quorum gate treats this step as a restart.
         GatedEffect IGatedStep.Effect => GatedEffect.Restarts;
 
         public override StepDescription Describe(EtcdLive before) =>
@@ -30,12 +32,13 @@ public abstract partial record EtcdStep
                 Risk = before.Voters.Count() <= 2 ? RiskClass.Outage : RiskClass.Availability,
                 Undo = "the room is taken again as data comes",
                 IsMinor = false,
-                // The document's own time for it counts as much as a window.
+                // The manifest's maintenance schedule counts as a maintenance window.
                 IsDisruptive = before.MaintenanceDue is null,
             };
 
         /// <remarks>
-        /// The record says it meanwhile: whoever takes over from this operator then sees a member that answers nobody, and has its data.
+        /// The step notes the defragmentation in the record. If another operator instance takes over, it then knows that the unresponsive
+        /// member still has its data.
         /// </remarks>
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Delete the Secret of a member or of a user that is gone.</summary>
+    /// <summary>Deletes the certificate Secret of a removed member or user.</summary>
     public sealed record DeleteCertificate(CertificateHolder Holder) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

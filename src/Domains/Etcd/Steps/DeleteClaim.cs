@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Delete the claim of a member that etcd no longer lists, or of a cluster that is deleted, and whose pod has ended.
+    /// Deletes a member's PVC after its pod has terminated. The member has been removed from etcd, or its cluster is being deleted.
     /// </summary>
     public sealed record DeleteClaim(int Index, string ClaimUid) : EtcdStep
     {
@@ -23,7 +23,9 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        /// <summary>It is that of a seed that never started, and holds nothing but what may be restored again.</summary>
+        /// <summary>
+        /// Returns whether the PVC belongs to a seed member that never started. At most, such a PVC holds data that can be restored again.
+        /// </summary>
         private bool IsEmpty(EtcdLive before) =>
             before.Record switch
             {

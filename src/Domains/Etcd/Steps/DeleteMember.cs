@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Delete StatefulSet (foreground, UID precondition) and boot ConfigMap of a member that etcd no longer lists, or of a cluster that is
-    /// deleted.
+    /// Deletes the StatefulSet and boot ConfigMap of a member that has been removed from etcd or whose cluster is being deleted. The
+    /// StatefulSet is deleted in the foreground with a UID precondition.
     /// </summary>
     public sealed record DeleteMember(int Index, string? StatefulSetUid) : EtcdStep
     {

@@ -6,7 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Delete the clients' Service and the disruption budget of a cluster that is deleted, or at last the peers' Service.
+    /// Deletes the shared objects of a cluster that is being deleted. The first run deletes the client Service and the PodDisruptionBudget.
+    /// The final run, with <c>Peers</c> set, deletes the NetworkPolicy, the certificates and the peer Service.
     /// </summary>
     public sealed record DeleteShared(bool Peers) : EtcdStep
     {
@@ -44,7 +45,7 @@ public abstract partial record EtcdStep
 
                 await DeleteCertificatesAsync(execution, cancellationToken);
 
-                // It is what tells that something is left to delete, so it goes last.
+                // Delete the peer Service last, because its presence signals to the planner that the cleanup is incomplete.
                 await objects.DeleteAsync(
                     objects.Kinds.Services,
                     execution.Key(names.PeerService),
@@ -70,7 +71,7 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        /// <summary>Deletes the certificates after the last member, when nothing needs their keys any more.</summary>
+        /// <summary>Deletes the certificates. This happens after the last member is deleted, when the keys are no longer needed.</summary>
         private static async Task DeleteCertificatesAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             if (execution.Live.Certificates is not { } certificates)

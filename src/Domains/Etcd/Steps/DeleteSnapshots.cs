@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Delete the claim of snapshots with all that is on it, since somebody has approved that.</summary>
+    /// <summary>Deletes the snapshot PVC and all snapshots on it. This step requires a user's approval.</summary>
     public sealed record DeleteSnapshots(string ClaimUid) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

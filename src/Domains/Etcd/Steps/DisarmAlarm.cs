@@ -7,9 +7,10 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Take back an alarm whose cause is gone. Until somebody does, etcd refuses every write, also where the member that it is of has left.
+    /// Disarms an alarm whose cause has been resolved. etcd rejects all writes until the alarm is disarmed, even if the affected member has
+    /// left the cluster.
     /// </summary>
-    /// <param name="Index">Of that member; null where it is none any more, or not known.</param>
+    /// <param name="Index">The index of the affected member. Null if that member has left or is unknown.</param>
     public sealed record DisarmAlarm(MemberAlarm Alarm, int? Index) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

@@ -7,10 +7,10 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Has etcd make the data of all members ready for the minor release before theirs, which does not start on it otherwise. It waits for
-    /// a maintenance window as the restarts that follow do: no member can join until they are over.
+    /// Enables an etcd downgrade, which converts each member's data for the previous minor release. That release cannot start on
+    /// unconverted data. The step waits for a maintenance window, because no member can join until the subsequent restarts are complete.
     /// </summary>
-    /// <param name="From">What the members run.</param>
+    /// <param name="From">The version that the members currently run.</param>
     public sealed record EnableDowngrade(EtcdVersion From, EtcdVersion To) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

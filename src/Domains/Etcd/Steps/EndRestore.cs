@@ -5,10 +5,13 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Delete the pod that restored a snapshot. What it has written stays.</summary>
+    /// <summary>Deletes the pod that restored a snapshot. The restored data is kept.</summary>
     public sealed record EndRestore(string PodUid) : EtcdStep
     {
-        /// <summary>The copy is too old to be put in place, and is made again once that may follow: it waits for the same time.</summary>
+        /// <summary>
+        /// Whether the restored copy is outdated and must be taken again right before it replaces the cluster's data. If so, this step
+        /// waits for the same maintenance window as the replacement.
+        /// </summary>
         public bool PrecedesDisruption { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>

@@ -5,11 +5,12 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Delete the pod that took a snapshot. The file stays.</summary>
+    /// <summary>Deletes the pod that took a snapshot. The snapshot file is kept.</summary>
     public sealed record EndSnapshot(string PodUid) : EtcdStep
     {
         /// <summary>
-        /// Its node does not say that it has ended. Nobody waits for that: whatever it may still write is verified before it counts.
+        /// Whether the pod is force-deleted because its node does not confirm termination. This is safe even if the pod still writes,
+        /// because a snapshot is accepted only after verification.
         /// </summary>
         public bool IsForced { get; init; }
 

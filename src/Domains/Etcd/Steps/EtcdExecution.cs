@@ -9,8 +9,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>What a step works on and with: the desired state in force, what was seen, and the clients.</summary>
-/// <param name="Desired">What was last accepted: a newer commit takes over by a step of its own, never in the middle of a change.</param>
+/// <summary>The context in which a step runs: the active desired state, the observation and the API clients.</summary>
+/// <param name="Desired">
+/// The last accepted desired state. A separate step accepts a newer commit, so this state never changes in the middle of an operation.
+/// </param>
 internal sealed record EtcdExecution(
     EtcdDesired Desired,
     EtcdLive Live,
@@ -35,11 +37,12 @@ internal sealed record EtcdExecution(
 
     public MemberLive? Member(int index) => Live.Members.FirstOrDefault(member => member.Index == index);
 
-    /// <summary>Name of the Secret of who signs the cluster's certificates.</summary>
+    /// <summary>The name of the Secret with the CA that signs the cluster's certificates.</summary>
     public string Authority => Desired.Spec.Tls?.Issuer ?? Names.Authority;
 
     /// <summary>
-    /// The former authority in the operator's own Secret: the one before, or the one that is there where it does not sign any more.
+    /// Returns the previous CA from the operator-managed Secret. After a switch to external certificates or an external CA, the Secret's
+    /// main key pair is the previous CA.
     /// </summary>
     public KeyPair? FormerIn(V1Secret authority) =>
         Desired.Spec.Tls is { Outside: null } ? CertificateSecret.FormerIn(authority) : CertificateSecret.PairIn(authority);
@@ -48,11 +51,13 @@ internal sealed record EtcdExecution(
 
     public IEtcdEndpoint Endpoint(int index) => Endpoints.At(Names.ClientUrl(index));
 
-    /// <summary>A voter that could read through quorum when it was last observed, the leader first.</summary>
+    /// <summary>
+    /// Returns a voter that served a linearizable read in the last observation, preferring the leader. Returns null if no voter did.
+    /// </summary>
     public IEtcdEndpoint? Voter(int? except = null) => Voters(except).FirstOrDefault();
 
-    /// <summary>The voters that could read through quorum when they were last observed, the leader first.</summary>
-    /// <remarks>Those of a cluster that is taken over come last: they are the ones that leave.</remarks>
+    /// <summary>Returns the voters that served a linearizable read in the last observation, starting with the leader.</summary>
+    /// <remarks>Voters of an imported cluster are listed last, because they are about to be removed.</remarks>
     public IEnumerable<IEtcdEndpoint> Voters(int? except = null) =>
         Live
             .Members.Where(member => member.Index != except && member.Endpoint is EndpointLive.Reachable { Status.LinearizableRead: true })
@@ -63,7 +68,9 @@ internal sealed record EtcdExecution(
             .Select(member => Endpoint(member.Index))
             .Concat(Live.ForeignVoters.Where(member => member.IsHealthy).Select(member => Endpoints.At(member.Url)));
 
-    /// <summary>Whether the record is still the one that was seen, by writing it over just that version.</summary>
+    /// <summary>
+    /// Returns whether the record is unchanged since the observation. The check rewrites the record with the observed resource version.
+    /// </summary>
     public async Task<bool> IsRecordCurrentAsync(CancellationToken cancellationToken)
     {
         EnsureFresh();
@@ -71,7 +78,7 @@ internal sealed record EtcdExecution(
             && await Records.TryWriteAsync(Live.Cluster, Owner, record, Live.RecordVersion, contender: null, cancellationToken) is not null;
     }
 
-    /// <summary>What a member says now, whatever was observed of it; null where it does not answer.</summary>
+    /// <summary>Queries a member's current status, ignoring the last observation. Returns null if the member does not respond.</summary>
     public async Task<EndpointStatus?> StatusNowAsync(int index, CancellationToken cancellationToken)
     {
         try
@@ -80,14 +87,14 @@ internal sealed record EtcdExecution(
         }
         catch (EtcdCallException)
         {
-            // It does not answer: that is what was asked.
+            // An unresponsive member is a valid result of this query.
             return null;
         }
     }
 
     /// <summary>
-    /// Whether a member lives by now, whatever was observed of it: it answers, or its kubelet finds it ready and only the way there is
-    /// broken.
+    /// Checks whether a member is alive now, ignoring the last observation. A member is alive if it responds or if its pod is ready. A
+    /// ready pod that does not respond indicates a network problem between the operator and the member.
     /// </summary>
     public async Task<bool> LivesAsync(int index, CancellationToken cancellationToken) =>
         await StatusNowAsync(index, cancellationToken) is not null
@@ -102,7 +109,9 @@ internal sealed record EtcdExecution(
         await ApplyFirstStatefulSetAsync(index, cancellationToken);
     }
 
-    /// <summary>Applies the StatefulSet of a new member, to which no client is sent yet.</summary>
+    /// <summary>
+    /// Applies the StatefulSet of a new member without the voter label, so that the member receives no client traffic yet.
+    /// </summary>
     public Task ApplyFirstStatefulSetAsync(int index, CancellationToken cancellationToken) =>
         Objects.ApplyAsync(
             Objects.Kinds.StatefulSets,
@@ -110,11 +119,11 @@ internal sealed record EtcdExecution(
             cancellationToken
         );
 
-    /// <summary>Has a member start from nothing but its data from now on.</summary>
+    /// <summary>Seals a member's boot ConfigMap, so that the member can start only from its existing data.</summary>
     public Task SealAsync(int index, string incarnation, CancellationToken cancellationToken) =>
         Objects.ApplyAsync(Objects.Kinds.ConfigMaps, EtcdRendering.SealedBoot(Desired, index, incarnation), cancellationToken);
 
-    /// <summary>MemberRemove; one that is not listed any more is removed already.</summary>
+    /// <summary>Removes a member by calling MemberRemove. Succeeds if the member has already been removed.</summary>
     public async Task RemoveAsync(IEtcdEndpoint voter, ulong memberId, CancellationToken cancellationToken)
     {
         EnsureFresh();
@@ -124,15 +133,15 @@ internal sealed record EtcdExecution(
         }
         catch (EtcdCallException e) when (e.Failure == EtcdFailure.NotFound)
         {
-            // Removed by whoever came first, perhaps by this operator before it was stopped.
+            // The member was already removed, possibly by this operator before a restart.
         }
     }
 
     /// <summary>
-    /// Only the label is patched: applying the whole rendering would bring in other changes along with it. The template goes first, so
-    /// that a pod made in between already follows it.
+    /// Patches only the role label, because applying the full rendered object could introduce unrelated changes. The template is patched
+    /// before the pod, so that a pod that is created in between gets the new label.
     /// </summary>
-    /// <param name="role">Null takes the label away.</param>
+    /// <param name="role">The label's value, or null to remove the label.</param>
     public async Task SetVoterRoleAsync(int index, string? role, CancellationToken cancellationToken)
     {
         var label = new Dictionary<string, string?> { [ObjectLabels.Role] = role };

@@ -7,7 +7,7 @@ using k8s;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>Carries out one step, and tells what a working world may refuse from what has gone wrong.</summary>
+/// <summary>Executes a single step and distinguishes transient rejections from real failures.</summary>
 public sealed class EtcdExecutor(
     IKubernetes client,
     KubernetesView view,
@@ -42,7 +42,7 @@ public sealed class EtcdExecutor(
         }
         catch (EtcdCallException) when (step is EtcdStep.Defragment)
         {
-            // Whoever decides next has to know, or it would be tried again and again.
+            // The planner must learn about a failed defragmentation, or it would retry the step indefinitely.
             throw;
         }
         catch (Exception e)

@@ -8,15 +8,17 @@ public sealed record EtcdExecutorOptions
     /// <inheritdoc cref="EtcdManagement.Image"/>
     public string? Image { get; init; }
 
-    /// <summary>Who this operator is among those that write records.</summary>
+    /// <summary>The name that identifies this operator instance as a writer of records.</summary>
     public string Writer { get; init; } = RecordWriters.NewName();
 
     /// <summary>
-    /// How old the look may be on which a change of etcd is based, measured right before sending. A look at a cluster with silent members
-    /// takes up to three deadlines of 2 s. Default 10 s.
+    /// The maximum age of the observation on which an etcd change is based, checked right before the request is sent. Observing a cluster
+    /// with unresponsive members takes up to three timeouts of 2 seconds. The default is 10 seconds.
     /// </summary>
     public TimeSpan Freshness { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Demanded before a step begins and again right before each change is sent.</summary>
+    /// <summary>
+    /// The leader election state. The executor checks it before a step starts and again right before each change is sent.
+    /// </summary>
     public ILeadership Leadership { get; init; } = Reconcile.Writing.Leadership.Unconditional;
 }

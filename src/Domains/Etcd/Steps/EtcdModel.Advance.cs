@@ -4,15 +4,17 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>What Kubernetes and etcd do by themselves.</summary>
+/// <summary>Models the changes that Kubernetes and etcd make without the operator.</summary>
 public sealed partial record EtcdModel
 {
-    /// <summary>The log of a cluster that the model has founded: long enough that a new member has something to catch up with.</summary>
+    /// <summary>
+    /// The log length of a newly created cluster in the model. The log is long enough that a new member needs time to catch up.
+    /// </summary>
     internal const ulong FirstLog = 1000;
 
     /// <summary>
-    /// One round in which everything that is under way gets one step further, as it nominally would: pods start, members briefly silent
-    /// answer again and find each other, learners catch up, a leader is elected. Unchanged where the world is idle.
+    /// Advances every ongoing process by one step, assuming no failures. Pods start, briefly unresponsive members reconnect, learners catch
+    /// up, and a leader is elected. Returns the same state if the cluster is idle.
     /// </summary>
     public EtcdLive Advance(EtcdLive live)
     {
@@ -27,13 +29,13 @@ public sealed partial record EtcdModel
             && live.Voters.All(SaysWhoIsKnown)
         )
         {
-            // It is asked of its users once git or the record speaks of them.
+            // The observer queries etcd's users only after the manifest or the record mentions authentication.
             return live with { Auth = AuthLive.Untouched };
         }
 
         if (live.Certificates is { Authority: null } certificates && Accepted(live).Spec.Tls?.Outside is not null)
         {
-            // Somebody has put it there.
+            // Assume that the user has created the external Secret.
             return live with { Certificates = certificates with { Authority = NewAuthority() } };
         }
 
@@ -68,7 +70,7 @@ public sealed partial record EtcdModel
     private static bool SaysWhoIsKnown(MemberLive member) =>
         MemberHealth.VersionOf(member) is not { } version || EtcdReleases.Find(version) is not { FirstWithAuth: null };
 
-    /// <summary>The pod of a snapshot gets one step further; unchanged where there is none or it is done.</summary>
+    /// <summary>Advances the snapshot or restore pod by one step. Returns the same state if no such pod is in progress.</summary>
     internal static EtcdLive AdvanceSnapshot(EtcdLive live) =>
         live.Restore is { State: SnapshotState.UnderWay } restoring
             ? live with
@@ -83,7 +85,7 @@ public sealed partial record EtcdModel
                 _ => live,
             };
 
-    /// <summary>The next thing that one member does; unchanged where it is idle.</summary>
+    /// <summary>Advances one member by one step. Returns the same state if the member is idle.</summary>
     internal EtcdLive AdvanceMember(EtcdLive live, int index) =>
         live.Members.First(m => m.Index == index) switch
         {
@@ -100,7 +102,7 @@ public sealed partial record EtcdModel
                     && !MemberHealth.IsSilentForLong(member)
                     && MayRun(live, member)
                     && MayStart(live, member) => Run(live, member),
-            // It answers a moment before the others hear its name.
+            // A new member responds shortly before its name appears in the member list.
             { Entry: { Started: false } nameless, Endpoint: EndpointLive.Reachable } => List(
                 live,
                 nameless with
@@ -108,7 +110,7 @@ public sealed partial record EtcdModel
                     Name = Names(live).Member(index),
                 }
             ),
-            // It hears of its own promotion a moment after the others.
+            // A promoted member learns of its promotion shortly after the other members.
             { Entry.IsLearner: false, Endpoint: EndpointLive.Reachable { Status: { IsLearner: true } behind } } => Change(
                 live,
                 index,
@@ -139,7 +141,10 @@ public sealed partial record EtcdModel
             _ => live,
         };
 
-    /// <summary>A majority of the voters elects a leader and serves reads; fewer do neither.</summary>
+    /// <summary>
+    /// Elects a leader and enables linearizable reads if a majority of the voters is up. Otherwise, clears the leader and disables those
+    /// reads.
+    /// </summary>
     internal static EtcdLive Elect(EtcdLive live)
     {
         (ulong Id, EndpointStatus? Status)[] voters =
@@ -184,14 +189,14 @@ public sealed partial record EtcdModel
         };
     }
 
-    /// <summary>Returns the sitting leader if it is up, or else the first voter that is.</summary>
+    /// <summary>Returns the current leader if it is up, or else the first voter that is up.</summary>
     private static ulong ChooseLeader((ulong Id, EndpointStatus? Status)[] up)
     {
         var sitting = up.Select(m => m.Id).FirstOrDefault(id => up.Any(other => other.Status!.LeaderId == id));
         return sitting == 0 ? up[0].Id : sitting;
     }
 
-    /// <summary>A log comes in two halves: a member that has the first is not caught up.</summary>
+    /// <summary>Replicates the log in two halves, so that the model includes a learner that has only partly caught up.</summary>
     private static ulong HalfWay(ulong has, ulong longest) => has < longest / 2 ? longest / 2 : longest;
 
     private static ulong LongestLog(EtcdLive live) =>
@@ -203,7 +208,9 @@ public sealed partial record EtcdModel
             .Append(FirstLog)
             .Max();
 
-    /// <summary>A member that starts is in the term of the others, and never in an earlier one than it was.</summary>
+    /// <summary>
+    /// Returns the Raft term for a starting member: the highest term that the members report or that the record contains.
+    /// </summary>
     private static ulong TermOf(EtcdLive live) =>
         live
             .Members.Select(MemberHealth.Status)
@@ -216,7 +223,7 @@ public sealed partial record EtcdModel
     private MemberLive CreatePod(EtcdLive live, MemberLive member)
     {
         var persistent = Accepted(live).Spec.Storage is EtcdStorage.Persistent;
-        // A sealed member whose volume is new exits at once; one that has never run starts on it.
+        // A sealed member exits immediately on a new volume, whereas a member that has never run starts normally.
         var dataLost = member.Boot is { Sealed: true } && member.Claim is null;
         return member with
         {
@@ -243,14 +250,14 @@ public sealed partial record EtcdModel
         };
     }
 
-    /// <summary>A pod that goes is followed by another one.</summary>
+    /// <summary>Returns the UID for a new pod, which must differ from the UID of the pod that it replaces.</summary>
     private static string PodUid(EtcdLive live, int index)
     {
         var uid = string.Create(CultureInfo.InvariantCulture, $"pod-{index}");
         return live.Record?.Intent is EtcdIntent.Update { Pod: { } gone } && gone == uid ? $"{uid}-again" : uid;
     }
 
-    /// <summary>Returns an image's version: from the document if it names this image, otherwise from the tag.</summary>
+    /// <summary>Returns an image's version: from the manifest if it names this image, otherwise from the tag.</summary>
     private EtcdVersion VersionIn(EtcdLive live, string? image)
     {
         var spec = Accepted(live).Spec;

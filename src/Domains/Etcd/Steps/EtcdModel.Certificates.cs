@@ -4,17 +4,17 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>Which authorities are trusted, and who has taken up a certificate.</summary>
+/// <summary>Models which CAs are trusted and which holders have loaded their certificates.</summary>
 public sealed partial record EtcdModel
 {
-    /// <summary>Key of the first authority that the model makes.</summary>
+    /// <summary>The key ID of the first CA that the model creates.</summary>
     private const string FirstKey = "A0";
 
-    /// <summary>A new authority, which is the only one to be trusted.</summary>
+    /// <summary>Returns a new CA whose trust bundle contains no other CA.</summary>
     internal static AuthorityLive NewAuthority() => new(FirstKey, FirstKey, CertificateOf(FirstKey));
 
-    /// <summary>The operator has made another authority, and stored it in its own Secret.</summary>
-    /// <param name="former">Key of the one before, if it can still sign.</param>
+    /// <summary>Returns the state after the operator has created a new CA and stored it in the operator-managed Secret.</summary>
+    /// <param name="former">The key ID of the previous CA, or null if no previous CA can sign.</param>
     internal static EtcdLive WithNewAuthority(EtcdLive live, EtcdTls? tls, string? former)
     {
         var certificates = live.Certificates ?? new();
@@ -26,7 +26,8 @@ public sealed partial record EtcdModel
     }
 
     /// <summary>
-    /// What certificates are under another document: where it names another authority, nobody trusts that yet, and all others stay trusted.
+    /// Returns the certificate state after the TLS settings change. If the new settings select a different CA, no member trusts that CA
+    /// yet, and all previous CAs remain trusted.
     /// </summary>
     internal static CertificatesLive? Under(CertificatesLive? certificates, EtcdTls? before, EtcdTls? after)
     {
@@ -84,11 +85,14 @@ public sealed partial record EtcdModel
         return authority with { Leaving = Leaving(authority, tls) };
     }
 
-    /// <summary>An overlap ends within a plan only if there is none.</summary>
+    /// <summary>
+    /// Returns the CAs whose overlap period has ended. The model has no clock, so an overlap ends within a plan only if its duration is
+    /// zero.
+    /// </summary>
     private static string? Leaving(AuthorityLive authority, EtcdTls? tls) =>
         tls is { TimeToChangeOver.Ticks: 0 } && !authority.Replaced.IsEmpty ? string.Join(',', authority.Replaced.Keys) : authority.Leaving;
 
-    /// <summary>Another authority than all that there are.</summary>
+    /// <summary>Returns a CA whose key ID differs from all existing key IDs.</summary>
     private static StoredAuthority Made(CertificatesLive certificates)
     {
         var taken = $"{certificates.Authority?.Trusted},{certificates.Stored?.KeyId}".Split(',');
@@ -101,10 +105,12 @@ public sealed partial record EtcdModel
         return new(key, CertificateOf(key), Rotation: null);
     }
 
-    /// <summary>Stands for the certificate of an authority that is yet to be made.</summary>
+    /// <summary>Returns a placeholder for the certificate of a CA that does not exist yet.</summary>
     private static string CertificateOf(string key) => $"-----BEGIN CERTIFICATE-----\n{key}\n{AuthorityLive.EndOfCertificate}";
 
-    /// <summary>Whoever has a new certificate takes it up; unchanged where all have.</summary>
+    /// <summary>
+    /// Marks all new certificates as loaded by their holders. Returns the same state if all certificates are already loaded.
+    /// </summary>
     private static CertificatesLive? TakenUp(CertificatesLive? certificates) =>
         certificates is null || certificates.Members.Values.Concat(certificates.Others).All(one => one.IsTakenUp)
             ? certificates

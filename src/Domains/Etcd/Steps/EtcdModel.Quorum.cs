@@ -2,10 +2,12 @@ using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>What a majority of the voters is needed for.</summary>
+/// <summary>Models the operations that require quorum.</summary>
 public sealed partial record EtcdModel
 {
-    /// <summary>A majority of the voters is up, whosever they are: clients can write.</summary>
+    /// <summary>
+    /// Returns whether a majority of the voters is up, so that clients can write. Voters of an imported cluster are included.
+    /// </summary>
     internal static bool HasQuorum(EtcdLive live)
     {
         var voters = live.Voters.Count() + live.ForeignVoters.Length;
@@ -15,10 +17,10 @@ public sealed partial record EtcdModel
         return voters > 0 && up >= Quorum.Majority(voters);
     }
 
-    /// <summary>What can be seen of it: with no majority up nobody can read the member list.</summary>
+    /// <summary>Returns the state as the operator would observe it. Without quorum, the member list cannot be read.</summary>
     internal static EtcdLive Observed(EtcdLive truth) => HasQuorum(truth) || truth.Membership is null ? truth : Blind(truth);
 
-    /// <summary>The same, of which nobody can read the member list.</summary>
+    /// <summary>Returns the state as it appears when the member list cannot be read.</summary>
     internal static EtcdLive Blind(EtcdLive truth) =>
         truth with
         {
@@ -55,7 +57,9 @@ public sealed partial record EtcdModel
             ],
         };
 
-    /// <summary>Whether it is done at all: etcd takes no change without a majority.</summary>
+    /// <summary>
+    /// Returns whether etcd would accept the step. Membership changes, leadership transfers and downgrade requests require quorum.
+    /// </summary>
     internal static bool IsTaken(EtcdLive live, EtcdStep step) =>
         HasQuorum(live)
         || step

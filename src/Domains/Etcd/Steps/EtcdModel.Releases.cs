@@ -3,13 +3,16 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>Which releases etcd has work together, by its own rules (server/etcdserver/version/monitor.go).</summary>
+/// <summary>Models etcd's rules for clusters with mixed versions (server/etcdserver/version/monitor.go).</summary>
 public sealed partial record EtcdModel
 {
-    /// <summary>The first minor of etcd 3 that says what its data is made for, and can have it made for the one before.</summary>
+    /// <summary>
+    /// The first minor version of etcd 3 that reports its storage version and can convert its data for the previous minor version.
+    /// </summary>
     private const int FirstWithDowngrade = 6;
 
-    /// <param name="to">Null: no further than it has come.</param>
+    /// <summary>Sets the downgrade target on all members that support downgrades.</summary>
+    /// <param name="to">The target version, or null to cancel the downgrade.</param>
     internal static EtcdLive GoBackTo(EtcdLive live, EtcdVersion? to) =>
         live with
         {
@@ -27,8 +30,8 @@ public sealed partial record EtcdModel
         };
 
     /// <summary>
-    /// The minor that the cluster works as: what it goes back to, or the oldest that is there. Null where a member does not say what it
-    /// runs, since that might be the oldest.
+    /// Returns the cluster version, which is the downgrade target or else the oldest running minor version. Returns null if any member's
+    /// version is unknown, because that member might be the oldest.
     /// </summary>
     private static EtcdVersion? ClusterRelease(EtcdLive live)
     {
@@ -40,12 +43,12 @@ public sealed partial record EtcdModel
     private static EtcdVersion? DowngradeTarget(EtcdLive live) =>
         live.Members.Select(member => MemberHealth.Status(member)?.DowngradeTarget).FirstOrDefault(target => target is not null);
 
-    /// <summary>The newest that the data of a member that answers is made for; null where none says.</summary>
+    /// <summary>Returns the newest storage version among the responsive members, or null if no member reports a storage version.</summary>
     private static EtcdVersion? NewestData(EtcdLive live) => live.Members.Max(member => MemberHealth.Status(member)?.StorageVersion);
 
     /// <summary>
-    /// A release starts on no data of a newer minor, and no new member joins while a downgrade is enabled (allowedVersionRange in
-    /// server/etcdserver/cluster_util.go).
+    /// Returns whether the member can start. etcd cannot start on data from a newer minor version, and a new member cannot join during a
+    /// downgrade (allowedVersionRange in server/etcdserver/cluster_util.go).
     /// </summary>
     private bool MayStart(EtcdLive live, MemberLive member) =>
         NewestData(live) is not { } data
@@ -53,8 +56,8 @@ public sealed partial record EtcdModel
             && (member.Entry is not { Started: false } || DowngradeTarget(live) is null);
 
     /// <summary>
-    /// What a member that has just started says of its data. Where nobody else answers it may be of the minor before, and follows once all
-    /// members are known.
+    /// Adds the storage version and downgrade target that a newly started member reports. If no other member responds, the data may still
+    /// have the previous minor version. The storage version advances when the versions of all members are known.
     /// </summary>
     private static EndpointStatus OnData(EtcdLive live, EndpointStatus status, EtcdVersion runs) =>
         runs is { Major: 3, Minor: < FirstWithDowngrade }

@@ -5,22 +5,22 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>
-/// What follows from a step, and what the world then does by itself if nothing goes wrong. Plans are unfolded on it, proofs explore
-/// it, and real runs are held against it. Pure.
+/// A pure model of the effect of each step and of the normal reaction of Kubernetes and etcd. The model is used to compute plans, to run
+/// model checks and to verify real runs.
 /// </summary>
 public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
 {
-    /// <summary>The id that the model gives a new cluster; etcd's own is a hash that nobody reads.</summary>
+    /// <summary>The ID of a new cluster in the model. Real cluster IDs are opaque hashes, so any constant works.</summary>
     public const ulong NewClusterId = 0xc1;
 
-    /// <summary>The state right after the step's calls have succeeded, before anything has reacted to them.</summary>
+    /// <summary>Returns the state right after the step's API calls succeed, before Kubernetes or etcd reacts.</summary>
     public EtcdLive ApplyTo(EtcdLive live, EtcdStep step) => step.ApplyTo(live, this);
 
     internal static EtcdNames Names(EtcdLive live) => new(live.Cluster);
 
     internal static ulong NewMemberId(int index) => 0x1000 + (ulong)index;
 
-    /// <summary>The desired state in force.</summary>
+    /// <summary>Returns the active desired state.</summary>
     internal EtcdDesired Accepted(EtcdLive live) => Desired.InForce(live);
 
     internal StatefulSetLive Set(EtcdLive live, int index, bool voter) => Set(Accepted(live).Starting(live, index), index, voter);
@@ -42,7 +42,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
 
     internal string PeerUrl(EtcdLive live, int index) => Names(live).PeerUrl(index, Accepted(live).Transport.IsEncrypted(index));
 
-    /// <summary>A member's address is changed to where it is to be.</summary>
+    /// <summary>Updates a member's peer URL if the member is switching between plaintext and TLS.</summary>
     internal EtcdLive Move(EtcdLive live, int index) =>
         Accepted(live).Transport.Moving.Contains(index) && live.Members.FirstOrDefault(member => member.Index == index)?.Entry is { } entry
             ? List(live, entry with { PeerUrl = Names(live).PeerUrl(index, Accepted(live).Transport.Moved(index).IsEncrypted(index)) })
@@ -81,7 +81,9 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
                 }
         );
 
-    /// <summary>Whoever takes the lead has all of the log by then, though it was behind by what went by between two looks.</summary>
+    /// <summary>
+    /// Transfers leadership. The new leader has the complete log afterward, even if it appeared to lag in the last observation.
+    /// </summary>
     internal static EtcdLive HandOver(EtcdLive live, ulong to)
     {
         var log = LongestLog(live);
@@ -143,7 +145,8 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         };
 
     /// <summary>
-    /// Returns the state once all members that are silent have been so beyond their grace. The same object where nobody is newly silent.
+    /// Returns the state after the grace period of every unresponsive member has expired. Returns the same instance if no member is within
+    /// its grace period.
     /// </summary>
     internal static EtcdLive PastGrace(EtcdLive live) =>
         live
@@ -155,7 +158,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         var before = live.Members.FirstOrDefault(m => m.Index == index) ?? new MemberLive(index);
         var after = change(before);
         var others = live.Members.Where(m => m.Index != index);
-        // A member is nothing but its entry and its objects: without any it is not there.
+        // A member exists only while it has an entry in the member list or at least one Kubernetes object.
         var exists = after.Entry is not null || MemberHealth.HasObjects(after);
         return RetainedClaims.SetApart(live with { Members = [.. (exists ? others.Append(after) : others).OrderBy(m => m.Index)] });
     }

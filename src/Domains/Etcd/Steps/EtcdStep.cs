@@ -5,9 +5,9 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>
-/// One thing to do to a cluster. Each step is one file of this folder: what it holds, what it means to people, how it is carried out, and
-/// what follows from it on the model. Every step may be stopped anywhere and done again: what is done already is found done. What was
-/// decided is not decided again when it is carried out, but what was seen must still be fresh when a change of etcd is sent.
+/// A single change to a cluster. Each step has its own file with its data, its description, its execution and its effect on the model.
+/// Steps are idempotent, so an interrupted step can be repeated. A step does not reevaluate the planner's decision, but it changes etcd
+/// only while the observation is still fresh.
 /// </summary>
 public abstract partial record EtcdStep : IStep<EtcdLive>
 {
@@ -22,10 +22,12 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
 
     internal abstract Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken);
 
-    /// <summary>The state right after the step's calls have succeeded, before anything has reacted to them. Pure.</summary>
+    /// <summary>
+    /// Returns the state right after the step's API calls succeed, before Kubernetes or etcd reacts. This method has no side effects.
+    /// </summary>
     internal abstract EtcdLive ApplyTo(EtcdLive live, EtcdModel model);
 
-    /// <summary>Has a voter change what etcd as a whole keeps.</summary>
+    /// <summary>Sends a cluster-wide change to a healthy voter.</summary>
     private static async Task<StepOutcome> AskVoterAsync(EtcdExecution execution, Func<IEtcdEndpoint, Task> change)
     {
         if (execution.Voter() is not { } voter)

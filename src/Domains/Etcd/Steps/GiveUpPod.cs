@@ -6,9 +6,9 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Delete the pod of a member that has left without waiting for its node, which a person has said is gone for good
-    /// (https://kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod/). etcd no longer lists the member, and its name is
-    /// never used again, so nothing comes to harm if the node is there after all.
+    /// Force-deletes the pod of a removed member after a user has confirmed that its node is permanently lost
+    /// (https://kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod/). This is safe even if the node returns, because
+    /// etcd no longer lists the member and its name is never reused.
     /// </summary>
     public sealed record GiveUpPod(int Index, string PodUid) : EtcdStep
     {

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>A member's volume is asked to be larger; who provides it enlarges it, on most classes while it is in use.</summary>
+    /// <summary>Increases the requested size of a member's PVC. Most storage classes can expand the volume while it is in use.</summary>
     public sealed record GrowClaim(int Index, string ClaimUid, Quantity From, Quantity To) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>MoveLeader from a member of ours to one of the cluster that was to be taken over, since ours leave it again.</summary>
+    /// <summary>Transfers leadership from a managed member back to a member of the original cluster when an import is reverted.</summary>
     public sealed record HandBackLeadership(int FromIndex, ulong FromId, ForeignMember To) : EtcdStep, IGatedStep
     {
         int? IGatedStep.Subject => FromIndex;

@@ -1,28 +1,30 @@
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>A step that changes etcd's membership or leader, or takes a member down. It is sent only through the quorum gate.</summary>
+/// <summary>
+/// A step that changes etcd's membership or leader, or that takes a member offline. These steps must pass the quorum gate.
+/// </summary>
 internal interface IGatedStep
 {
-    /// <summary>Index of the member that it is about; null for one whose address is none of ours.</summary>
+    /// <summary>The index of the affected member. Null if the member's address does not belong to the managed cluster.</summary>
     int? Subject { get; }
 
     GatedEffect Effect { get; }
 
-    /// <summary>etcd's id of the member of a cluster that is taken over that leaves by it; null for any other step.</summary>
+    /// <summary>The etcd ID of the imported cluster's member that this step removes. Null for all other steps.</summary>
     ulong? ForeignSubject => null;
 }
 
-/// <summary>What a gated step does to the members.</summary>
+/// <summary>The effect of a gated step on the members.</summary>
 internal enum GatedEffect
 {
     AddsLearner,
     Promotes,
     Removes,
 
-    /// <summary>A member at an address that is none of ours, and that has never started.</summary>
+    /// <summary>Removes a member that the operator did not add and that has never started.</summary>
     RemovesUnknown,
 
-    /// <summary>A member of the cluster that is taken over.</summary>
+    /// <summary>Removes a member of the imported cluster.</summary>
     RemovesForeign,
     MovesLeader,
     Restarts,

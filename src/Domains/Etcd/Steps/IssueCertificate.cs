@@ -9,21 +9,21 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Have the cluster's authority sign a certificate with a new key, and put both into the Secret that they are read from. Members take
-    /// them up while they run.
+    /// Issues a certificate with a new key from the cluster's CA and stores both in the holder's Secret. Members load the new certificate
+    /// without a restart.
     /// </summary>
-    /// <param name="Holder">Whose it is.</param>
+    /// <param name="Holder">The owner of the certificate.</param>
     public sealed record IssueCertificate(CertificateHolder Holder) : EtcdStep
     {
-        /// <summary>A former authority signs it, since not every member trusts its successor yet.</summary>
+        /// <summary>Whether the previous CA signs the certificate, because some members do not trust the new CA yet.</summary>
         public bool ByFormer { get; init; }
 
         /// <summary>
-        /// The Secret that certificate and key are copied from, since somebody else makes them; null where the cluster's authority signs.
+        /// The Secret from which an externally issued certificate and its key are copied. Null if the cluster's CA signs the certificate.
         /// </summary>
         public string? From { get; init; }
 
-        /// <summary>The certificate stays, and only whom its holder is told to trust changes.</summary>
+        /// <summary>Whether the step updates only the holder's trust bundle and keeps the certificate.</summary>
         public bool TrustAlone { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>
@@ -65,7 +65,7 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"Secret {source} has no certificate with a key");
             }
 
-            // It may be another one since it was looked at.
+            // Validate the certificate again, because the Secret may have changed since the observation.
             if (From is not null && GivenCertificate.Check(stored, Holder is CertificateHolder.Member, execution.Now).Fault is { } fault)
             {
                 return new StepOutcome.NotYet(fault);
@@ -89,7 +89,7 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        /// <summary>Returns the name of the Secret with the certificate and key that are copied, or that sign.</summary>
+        /// <summary>Returns the name of the Secret that holds the key pair to copy or the CA to sign with.</summary>
         private string GetSourceSecret(EtcdExecution execution)
         {
             if (TrustAlone)
@@ -113,7 +113,10 @@ public abstract partial record EtcdStep
             return live with { Certificates = Holder.Give(certificates, issued) };
         }
 
-        /// <summary>The certificate that there was already; null where one is made, or it is not known what is given.</summary>
+        /// <summary>
+        /// Returns the existing certificate that the step reuses. Returns null if a new certificate is issued or the external certificate
+        /// is unknown.
+        /// </summary>
         private CertificateLive? Copied(CertificatesLive certificates, EtcdNames names)
         {
             if (TrustAlone)

@@ -5,10 +5,10 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>MoveLeader, asked of the leader itself.</summary>
+    /// <summary>Transfers leadership by calling MoveLeader on the current leader.</summary>
     public sealed record MoveLeader(int FromIndex, ulong FromId, int ToIndex, ulong ToId) : EtcdStep, IGatedStep
     {
-        /// <summary>The leader is defragmented next, at the time that the document has for that.</summary>
+        /// <summary>Whether the transfer precedes a scheduled defragmentation of the leader.</summary>
         public bool IsMaintenance { get; init; }
 
         int? IGatedStep.Subject => FromIndex;
@@ -25,7 +25,7 @@ public abstract partial record EtcdStep
                 Risk = RiskClass.Availability,
                 Undo = "leadership moves again",
                 IsMinor = false,
-                // As the defragmentation itself.
+                // As for the defragmentation, the maintenance schedule counts as a maintenance window.
                 IsDisruptive = !IsMaintenance,
             };
 

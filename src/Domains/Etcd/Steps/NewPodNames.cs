@@ -4,12 +4,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>
-/// Gives DNS time to publish the name of a joining member's pod. DNS is not asked: an operator outside the cluster cannot reach it, and a
-/// question that comes too early leaves a cached denial for the peers. A restart of the operator only repeats the wait.
+/// Gives DNS time to publish the name of a joining member's pod. The operator does not query DNS, because it may run outside the cluster
+/// and because an early query would cache a negative response for the peers. An operator restart only repeats the wait.
 /// </summary>
 internal sealed class NewPodNames(TimeProvider time)
 {
-    /// <summary>Time for a pod's address to get from its status to an EndpointSlice, and from there to DNS.</summary>
+    /// <summary>The time for a pod's IP address to propagate from the pod status to an EndpointSlice and then to DNS.</summary>
     public static readonly TimeSpan TimeToPublish = TimeSpan.FromSeconds(2);
 
     // A cluster has one joining member at a time.

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// A member's StatefulSet is gone and its pod runs on, since Kubernetes lets nobody change what its claims ask for. Recreated, it takes
-    /// the same pod and claim.
+    /// Deletes a member's StatefulSet but leaves its pod running. This is necessary because volume claim templates are immutable. The
+    /// recreated StatefulSet adopts the same pod and PVC.
     /// </summary>
     public sealed record OrphanStatefulSet(int Index, string Uid) : EtcdStep
     {

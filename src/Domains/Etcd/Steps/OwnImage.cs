@@ -5,10 +5,8 @@ using k8s.Autorest;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>
-/// The image that this very program runs from: pods that bring snapshots to an object store and back run it, too.
-/// </summary>
-/// <param name="configured">What the configuration says; null where the operator's own pod tells.</param>
+/// <summary>Determines the operator's own container image, which is also used by the pods that upload and download snapshots.</summary>
+/// <param name="configured">The image from the configuration, or null to read the image from the operator's pod.</param>
 public sealed class OwnImage(IKubernetes client, string? configured)
 {
     private const string NamespaceFile = "/var/run/secrets/kubernetes.io/serviceaccount/namespace";
@@ -20,7 +18,9 @@ public sealed class OwnImage(IKubernetes client, string? configured)
 
     private string? _known = configured;
 
-    /// <summary>Null where nobody says it: the operator runs in no pod, or may not look at its own.</summary>
+    /// <summary>
+    /// Returns the image. Returns null if no image is configured and the operator runs outside a pod or cannot read its own pod.
+    /// </summary>
     public async Task<string?> ReadAsync(CancellationToken cancellationToken)
     {
         if (_known is not null || !File.Exists(NamespaceFile))
@@ -32,7 +32,7 @@ public sealed class OwnImage(IKubernetes client, string? configured)
         {
             var space = (await File.ReadAllTextAsync(NamespaceFile, cancellationToken)).Trim();
 
-            // Kubernetes gives a pod's containers its name as theirs.
+            // Kubernetes sets a container's host name to the pod name.
             var pod = await client.CoreV1.ReadNamespacedPodAsync(Environment.MachineName, space, cancellationToken: cancellationToken);
             return _known = pod.Spec.Containers[0].Image;
         }

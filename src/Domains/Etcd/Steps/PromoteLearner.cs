@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>MemberPromote. etcd itself refuses a learner that has not caught up.</summary>
+    /// <summary>Promotes a learner by calling MemberPromote. etcd rejects the request if the learner has not caught up.</summary>
     public sealed record PromoteLearner(int Index, ulong MemberId) : EtcdStep, IGatedStep
     {
         int? IGatedStep.Subject => Index;

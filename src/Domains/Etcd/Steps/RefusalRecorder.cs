@@ -7,8 +7,8 @@ using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>Records what Kubernetes or etcd refuses of a step, so that the next observation shows it to the planner.</summary>
-/// <param name="refusals">Null if the cluster is no longer observed.</param>
+/// <summary>Records that Kubernetes or etcd rejected a step, so that the planner sees the rejection in the next observation.</summary>
+/// <param name="refusals">The cluster's recorded rejections. Null if the cluster is no longer observed.</param>
 internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, RememberedRefusals? refusals)
 {
     public async Task<StepOutcome> ExecuteAsync(EtcdStep step, Func<Task<StepOutcome>> execute)
@@ -49,17 +49,17 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Rememb
         }
     }
 
-    /// <summary>Returns the outcome of the refused step. Null if the refusal blocks the cluster.</summary>
+    /// <summary>Records the rejection and returns the step's outcome. Returns null if the rejection blocks the cluster.</summary>
     private StepOutcome.NotYet? RecordRefusal(EtcdStep step, string message, Blocker why)
     {
         switch (step)
         {
             case EtcdStep.GrowClaim grow:
-                // Other steps come first until it is tried again.
+                // The planner proceeds with other steps until the expansion is retried.
                 refusals?.NoteGrowth(grow.ClaimUid, new(message, grow.To));
                 return new(message);
             case EtcdStep.TakeSnapshot snapshot when snapshot.File == live.AskedSnapshot:
-                // It counts as a snapshot that has failed, and is tried again with the next one.
+                // The snapshot counts as failed. The operator tries again when the next snapshot is due.
                 refusals?.NoteSnapshot(snapshot.File, message);
                 return new(message);
             case EtcdStep.ApplyShared shared:
@@ -67,7 +67,7 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Rememb
                 refusals?.NoteClientService(hashes.ClientServiceHash!, why);
                 return null;
             case EtcdStep.RestoreMember restore:
-                // The next attempt is made from what git says by then.
+                // The next attempt uses the latest manifest in Git.
                 refusals?.NoteSet(restore.Index);
                 return null;
             default:

@@ -5,7 +5,10 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>MemberRemove of a member of the cluster that is taken over. Its process is not ours: etcd itself ends it.</summary>
+    /// <summary>
+    /// Removes a member of the imported cluster by calling MemberRemove. The operator does not manage that member's process, which exits
+    /// after the removal.
+    /// </summary>
     public sealed record RemoveForeignMember(ForeignMember Member) : EtcdStep, IGatedStep
     {
         int? IGatedStep.Subject => null;
@@ -29,7 +32,7 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            // Asked of one that stays.
+            // Prefer a voter that remains in the cluster.
             if (execution.Voter() is not { } voter)
             {
                 return NoVoter;

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Take the voter label away from pod and template, so that no new client is sent to it.</summary>
+    /// <summary>Removes the voter label from the pod and its template, so that the member receives no new client connections.</summary>
     public sealed record RemoveFromClientService(int Index) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>MemberRemove. The pod is stopped only after it.</summary>
+    /// <summary>Removes a member by calling MemberRemove. A later step stops the member's pod.</summary>
     public sealed record RemoveMember(int Index, ulong MemberId) : EtcdStep, IGatedStep
     {
         int? IGatedStep.Subject => Index;
@@ -22,13 +22,13 @@ public abstract partial record EtcdStep
                 Risk = RiskClass.Availability,
                 Undo = "a new member joins under a new index; this one's data is not used again",
                 IsMinor = false,
-                // One that never voted served nobody.
+                // A learner serves no clients, so its removal is not disruptive.
                 IsDisruptive = !before.Members.Any(member => member.Entry is { IsLearner: true, Id: var id } && id == MemberId),
             };
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            // Asked of another member where there is one: the victim answers no more once it is out.
+            // Send the request to another voter, because a member stops responding as soon as it is removed.
             if (execution.Voter(except: Index) is not { } voter)
             {
                 return NoVoter;
@@ -48,7 +48,8 @@ public abstract partial record EtcdStep
                 );
             }
 
-            // Taken for lost on an observation that may be seconds old: a voter that answers by now has its data and stays.
+            // The member was declared lost in an observation that may be several seconds old. If the voter is alive again, it still has its
+            // data and must be kept.
             if (
                 !victim.IsLearner
                 && execution.Live.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost or RemovalReason.Wiped }

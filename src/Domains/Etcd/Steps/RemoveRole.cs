@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Delete a role of etcd's authentication that git does not name. No user of git has it.</summary>
+    /// <summary>Deletes an etcd role that the manifest does not declare. No user in the manifest has this role.</summary>
     public sealed record RemoveRole(string Role) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

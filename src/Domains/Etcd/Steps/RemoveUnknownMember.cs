@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// MemberRemove of a member at an address that this cluster has not given out and that has never started. Where that address is the
-    /// next, the record is written over the version that was seen: a member of the next index, added meanwhile, is none of these.
+    /// Removes a member that the operator did not add and that has never started. If its peer URL matches the cluster's naming scheme, the
+    /// step first verifies that the record is unchanged. This check protects a member that another operator instance has just added.
     /// </summary>
     public sealed record RemoveUnknownMember(ulong MemberId, string PeerUrl) : EtcdStep, IGatedStep
     {

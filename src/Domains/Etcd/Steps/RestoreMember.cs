@@ -7,12 +7,12 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Restores the sealed boot ConfigMap and StatefulSet of a member that has run before. The boot goes first, sealed: the member must
-    /// never start from anything else.
+    /// Recreates the sealed boot ConfigMap and the StatefulSet of a member that has run before. The ConfigMap is applied first, so that the
+    /// member can never start with an unsealed configuration.
     /// </summary>
     public sealed record RestoreMember(int Index, bool VoterRole) : EtcdStep
     {
-        /// <summary>The cluster's, where its record is gone; null where the record says it.</summary>
+        /// <summary>The cluster's incarnation ID if the record is missing. Null if the record provides the ID.</summary>
         public string? Incarnation { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>
@@ -32,7 +32,7 @@ public abstract partial record EtcdStep
         {
             await execution.SealAsync(Index, Incarnation ?? execution.Incarnation, cancellationToken);
 
-            // One that exists is left as it is: what is desired of it may have changed, and restoring is not updating.
+            // Leave an existing StatefulSet unchanged. The desired state may have changed, and this step must not perform an update.
             if (execution.Member(Index)?.StatefulSet is null)
             {
                 await execution.Objects.ApplyAsync(

@@ -7,9 +7,9 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Create the volume of a cluster's first member, and start the pod that writes a snapshot to it.</summary>
-    /// <param name="Index">Of that member.</param>
-    /// <param name="Incarnation">Of the cluster that begins with it.</param>
+    /// <summary>Creates the PVC of a cluster's first member and starts the pod that restores a snapshot to it.</summary>
+    /// <param name="Index">The index of the first member.</param>
+    /// <param name="Incarnation">The incarnation ID of the restored cluster.</param>
     public sealed record RestoreSnapshot(int Index, string Incarnation, EtcdRestore From) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
@@ -38,7 +38,7 @@ public abstract partial record EtcdStep
                 return OwnImage.Unknown;
             }
 
-            // The pod first, which waits for the volume: one that is there without a pod is what a restore has left half done.
+            // Create the pod first, and let it wait for the PVC. The planner interprets a PVC without a pod as an interrupted restore.
             await objects.ApplyAsync(
                 objects.Kinds.Pods,
                 EtcdRendering.RestorePod(desired, Index, Incarnation, From, own),
@@ -48,7 +48,7 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        /// <summary>Another claim of the same name never has the UID of the one before it.</summary>
+        /// <summary>Returns the UID for the modeled PVC, which must differ from the UID of an earlier PVC with the same name.</summary>
         private string ClaimUid(EtcdLive live)
         {
             var uid = $"claim-{Index}";

@@ -10,10 +10,10 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// The overlap is over, and nothing that is in use was signed by these former authorities: they are no longer trusted, for which each
-    /// member is restarted once more.
+    /// Removes previous CAs from the trust bundle, which causes another restart of each member. This step runs after the overlap period
+    /// ends and no active certificate is signed by those CAs.
     /// </summary>
-    /// <param name="Keys">Their keys, as in <see cref="AuthorityLive.Leaving"/>.</param>
+    /// <param name="Keys">The key IDs of the CAs, in the format of <see cref="AuthorityLive.Leaving"/>.</param>
     public sealed record RetireAuthority(string Keys) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
@@ -46,7 +46,8 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"Secret {names.OperatorCertificate} has no certificate with a key");
             }
 
-            // A former key goes first: once the history says that the authority is retired, nobody looks for it again.
+            // Delete the previous CA's private key first. After the trust history marks the CA as retired, no later step would delete that
+            // key.
             if (
                 desired.Spec.Tls?.Outside is null
                 && await OwnedObjects.FindAsync(secrets, execution.Key(names.Authority), cancellationToken) is { } stored

@@ -6,9 +6,11 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Apply an object anew over what somebody has changed of it: fields of ours are taken back, those of others stay.</summary>
-    /// <param name="Target">Kind and name, as in <see cref="GitOpsOperator.Drift.Comparison.DriftFact.Target"/>.</param>
-    /// <param name="Index">Of the member that it belongs to; null for a shared object.</param>
+    /// <summary>
+    /// Reapplies an object that was modified outside Git. Fields that the operator manages are reverted, and other fields are kept.
+    /// </summary>
+    /// <param name="Target">The object's kind and name, as in <see cref="GitOpsOperator.Drift.Comparison.DriftFact.Target"/>.</param>
+    /// <param name="Index">The index of the member that the object belongs to. Null for a shared object.</param>
     public sealed record RevertDrift(string Target, int? Index, int? MinAvailable) : EtcdStep, IRevertStep
     {
         public override StepDescription Describe(EtcdLive before) =>

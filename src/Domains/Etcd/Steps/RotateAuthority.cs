@@ -9,10 +9,10 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Make another authority beside the one that there is. Nothing is signed by it before every member trusts it, for which each is
-    /// restarted.
+    /// Creates a new CA and keeps the current CA trusted. The new CA signs no certificates until every member has been restarted to trust
+    /// it.
     /// </summary>
-    /// <param name="KeyId">Key of the authority that is replaced.</param>
+    /// <param name="KeyId">The key ID of the CA that is replaced.</param>
     public sealed record RotateAuthority(string KeyId) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Rewrite the boot ConfigMap to state <c>existing</c> and the member alone.</summary>
+    /// <summary>Seals the boot ConfigMap by setting the cluster state to <c>existing</c> and listing only this member.</summary>
     public sealed record SealMember(int Index) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

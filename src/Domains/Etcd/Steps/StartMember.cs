@@ -8,14 +8,18 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Boot ConfigMap with state <c>existing</c> and these members, then the StatefulSet: the first start of a learner.</summary>
+    /// <summary>
+    /// Starts a learner for the first time. Applies a boot ConfigMap with the state <c>existing</c> and the current member list, and then
+    /// the StatefulSet.
+    /// </summary>
     /// <remarks>
-    /// TLS reverses the order. Peers refuse a certificate until DNS ties it to the caller's address, and a joining etcd asks them
-    /// once and exits. Without its boot ConfigMap the pod gets an address and a name, and the kubelet does not start etcd yet.
+    /// With TLS, the order is reversed. Peers reject a certificate until its DNS name resolves to the caller's address, and a joining
+    /// member exits after one failed attempt. While the boot ConfigMap is missing, the pod gets an address and a DNS name, but the kubelet
+    /// does not start etcd.
     /// </remarks>
     public sealed record StartMember(int Index, ImmutableArray<MemberEntry> InitialCluster) : EtcdStep
     {
-        /// <summary>Whether members connect by TLS, and so look up the newcomer in DNS.</summary>
+        /// <summary>Whether the members use peer TLS and therefore need to resolve the new member's DNS name.</summary>
         internal bool NeedsName => InitialCluster.Any(entry => EtcdNames.IsEncrypted(entry.PeerUrl));
 
         public override StepDescription Describe(EtcdLive before) =>
@@ -46,7 +50,7 @@ public abstract partial record EtcdStep
                 await execution.ApplyFirstStatefulSetAsync(Index, cancellationToken);
             }
 
-            // After the grace period the planner has to report what keeps the pod from starting, which it does once the boot exists.
+            // Stop waiting after the grace period. The planner can report why the pod does not start only after the boot ConfigMap exists.
             if (!MemberHealth.IsSilentForLong(member) && await FindWaitReasonAsync(member, execution, cancellationToken) is { } reason)
             {
                 return new StepOutcome.NotYet(reason);
@@ -58,7 +62,7 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        /// <summary>Returns why DNS may not have the member's pod yet. Null once it has had time to publish it.</summary>
+        /// <summary>Returns the reason why the pod's DNS name may not be published yet, or null if enough time has passed.</summary>
         private async Task<string?> FindWaitReasonAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
         {
             const string Unnamed = "its peers accept it only once DNS has the name of its pod";

@@ -6,10 +6,16 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Boot ConfigMap with state <c>new</c> and the seed alone, then its StatefulSet.</summary>
+    /// <summary>
+    /// Starts the seed, which is the first member of a cluster. Applies a boot ConfigMap with the state <c>new</c> that lists only the
+    /// seed, and then the StatefulSet.
+    /// </summary>
     public sealed record StartSeed(int Index) : EtcdStep
     {
-        /// <summary>It has its data and is sealed from the beginning: no empty cluster takes the place of what was restored.</summary>
+        /// <summary>
+        /// Whether the seed starts from restored data. Its boot ConfigMap is then sealed from the start, so that the seed can never create
+        /// an empty cluster.
+        /// </summary>
         public bool IsRestored { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>

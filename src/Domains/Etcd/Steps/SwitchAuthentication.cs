@@ -6,7 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Have etcd serve only who has a user there, as this operator has, or everybody who connects. Users and roles stay in either case.
+    /// Enables or disables etcd authentication. Users and roles are kept in both cases. The operator keeps its access, because it has its
+    /// own etcd user.
     /// </summary>
     public sealed record SwitchAuthentication(bool On) : EtcdStep
     {

@@ -5,8 +5,10 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>MoveLeader from a member of the cluster that is taken over to one of ours, asked of the leader itself.</summary>
-    /// <param name="Url">Where it answers.</param>
+    /// <summary>
+    /// Transfers leadership from a member of the imported cluster to a managed member by calling MoveLeader on the current leader.
+    /// </summary>
+    /// <param name="Url">The client URL of the current leader.</param>
     public sealed record TakeLeadership(ForeignMember From, string Url, int ToIndex, ulong ToId) : EtcdStep, IGatedStep
     {
         int? IGatedStep.Subject => ToIndex;

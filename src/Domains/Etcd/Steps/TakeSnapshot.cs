@@ -9,15 +9,16 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Start the pod that saves a snapshot on the claim of snapshots and verifies it, with the tools of an image.</summary>
-    /// <param name="File">What it is for.</param>
-    /// <param name="Place">The file on the claim.</param>
-    /// <param name="Index">The member that it is taken from.</param>
-    /// <param name="Of">The version of that member.</param>
+    /// <summary>Starts the pod that saves a snapshot to the snapshot PVC and verifies it with the etcd tools in the given image.</summary>
+    /// <param name="File">The logical name of the snapshot, which identifies its purpose.</param>
+    /// <param name="Place">The name of the file on the PVC.</param>
+    /// <param name="Index">The index of the member to take the snapshot from.</param>
+    /// <param name="Of">The etcd version of that member.</param>
     public sealed record TakeSnapshot(string File, string Place, int Index, EtcdVersion Of, string Image) : EtcdStep
     {
         /// <summary>
-        /// Image of another version that is to serve a copy of it, before any member runs that; null where the same one serves it.
+        /// The image of the target version, which is tested on a copy of the snapshot before any member runs it. Null if the member's own
+        /// image serves the copy.
         /// </summary>
         public string? ServedBy { get; init; }
 
@@ -55,7 +56,7 @@ public abstract partial record EtcdStep
                     }
                     catch (KubernetesCallException refused) when (RefusedWrite.By(refused, key.Namespace) is not null)
                     {
-                        // The snapshot may fit nevertheless; if not, its pod says so.
+                        // The snapshot may still fit on the PVC. Otherwise, the snapshot pod reports the error.
                     }
                 }
             }

@@ -12,14 +12,13 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Apply the member's StatefulSet as desired and take its pod down, whose successor is made from that; the member keeps its data. The
-    /// template goes first, then the pod that was made from an older one. A member that the cluster can spare is evicted, so that a drain
-    /// that has taken another one meanwhile keeps this one running; of one or two, and of a pod that does not run, the budget has nothing
-    /// to say.
+    /// Restarts a member with its existing data by applying the desired StatefulSet and then terminating the old pod. A healthy voter in a
+    /// cluster of three or more is evicted, so that the PodDisruptionBudget can block the restart during a concurrent node drain. In all
+    /// other cases, the pod is deleted directly.
     /// </summary>
-    /// <param name="From">The version that the member runs, as it says itself; null where it does not answer.</param>
+    /// <param name="From">The version that the member reports. Null if the member does not respond.</param>
     /// <param name="NoReturn">
-    /// It is the last member of an older minor: once it runs, the cluster's version rises, and nothing leads back from there.
+    /// Whether this is the last member on the older minor version, and its restart raises the cluster version irreversibly.
     /// </param>
     public sealed record UpdateMember(int Index, EtcdVersion? From, EtcdVersion To, bool NoReturn) : EtcdStep, IGatedStep
     {
@@ -62,8 +61,8 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"{names.Member(Index)} has no StatefulSet");
             }
 
-            // Elections do not wait for looks: asked again right before, since a leader is restarted only after it has handed over. One
-            // that was down may be back and lead by now.
+            // Query the member again, because a leader must transfer leadership before it restarts. An election may have happened since the
+            // observation, and even a member that was down may be the leader now.
             var voters = execution.Live.Membership?.Entries.Count(entry => !entry.IsLearner) ?? 0;
             var now = MemberHealth.IsHealthyVoter(member)
                 ? await execution.Endpoint(Index).StatusAsync(cancellationToken)
@@ -89,7 +88,7 @@ public abstract partial record EtcdStep
             var desired = execution.Desired.Moved(Index);
             if (desired != execution.Desired && member.Entry is { } entry)
             {
-                // The others hold on to their connections until it is restarted, which follows at once.
+                // The other members keep their existing connections to this member until its restart, which follows immediately.
                 if ((execution.Voter(except: Index) ?? execution.Voter()) is not { } voter)
                 {
                     return NoVoter;
@@ -134,7 +133,8 @@ public abstract partial record EtcdStep
         }
 
         /// <summary>
-        /// Returns the rendered StatefulSet with what somebody has changed of it. The member is restarted for other authorities alone.
+        /// Returns the rendered StatefulSet with manual changes preserved. This applies in report mode, where the restart only updates the
+        /// trusted CAs.
         /// </summary>
         private async Task<V1StatefulSet> KeepChangesAsync(
             V1StatefulSet rendered,
@@ -172,7 +172,10 @@ public abstract partial record EtcdStep
                 Settled = false,
             };
 
-        /// <summary>What its data is made for was not known where it was silent, and may have changed since where it was not.</summary>
+        /// <summary>
+        /// Returns whether the member's data may be too new for the target version. The storage version may have changed since the
+        /// observation, and it was unknown if the member was unresponsive.
+        /// </summary>
         private bool IsTooNew(EndpointStatus now, bool wasSilent) =>
             now.StorageVersion?.IsOfNewerMinorThan(To) == true
             || (wasSilent && EtcdVersion.TryParse(now.Version, out var runs) && runs.IsOfNewerMinorThan(To));
@@ -187,7 +190,10 @@ public abstract partial record EtcdStep
                 _ => $"restart {name} with {To}",
             };
 
-        /// <summary>What is different once it runs, as the end of a sentence.</summary>
+        /// <summary>
+        /// Returns a clause for the step's description that explains how the restart affects rollback. It is empty if rollback is
+        /// unaffected.
+        /// </summary>
         private string Turn(EtcdLive before)
         {
             if (EndsDowngrade(before))
@@ -205,7 +211,7 @@ public abstract partial record EtcdStep
             && IsLastOfItsMinor(before)
             && before.Members.Any(member => member.Index == Index && MemberHealth.Status(member)?.DowngradeTarget is not null);
 
-        /// <summary>All others run the minor that it is to run.</summary>
+        /// <summary>Returns whether all other voters already run the target minor version.</summary>
         private bool IsLastOfItsMinor(EtcdLive before) =>
             before.Voters.All(voter => voter.Index == Index || MemberHealth.VersionOf(voter)?.FirstOfMinor == To.FirstOfMinor);
     }

@@ -6,17 +6,24 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Create or replace the record, by compare-and-swap on the version observed.</summary>
-    /// <param name="Why">What the new record says that the old one did not.</param>
+    /// <summary>Creates or replaces the record, using compare-and-swap on the observed resource version.</summary>
+    /// <param name="Why">A description of the change to the record.</param>
     public sealed record WriteRecord(EtcdRecord Record, string Why) : EtcdStep
     {
-        /// <summary>Another operator that is told by it that both write the record; null where there is none.</summary>
+        /// <summary>
+        /// The name of a conflicting operator instance, which this write notifies of the conflict. Null if no conflict exists.
+        /// </summary>
         public string? Contender { get; init; }
 
-        /// <summary>It has the snapshot before a disruptive step taken again, so it waits for the same time as that step.</summary>
+        /// <summary>
+        /// Whether this write requests a fresh snapshot before a disruptive step. If so, it waits for the same maintenance window as that
+        /// step.
+        /// </summary>
         public bool PrecedesDisruption { get; init; }
 
-        /// <summary>It announces that a member is restarted with another version, or the snapshot right before that.</summary>
+        /// <summary>
+        /// Whether this write announces a member's restart with another version, or the snapshot right before that restart.
+        /// </summary>
         internal bool BeginsAnotherVersion =>
             PrecedesDisruption || (Record is { Intent: EtcdIntent.Update { From: { } from }, Accepted.Spec.Version: var to } && from != to);
 
@@ -32,7 +39,7 @@ public abstract partial record EtcdStep
                 return StopMembers(before);
             }
 
-            // A member that is silent after its own restart was announced is not lost.
+            // After a restart is announced, the planner does not treat the unresponsive member as lost.
             var announced = Announced(before);
             return new()
             {
@@ -43,16 +50,16 @@ public abstract partial record EtcdStep
                 Risk = RiskClass.None,
                 Undo = "the former objects are applied again",
                 IsMinor = true,
-                // What is announced takes effect before its own step, so that it waits for the same time.
+                // An announcement takes effect before the announced step runs, so it must wait for the same maintenance window.
                 IsDisruptive = announced is not null || BeginsDeletion(before) || PrecedesDisruption,
             };
         }
 
-        /// <summary>Returns whether a cluster with a quorum stops as a whole from here on.</summary>
+        /// <summary>Returns whether this write starts the shutdown of a cluster that has quorum.</summary>
         internal bool StopsCluster(EtcdLive before) =>
             before.Membership is not null && (BeginsDeletion(before) || PutsInPlace(before) is not null);
 
-        /// <summary>Returns the restart or removal of a member that the record before does not announce. Null if there is none.</summary>
+        /// <summary>Returns the member restart or removal that this write newly announces, or null otherwise.</summary>
         private EtcdIntent? Announced(EtcdLive before) =>
             before.Record is { } record
             && record.Intent != Record.Intent
@@ -60,11 +67,14 @@ public abstract partial record EtcdStep
                 ? Record.Intent
                 : null;
 
-        /// <summary>Nobody uses a cluster that was never founded.</summary>
+        /// <summary>
+        /// Returns whether this write starts the deletion of a cluster. A cluster that was never bootstrapped has no clients and is
+        /// ignored.
+        /// </summary>
         private bool BeginsDeletion(EtcdLive before) =>
             before.Record is { ClusterId: not null, Deleted: null } && Record.Deleted is not null;
 
-        /// <summary>Returns the snapshot that takes the place of all that is stored from here on. Null if there is none.</summary>
+        /// <summary>Returns the snapshot that replaces all of the cluster's data as a result of this write, or null otherwise.</summary>
         private EtcdRestore? PutsInPlace(EtcdLive before) =>
             before.Record?.Successor is { IsRestored: false } && Record.Successor is { IsRestored: true } successor ? successor.From : null;
 
@@ -118,8 +128,8 @@ public abstract partial record EtcdStep
         }
 
         /// <summary>
-        /// Returns the state without answers of etcd: nobody lists the members of an earlier incarnation, and a cluster that was given back
-        /// is not asked.
+        /// Clears the etcd observations if this write starts a new incarnation or ends a reverted import. In both cases, the observer stops
+        /// querying the previous members.
         /// </summary>
         private EtcdLive Unasked(EtcdLive live) =>
             live.Record is null
@@ -133,8 +143,8 @@ public abstract partial record EtcdStep
                 };
 
         /// <summary>
-        /// What a person asks for stays asked until it is answered, and what is due until nobody wants backups any more. The first backup
-        /// is due at once; when the others are, only the clock says.
+        /// Returns the snapshot that is pending after this write. A manual request is pending until its result is recorded, and a scheduled
+        /// one until backups are disabled. The first backup is due immediately. Later backups depend on the clock, which is not modeled.
         /// </summary>
         private string? Asked(EtcdLive live)
         {

@@ -3,10 +3,10 @@ using System.Buffers.Binary;
 namespace GitOpsOperator.Domains.Etcd.Stores;
 
 /// <summary>
-/// Reads single values from a database of bbolt, which etcd's snapshots are: pages with sorted keys, some of which lead to other pages
+/// Reads individual values from a bbolt database, which is the format of etcd snapshots. The file is a tree of pages with sorted keys
 /// (https://github.com/etcd-io/bbolt).
 /// </summary>
-/// <exception cref="InvalidDataException">Of every method: the file is none, or is damaged.</exception>
+/// <exception cref="InvalidDataException">Thrown by any method if the file is corrupt or is not a bbolt database.</exception>
 internal sealed class BoltFile(Stream file)
 {
     private const uint Magic = 0xED0CDAED;
@@ -19,10 +19,10 @@ internal sealed class BoltFile(Stream file)
     private const ushort Branch = 1;
     private const ushort Leaf = 2;
 
-    /// <summary>More than the pages of a few keys ever take, whatever a damaged file says.</summary>
+    /// <summary>The maximum size of one read. It protects against invalid page sizes in a corrupt file.</summary>
     private const int MostBytes = 16 * 1024 * 1024;
 
-    /// <summary>Deeper than any tree of pages is.</summary>
+    /// <summary>The maximum tree depth, which no valid database reaches.</summary>
     private const int MostLevels = 32;
 
     private int _pageSize;
@@ -42,7 +42,7 @@ internal sealed class BoltFile(Stream file)
             return null;
         }
 
-        // A bucket with few keys lies within the value, behind the number of a page that is 0 then.
+        // A small bucket is stored inline after the bucket header, and its root page number is 0.
         var root = BinaryPrimitives.ReadUInt64LittleEndian(Part(found, 0, BucketSize));
         return Find(root == 0 ? found[BucketSize..] : Page(root), key);
     }
@@ -88,7 +88,9 @@ internal sealed class BoltFile(Stream file)
         return null;
     }
 
-    /// <summary>Returns the number of the page below a branch that has a key, if any has: the last that does not begin beyond it.</summary>
+    /// <summary>
+    /// Returns the number of the child page that would contain the key. This is the last child whose first key is not greater than the key.
+    /// </summary>
     private static ulong Below(byte[] page, int count, ReadOnlySpan<byte> key)
     {
         var below = 0UL;

@@ -5,12 +5,12 @@ using Amazon.S3.Model;
 namespace GitOpsOperator.Domains.Etcd.Stores;
 
 /// <summary>
-/// Sends a file to a bucket, in parts where it is large. Each body goes with its MD5: a bucket with Object Lock takes none without a
-/// checksum, and this is the only one that every store knows.
+/// Uploads a file to a bucket, using a multipart upload for large files. Each request includes an MD5 checksum. Buckets with Object Lock
+/// require a checksum, and MD5 is the only type that all stores support.
 /// </summary>
 internal static class ObjectUpload
 {
-    /// <summary>A part is sent again as a whole where it fails; a store takes no more than 10,000 of them.</summary>
+    /// <summary>The minimum part size. A failed part is resent in full, and a store accepts at most 10,000 parts per upload.</summary>
     private const long SmallestPart = 16 * 1024 * 1024;
 
     private const int MostParts = 9_000;
@@ -76,18 +76,18 @@ internal static class ObjectUpload
         }
         catch
         {
-            // Parts that nobody completes cost as much as others, and no listing shows them.
+            // The parts of an incomplete upload incur storage costs but do not appear in object listings.
             await client.AbortMultipartUploadAsync(to.Bucket, to.Name, upload, CancellationToken.None);
             throw;
         }
     }
 
-    /// <summary>Returns the MD5 of a part of a file as the header Content-MD5 has it.</summary>
+    /// <summary>Returns the MD5 hash of a range of the file, formatted for the Content-MD5 header.</summary>
     private static async Task<string> HashAsync(string path, long position, long length, CancellationToken cancellationToken)
     {
         await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0, useAsync: true);
         file.Position = position;
-#pragma warning disable CA5351 // S3 asks for it. What is stored is proven by its SHA-256.
+#pragma warning disable CA5351 // S3 requires MD5. The stored content is verified separately with SHA-256.
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.MD5);
 #pragma warning restore CA5351
         var buffer = new byte[BufferSize];
@@ -107,5 +107,5 @@ internal static class ObjectUpload
     }
 }
 
-/// <summary>An object that is to be, with the hash of its content as metadata.</summary>
+/// <summary>The destination of an upload, with the content hash to store as object metadata.</summary>
 internal sealed record StoredObject(string Bucket, string Name, string HashKey, string Hash);

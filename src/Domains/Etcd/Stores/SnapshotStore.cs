@@ -11,11 +11,12 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Stores;
 
 /// <summary>
-/// Snapshots in a bucket, below a folder for each life of each cluster. What is there is never written over, counts only after it was read
-/// back, and goes only once newer ones have.
+/// Stores snapshots in a bucket, with one folder for each cluster incarnation. Objects are never overwritten. Each upload is verified by
+/// reading it back before any older snapshot is deleted.
 /// </summary>
-/// <exception cref="SnapshotStoreException">Of every method: the store refuses, fails, or gives something else than it was
-/// given.</exception>
+/// <exception cref="SnapshotStoreException">
+/// Thrown by any method if the store rejects a request, fails or returns corrupt content.
+/// </exception>
 internal sealed partial class SnapshotStore : IDisposable
 {
     private const int Readings = 3;
@@ -28,12 +29,12 @@ internal sealed partial class SnapshotStore : IDisposable
     private readonly AmazonS3Client _client;
     private readonly TimeProvider _time;
 
-    /// <param name="credentials">Null: as the environment says, or the identity of the pod.</param>
+    /// <param name="credentials">The credentials, or null to use the environment variables or the pod's workload identity.</param>
     public SnapshotStore(EtcdObjectStore store, TimeProvider time, AWSCredentials? credentials = null)
     {
         var config = new AmazonS3Config
         {
-            // Many stores other than Amazon's take newer checksums for a part of the data.
+            // Many S3-compatible stores mistake the newer checksums for part of the object's content.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
             RetryMode = RequestRetryMode.Standard,
@@ -62,13 +63,13 @@ internal sealed partial class SnapshotStore : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    /// <summary>Stores a file, reads it back, and deletes what is no longer to be kept.</summary>
-    /// <param name="folder">That of the cluster's life, below the store's prefix, without a slash at its end.</param>
-    /// <param name="purpose">What it was taken for; a part of its name.</param>
-    /// <param name="keep">So many of the newest stay, this one among them.</param>
-    /// <param name="retain">What stays beside them.</param>
-    /// <param name="warn">Is told what could not be deleted: no backup fails for it.</param>
-    /// <returns>The object's whole name.</returns>
+    /// <summary>Uploads a file, verifies it by reading it back, and deletes expired snapshots.</summary>
+    /// <param name="folder">The folder of the cluster incarnation, relative to the store's prefix and without a trailing slash.</param>
+    /// <param name="purpose">The purpose of the snapshot, which becomes part of the object name.</param>
+    /// <param name="keep">The number of most recent snapshots to keep, including this one.</param>
+    /// <param name="retain">The policy for keeping older snapshots.</param>
+    /// <param name="warn">Receives a warning if old snapshots cannot be deleted. This does not fail the backup.</param>
+    /// <returns>The full name of the object.</returns>
     public Task<string> PutAsync(
         string path,
         string folder,
@@ -95,7 +96,7 @@ internal sealed partial class SnapshotStore : IDisposable
             }
             catch
             {
-                // Nobody knows what it is, and it would be kept in the place of one that is known.
+                // Delete the unverified object, because it would otherwise displace a verified snapshot under the retention policy.
                 await _client.DeleteObjectAsync(_store.Bucket, name, CancellationToken.None);
                 throw;
             }
@@ -112,7 +113,7 @@ internal sealed partial class SnapshotStore : IDisposable
             return name;
         });
 
-    /// <summary>Fetches an object into a new file, and returns its name.</summary>
+    /// <summary>Downloads an object to a new file and returns the object's name.</summary>
     public Task<string> GetAsync(string name, string path, CancellationToken cancellationToken) =>
         SayingWhereAsync(async () =>
         {
@@ -139,7 +140,7 @@ internal sealed partial class SnapshotStore : IDisposable
     private Task<string?> StoredHashAsync(string name, CancellationToken cancellationToken) =>
         ReadAsync(name, async stored => (string?)await HashAsync(stored.ResponseStream, cancellationToken), cancellationToken);
 
-    /// <summary>The library begins a request again that fails, and not an answer that ends too soon.</summary>
+    /// <summary>Reads an object and retries if the response is truncated. The AWS SDK retries only failed requests.</summary>
     private async Task<string?> ReadAsync(string name, Func<GetObjectResponse, Task<string?>> read, CancellationToken cancellationToken)
     {
         for (var left = Readings - 1; ; left--)
@@ -151,7 +152,7 @@ internal sealed partial class SnapshotStore : IDisposable
             }
             catch (IOException) when (left > 0)
             {
-                // From the beginning.
+                // Retry from the start of the object.
             }
             catch (IOException e)
             {
@@ -161,7 +162,7 @@ internal sealed partial class SnapshotStore : IDisposable
     }
 
     /// <summary>
-    /// Deletes only what has a name that was given here, and never the one that was just stored, whatever the clock says.
+    /// Deletes expired snapshots. Objects with other name formats are ignored, and the new snapshot is kept regardless of its timestamp.
     /// </summary>
     private async Task DeleteOldAsync(string folder, string newest, int keep, SnapshotRetention retain, CancellationToken cancellationToken)
     {
@@ -174,7 +175,7 @@ internal sealed partial class SnapshotStore : IDisposable
             {
                 if (TimeOf(item.Key[folder.Length..]) is { } time)
                 {
-                    // A name that was given by a clock that was ahead would push out every later snapshot.
+                    // Use the store's timestamp if it is earlier. A name with a future timestamp would otherwise displace later snapshots.
                     taken[item.Key] = item.LastModified?.ToUniversalTime() is { } stored && stored < time ? stored : time;
                 }
             }
@@ -182,7 +183,7 @@ internal sealed partial class SnapshotStore : IDisposable
             request.ContinuationToken = page.NextContinuationToken;
         } while (request.ContinuationToken is not null);
 
-        // One by one: of several at once older stores ask for a checksum that this client does not send.
+        // Delete objects individually, because older stores require a checksum for bulk deletes that this client does not send.
         var kept = retain.Kept(taken.Values, keep);
         foreach (var (old, _) in taken.Where(one => one.Key != newest && !kept.Contains(one.Value)))
         {
@@ -190,7 +191,7 @@ internal sealed partial class SnapshotStore : IDisposable
         }
     }
 
-    /// <summary>When a snapshot was stored; null for the name of anything else.</summary>
+    /// <summary>Returns the timestamp in a snapshot's name, or null if the name has another format.</summary>
     private static DateTime? TimeOf(string name) =>
         Own().IsMatch(name)
         && DateTime.TryParseExact(name[..TimeFormat.Length], TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
@@ -237,5 +238,5 @@ internal sealed partial class SnapshotStore : IDisposable
     private static partial Regex Own();
 }
 
-/// <summary>Says where and why a snapshot could not be stored or fetched.</summary>
+/// <summary>Thrown when a snapshot cannot be uploaded or downloaded. The message includes the location and the cause.</summary>
 internal sealed class SnapshotStoreException(string message, Exception? cause = null) : Exception(message, cause);

@@ -4,8 +4,8 @@ using Amazon.Runtime;
 
 namespace GitOpsOperator.Domains.Etcd.Stores;
 
-/// <summary>Connects to an object store whose certificate is signed by authorities of its owner's own.</summary>
-/// <param name="authorities">Their certificates in PEM. No others are trusted.</param>
+/// <summary>Creates HTTP clients for an object store whose certificate is signed by a private CA.</summary>
+/// <param name="authorities">The CA certificates in PEM format. No other CAs are trusted.</param>
 internal sealed class TrustingClients(string authorities) : HttpClientFactory
 {
     public override HttpClient CreateHttpClient(IClientConfig clientConfig)
