@@ -9,9 +9,9 @@ using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Decides when a newer document takes the place of the accepted one: before any rule acts for the accepted one, waits for it or is blocked
-/// by it. So a commit can correct whatever the one before it asked for. Only what could cost data waits until it can be judged: another
-/// version, and storage that is not just larger. Everything else of the document is accepted meanwhile.
+/// Decides when a newer manifest replaces the accepted manifest. This happens before any rule acts, waits or blocks on the accepted
+/// manifest, so a commit can always correct the previous commit. Two changes can lose data and wait until they can be checked: a version
+/// change, and a storage change other than an expansion. The rest of the manifest is accepted in the meantime.
 /// </summary>
 internal static class AcceptanceRules
 {
@@ -23,7 +23,7 @@ internal static class AcceptanceRules
             || !context.Desired.IsFromGit
             || IsQuorumAwaited(context)
             || IsHistoryInDoubt(context)
-            // Nothing of a document is accepted of which a part is refused: its size would be applied, and its version not.
+            // Reject the whole manifest if any field is rejected. Otherwise the operator could apply the size but not the version.
             || VersionChangeRules.ChangeRefused(context) is not null
         )
         {
@@ -41,7 +41,9 @@ internal static class AcceptanceRules
             : Accept(context with { Desired = context.Desired with { Source = taken } }, isWhole: taken == context.Desired.Source);
     }
 
-    /// <summary>Returns what waits of the newest document, as the end of a sentence; empty where nothing does.</summary>
+    /// <summary>
+    /// Returns a message suffix that lists the deferred fields of the newest manifest, or an empty string if no field is deferred.
+    /// </summary>
     public static string Waiting(EtcdPlanningContext context)
     {
         if (context.Record.Accepted == context.Desired.Source || VersionChangeRules.ChangeRefused(context) is not null)
@@ -60,8 +62,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// While most members are on their way they come back with what they ran: after an outage, or after hibernation, nothing else is
-    /// changed at the same time. Where what they ran is refused, or cannot be given to them, only a newer document brings them back.
+    /// Returns whether acceptance must wait for quorum. After an outage or hibernation, members restart with their previous configuration,
+    /// and the operator makes no other change at the same time. Acceptance does not wait if that configuration is rejected or cannot be
+    /// applied, because only a newer manifest can then recover the members.
     /// </summary>
     private static bool IsQuorumAwaited(EtcdPlanningContext context) =>
         (context.Live.Membership is null || context.HealthyCount < Quorum.Majority(context.VoterCount))
@@ -71,7 +74,8 @@ internal static class AcceptanceRules
         && (!context.Live.Members.Any(MemberHealth.IsSilentForLong) || ObjectRules.RestoreMember(context) is not null);
 
     /// <summary>
-    /// Members contradict each other, or are behind what the record knows: a person decides first which data is the cluster's.
+    /// Returns whether the members contradict each other or are behind the log position in the record. In both cases, a user must first
+    /// decide which data to keep.
     /// </summary>
     private static bool IsHistoryInDoubt(EtcdPlanningContext context) =>
         context.Live.Membership is not null
@@ -80,7 +84,7 @@ internal static class AcceptanceRules
             || (context.Record.Reached is { } reached && context.Position?.IsBehind(reached) == true)
         );
 
-    /// <summary>Returns the newer document as far as it can be accepted now.</summary>
+    /// <summary>Returns the newest manifest, limited to the changes that can be accepted now.</summary>
     public static AcceptedSpec Taken(EtcdPlanningContext context)
     {
         var asked = context.Desired.Spec;
@@ -92,7 +96,7 @@ internal static class AcceptanceRules
 
         if (context.Record.Import is not null)
         {
-            // Members of the other cluster connect in plain text, and stay until ours can do without them.
+            // The members of the imported cluster connect in plain text, so TLS and authentication cannot change until they have left.
             spec = spec with
             {
                 Tls = context.Accepted.Spec.Tls,
@@ -104,9 +108,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Whether the document's version may be accepted now. Another one than members ran needs a snapshot and a trial on a copy of the data,
-    /// and the oldest member decides whether it may be gone to: so every member has to answer, and none may be in the middle of a change,
-    /// nor belong to a cluster that is being taken over. The way back is open at any time.
+    /// Returns whether the manifest's version can be accepted now. A new version requires a snapshot and a trial on a copy of the data, and
+    /// the oldest member determines whether the change is allowed. Every member must therefore respond, and no member change or import may
+    /// be in progress. A revert is allowed at any time.
     /// </summary>
     private static bool IsVersionDue(EtcdPlanningContext context)
     {
@@ -122,8 +126,8 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// The version that members are restarted with until another one is due. Where a member does not come back with the accepted one, or
-    /// has been silent since before anybody ran it, that is what members ran before.
+    /// Returns the version to restart members with until a new version can be accepted. This is normally the accepted version. It is the
+    /// previous version if a member fails to restart on the accepted version, or has been unresponsive since before the rollout began.
     /// </summary>
     private static EtcdVersion VersionMeanwhile(EtcdPlanningContext context)
     {
@@ -141,8 +145,8 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns the newest document with the version that members are restarted with meanwhile. What belongs to the newer version waits with
-    /// it: an image that is named by its tag or digest, and flags that the version meanwhile does not take.
+    /// Returns the newest spec with the given interim version. Settings that belong to the newer version are deferred with it: an image
+    /// that is pinned by tag or digest, and flags that the interim version does not support.
     /// </summary>
     public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)
     {
@@ -167,7 +171,9 @@ internal static class AcceptanceRules
             };
     }
 
-    /// <summary>Returns the document that a version came with: the accepted one, or the one that members have run until now.</summary>
+    /// <summary>
+    /// Returns the spec that introduced a version: either the accepted spec or the spec that the members have run so far.
+    /// </summary>
     private static EtcdSpec DocumentOf(EtcdPlanningContext context, EtcdVersion version)
     {
         var accepted = context.Accepted.Spec;
@@ -176,8 +182,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Larger volumes may be what members need to start. Any other change takes new members: the room for the data is judged first, and a
-    /// voter that does not run is brought back on the volume that it has.
+    /// Returns whether the manifest's storage can be accepted now. An expansion is always accepted, because members may need the space to
+    /// start. Any other change replaces members, so the operator first checks that the data fits and recovers stopped voters on their
+    /// existing volumes.
     /// </summary>
     private static bool IsStorageDue(EtcdPlanningContext context)
     {
@@ -191,7 +198,9 @@ internal static class AcceptanceRules
     private static bool IsLarger(EtcdStorage.Persistent was, EtcdStorage.Persistent asked) =>
         was.StorageClassName == asked.StorageClassName && was.Size < asked.Size;
 
-    /// <summary>What members are restarted with until another storage is due: a claim's template never changes.</summary>
+    /// <summary>
+    /// Returns the storage to restart members with until the new storage can be accepted. The PVC template of a StatefulSet is immutable.
+    /// </summary>
     private static EtcdStorage StorageMeanwhile(EtcdPlanningContext context)
     {
         var templates = context.Stopped.Select(member => (member.StatefulSet?.ClaimSize, member.StatefulSet?.StorageClass));
@@ -200,10 +209,12 @@ internal static class AcceptanceRules
             : context.Accepted.Spec.Storage;
     }
 
-    /// <summary>Nothing that was announced has begun, so that it can be dropped and decided anew.</summary>
+    /// <summary>Returns whether no recorded intent has started, so that the intent can be dropped and decided again.</summary>
     private static bool IsAtRest(EtcdPlanningContext context) => IntentLeft(context) is null;
 
-    /// <summary>What goes on under the newer document: what was announced and has not begun does not.</summary>
+    /// <summary>
+    /// Returns the intent that continues under the newer manifest. Returns null if there is no intent or it can be dropped.
+    /// </summary>
     private static EtcdIntent? IntentLeft(EtcdPlanningContext context) =>
         context.Intent switch
         {
@@ -221,7 +232,7 @@ internal static class AcceptanceRules
             {
                 Accepted = context.Desired.Source,
                 Held = null,
-                // A newcomer that never joined is counted until it is gone, since its volume goes with it.
+                // Keep counting a member that failed to join until its removal is complete, because its volume is deleted with it.
                 FailedJoins = intent is EtcdIntent.Remove ? Math.Min(context.Record.FailedJoins, 1) : 0,
                 Reconnects = 0,
                 Unreached = DriftRules.IsUnreached(context),
@@ -236,7 +247,8 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Whether a member is as the newer document has it. If none is, restarting them is another change, which waits for its own time.
+    /// Returns whether any voter already matches the newer manifest. If no voter does, the restarts are a new change that waits for its own
+    /// maintenance window.
     /// </summary>
     private static bool IsRunByAny(EtcdPlanningContext context) =>
         context.Voters.Any(member =>
@@ -244,8 +256,9 @@ internal static class AcceptanceRules
         );
 
     /// <summary>
-    /// No member has run the version yet, and none is on its way back to it. Ephemeral storage promises nothing, so nothing is asked of the
-    /// cluster's storage classes.
+    /// Returns whether a snapshot must be taken first. A version change requires one unless all members already run the new version or a
+    /// restart is in progress. Ephemeral storage has no durability guarantee, so such a cluster takes no snapshot and needs no storage
+    /// class.
     /// </summary>
     private static bool IsSnapshotDue(EtcdPlanningContext context, EtcdIntent? intent)
     {

@@ -8,8 +8,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Finishes the addition of a member that the record announces, before anything else is begun. Its progress is read from etcd's list
-/// and the objects, never from the record, so it does not matter where the operator was stopped.
+/// Completes the member addition in the record before any other change starts. Progress is derived from etcd's member list and the
+/// Kubernetes objects, never from the record, so the operator can resume after a restart at any point.
 /// </summary>
 internal static class AdditionRules
 {
@@ -88,14 +88,17 @@ internal static class AdditionRules
             _ => new Progress($"{context.Name(learner.Index)} to catch up with the leader"),
         };
 
-    /// <summary>Returns whether the kubelet still misses a boot ConfigMap that exists. It looks again within seconds.</summary>
+    /// <summary>
+    /// Returns whether the kubelet still reports an existing boot ConfigMap as missing. The kubelet retries within seconds.
+    /// </summary>
     private static bool IsBootUnseen(EtcdPlanningContext context, MemberLive learner) =>
         learner is { Boot: not null, Pod: { NodeNotReadyReason: null, WaitingReason: { } waiting } }
         && waiting.Contains($"configmap \"{context.Names.Boot(learner.Index)}\" not found", StringComparison.Ordinal);
 
     /// <summary>
-    /// Another one would not be started either, so it is waited for. It makes way for what cannot wait: while it is listed no other
-    /// member is replaced. And it makes way where git has changed its mind about it.
+    /// Handles a learner that Kubernetes cannot start. A replacement would fail in the same way, so the operator normally waits. It removes
+    /// the learner if the manifest has changed or an urgent repair is needed, because a listed learner prevents the replacement of other
+    /// members.
     /// </summary>
     private static Decision<EtcdStep> NewcomerCannotStart(EtcdPlanningContext context, MemberLive learner, string reason) =>
         MustMakeWay(context, learner)
@@ -114,28 +117,31 @@ internal static class AdditionRules
         || IsSurplus(context)
         || IsNewerWaiting(context)
         || RollingRestartRules.IsDueBeforeGrowth(context)
-        // No member is defragmented while there is a learner.
+        // The operator cannot defragment members while a learner exists.
         || MaintenanceRules.IsRoomToBeHad(context);
 
     /// <summary>
-    /// Git has changed since it was made. One that runs the former release until the accepted one was tried would be made the same again.
+    /// Returns whether the manifest has changed since the learner was created. A learner that deliberately runs the previous release until
+    /// the accepted release has been tested does not count, because its replacement would be identical.
     /// </summary>
     private static bool IsMadeFromFormer(EtcdPlanningContext context, MemberLive learner) =>
         context.IsOutdated(learner)
         && learner.StatefulSet?.DesiredHash
             != context.Hashes.Desired(context.Accepted.Starting(context.Live, learner.Index), learner.Index);
 
-    /// <summary>There are enough voters without it, and none that it is to take the place of.</summary>
+    /// <summary>
+    /// Returns whether the cluster has enough voters without the learner, and has no outdated voter for the learner to replace.
+    /// </summary>
     private static bool IsSurplus(EtcdPlanningContext context) =>
         context.Voters.Length >= context.Size && !context.Voters.Any(context.IsOutdated);
 
-    /// <summary>What git says by now can be accepted only once nothing is in flight.</summary>
+    /// <summary>Returns whether the newest manifest could be accepted if this addition were not in progress.</summary>
     private static bool IsNewerWaiting(EtcdPlanningContext context) =>
         AcceptanceRules.AcceptDesired(context with { Live = context.Live with { Record = context.Record with { Intent = null } } })
             is Act { Step: EtcdStep.WriteRecord { Record.Accepted: var accepted } }
         && accepted == context.Desired.Source;
 
-    // etcd's own bar is nine tenths of the leader's log. Asking earlier is harmless but would be refused.
+    // etcd promotes a learner only once it has 90% of the leader's log. An earlier request is harmless but would be rejected.
     private static bool HasCaughtUp(EtcdPlanningContext context, MemberLive learner) =>
         MemberHealth.Status(learner) is { } own
         && (context.Leader is { } leader ? MemberHealth.Status(leader) : context.ForeignLeader?.Status) is { } leading

@@ -7,15 +7,20 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// While any alarm is raised etcd refuses every write, and it keeps an alarm until somebody disarms it, also that of a member that has left
-/// (https://etcd.io/docs/v3.5/op-guide/maintenance/#space-quota).
+/// Handles etcd alarms. etcd rejects all writes while an alarm is active. An alarm remains active until it is disarmed, even if its member
+/// has left the cluster (https://etcd.io/docs/v3.5/op-guide/maintenance/#space-quota).
 /// </summary>
 internal static class AlarmRules
 {
-    /// <summary>An alarm is disarmed where the data is below this part of the quota, or it would be back with the next write.</summary>
+    /// <summary>
+    /// The fraction of the quota below which the alarm is disarmed. With less headroom, the next write would raise the alarm again.
+    /// </summary>
     private const double FreeAgain = 0.9;
 
-    /// <summary>Above this part of it, what defragmentation gives would be gone soon, and all members would have paused for it.</summary>
+    /// <summary>
+    /// The fraction of the quota in use above which defragmentation is skipped. It would pause every member to free space that would soon
+    /// fill up again.
+    /// </summary>
     private const double WorthIt = 0.75;
 
     public static Act? AlarmOfNobody(EtcdPlanningContext context) =>
@@ -28,8 +33,8 @@ internal static class AlarmRules
             : null;
 
     /// <summary>
-    /// One whose data differs is of no more use than one without data, and goes in the same way: but only while a quorum of the others has
-    /// the same. Of two members that differ nobody knows who is right.
+    /// Replaces a corrupt member in the same way as a member that has lost its data. A quorum of the other members must have identical
+    /// data, because the operator cannot determine which of two differing members is correct.
     /// </summary>
     public static Decision<EtcdStep>? CorruptMember(EtcdPlanningContext context)
     {
@@ -72,8 +77,8 @@ internal static class AlarmRules
     }
 
     /// <summary>
-    /// Finds the member whose data is wrong where etcd does not say whose: it is one that a quorum of the same data is without. Once all
-    /// that are left have the same, the alarm is taken back.
+    /// Handles a corruption alarm that does not name a member. A member counts as corrupt if its hash differs from the hash that a quorum
+    /// shares. The alarm is disarmed once all remaining members have the same hash.
     /// </summary>
     private static Decision<EtcdStep>? CorruptSomewhere(EtcdPlanningContext context)
     {
@@ -101,8 +106,8 @@ internal static class AlarmRules
     }
 
     /// <summary>
-    /// Waits for the hashes of these voters. One that has been silent beyond the grace period is not waited for: no other member takes its
-    /// place while the alarm is raised.
+    /// Waits for the data hashes of the given voters. A voter that has been unresponsive beyond the grace period is skipped, because it
+    /// cannot be replaced while the alarm is active.
     /// </summary>
     private static Progress? Awaited(EtcdPlanningContext context, MemberLive[] voters)
     {
@@ -117,7 +122,7 @@ internal static class AlarmRules
         return silent.Length == 0 ? null : new($"{context.NamesOf(silent)} to say the hash of the data");
     }
 
-    /// <summary>Tells of a voter that will not say what it has, where it would have to be known.</summary>
+    /// <summary>Returns a blocker if one of the given voters refuses to report its data hash.</summary>
     private static Blocked? Refusing(EtcdPlanningContext context, MemberLive[] voters, MemberLive[] corrupt) =>
         voters.FirstOrDefault(m => context.Live.Hashes!.Refusals.ContainsKey(m.Index)) is { Index: var index }
             ? ByHand(
@@ -130,9 +135,7 @@ internal static class AlarmRules
     private static Func<MemberLive, bool> Answers(EtcdPlanningContext context) =>
         member => context.Live.Hashes!.ByIndex.ContainsKey(member.Index);
 
-    /// <summary>
-    /// What cures a full quota is a larger one, or less data. Both are seen here, and the alarm is then taken back.
-    /// </summary>
+    /// <summary>Disarms the space alarm once the quota has been raised or the data has shrunk.</summary>
     public static Act? SpaceAgain(EtcdPlanningContext context)
     {
         if (context.Voters.Any(m => IsFull(m) && !HasSpace(context, m)))
@@ -168,7 +171,9 @@ internal static class AlarmRules
         );
     }
 
-    /// <summary>Refuses a smaller quota that the data fills: the first member that is restarted with it would stop all writes.</summary>
+    /// <summary>
+    /// Rejects a smaller quota that the data would fill. The first member to restart with that quota would stop all writes.
+    /// </summary>
     public static Refused? QuotaRefused(EtcdPlanningContext context)
     {
         var quota = EtcdVolumeSizing.QuotaOf(context.Desired.Spec);
@@ -195,7 +200,7 @@ internal static class AlarmRules
 
     public static bool IsCorrupt(MemberLive member) => Has(member, MemberAlarm.Corrupt);
 
-    /// <summary>Whether etcd says that the members' data differs, and not whose is wrong.</summary>
+    /// <summary>Returns whether etcd reports corruption without naming the corrupt member.</summary>
     public static bool IsSomebodyCorrupt(EtcdPlanningContext context) => context.Live.Alarms.Contains(MemberAlarm.CorruptSomewhere);
 
     public static bool IsFull(MemberLive member) => Has(member, MemberAlarm.NoSpace);
@@ -203,11 +208,11 @@ internal static class AlarmRules
     public static bool HasSpace(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.Status(member) is { } status && status.DbSizeBytes < QuotaOf(context) * FreeAgain;
 
-    /// <summary>Once it is defragmented, and for some time.</summary>
+    /// <summary>Returns whether defragmentation would give the member enough free space to last for some time.</summary>
     public static bool WouldHaveSpace(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.Status(member) is { } status && status.DbSizeInUseBytes < QuotaOf(context) * WorthIt;
 
-    /// <summary>A larger one holds once no member waits for its restart any more.</summary>
+    /// <summary>Returns the effective quota in bytes. A larger quota takes effect only after all members have restarted.</summary>
     private static long QuotaOf(EtcdPlanningContext context)
     {
         var quota = EtcdVolumeSizing.QuotaOf(context.Accepted.Spec);
@@ -216,12 +221,12 @@ internal static class AlarmRules
 
     private static bool Has(MemberLive member, string alarm) => MemberHealth.Status(member)?.Alarms.Contains(alarm) == true;
 
-    /// <param name="corrupt">Empty where etcd does not say whose data it is.</param>
+    /// <param name="corrupt">The corrupt members. Empty if etcd does not name them.</param>
     private static Blocked ByHand(EtcdPlanningContext context, MemberLive[] corrupt, string why)
     {
         var whose = corrupt.Length == 0 ? "its members to differ" : $"{context.NamesOf(corrupt)} to differ from that of other members";
 
-        // One that is deleted still counts for the quorum, and no other takes its place while the alarm is raised.
+        // A member with deleted objects still counts toward quorum, and it cannot be replaced while the alarm is active.
         return new(
             EtcdBlockers.Corrupt,
             $"etcd takes no writes: it has found the data of {whose}, {why}",

@@ -4,13 +4,15 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Compares who may connect before and after a change, by the peers of a NetworkPolicy.</summary>
+/// <summary>Compares the NetworkPolicy peers before and after a change to find the clients that lose access.</summary>
 internal static class AllowedClients
 {
     private const string Everybody = "everybody whom spec.networkPolicy.clients does not name";
 
-    /// <summary>Describes the clients that were allowed, and that no peer covers any more. Empty if there are none.</summary>
-    /// <param name="was">The peers as a JSON array. Null for everybody.</param>
+    /// <summary>
+    /// Describes the previously allowed clients that no peer covers any longer. The result is empty if no client loses access.
+    /// </summary>
+    /// <param name="was">The previous peers as a JSON array, or null if all clients were allowed.</param>
     public static ImmutableArray<string> FindRefused(string? was, string? becomes)
     {
         if (becomes is null)
@@ -29,7 +31,9 @@ internal static class AllowedClients
 
     private static JsonObject[] Parse(string peers) => [.. JsonNode.Parse(peers)!.AsArray().OfType<JsonObject>()];
 
-    /// <summary>Returns whether a peer allows all that another one does. Selectors are compared by their terms.</summary>
+    /// <summary>
+    /// Returns whether the wide peer allows every client that the narrow peer allows. Selectors are compared by their terms.
+    /// </summary>
     private static bool Covers(JsonObject wide, JsonObject narrow)
     {
         if (wide["ipBlock"] is JsonObject block || narrow["ipBlock"] is JsonObject)
@@ -37,12 +41,12 @@ internal static class AllowedClients
             return wide["ipBlock"] is JsonObject outer && narrow["ipBlock"] is JsonObject inner && CoversBlock(outer, inner);
         }
 
-        // Without a selector for pods a peer is any pod.
+        // A peer without a pod selector matches all pods.
         return CoversNamespaces(wide["namespaceSelector"], narrow["namespaceSelector"])
             && IsSubset(wide["podSelector"], narrow["podSelector"]);
     }
 
-    /// <summary>Compares two selectors of namespaces. A peer without one is in the namespace of the cluster.</summary>
+    /// <summary>Compares two namespace selectors. A peer without a namespace selector matches only the cluster's namespace.</summary>
     private static bool CoversNamespaces(JsonNode? wide, JsonNode? narrow)
     {
         if (wide is null)
@@ -76,7 +80,10 @@ internal static class AllowedClients
         where network is not null
         select network.Value;
 
-    /// <summary>Returns whether a selector has no term that another one lacks, so that it selects as much or more.</summary>
+    /// <summary>
+    /// Returns whether every term of the wide selector is also in the narrow selector. The wide selector then matches at least the same
+    /// objects.
+    /// </summary>
     private static bool IsSubset(JsonNode? wide, JsonNode? narrow) => Terms(wide).IsSubsetOf(Terms(narrow));
 
     private static HashSet<string> Terms(JsonNode? selector) =>

@@ -8,12 +8,12 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Snapshots that a person asks for, or the schedule. They are taken whatever else is under way or cannot be done, and nothing waits for
-/// them.
+/// Takes on-demand and scheduled snapshots. These snapshots are taken even if another change is in progress or blocked, and no other change
+/// waits for them.
 /// </summary>
 internal static class AskedSnapshotRules
 {
-    /// <summary>Whether one is asked for that has not been answered.</summary>
+    /// <summary>Returns whether a snapshot has been requested and has no recorded result yet.</summary>
     public static bool IsAsked(EtcdPlanningContext context) => context.Live.AskedSnapshot is { } file && !IsAnswered(context.Record, file);
 
     public static bool IsAnswered(EtcdRecord record, string file) =>
@@ -50,7 +50,8 @@ internal static class AskedSnapshotRules
     }
 
     /// <summary>
-    /// Ends the pod of one that was answered: an etcd runs in it on a copy of all data, whatever else there is to wait for.
+    /// Deletes the pod of a completed snapshot request, regardless of other pending work. The pod runs an etcd process on a full copy of
+    /// the data.
     /// </summary>
     private static Act? EndAnswered(EtcdPlanningContext context) =>
         context.Live.Snapshot is { Terminating: false, File: { } file, Uid: var uid } && IsAnswered(context.Record, file)
@@ -58,14 +59,14 @@ internal static class AskedSnapshotRules
             : null;
 
     /// <summary>
-    /// Replaces the claim after a failed backup, so that an approval of another claim does not wait for the next backup to fail as well.
+    /// Replaces the snapshot PVC after a failed backup, so that an approved replacement does not wait for the next backup to fail.
     /// </summary>
     private static Act? ReplaceClaim(EtcdPlanningContext context) =>
         context is { Record.Scheduled.Fault: not null, Live: { Snapshot: null, SnapshotClaim.Terminating: false } }
             ? KeptSnapshots.ReplaceClaim(context)
             : null;
 
-    /// <summary>Takes it of a follower where one is healthy, and best of one that is not about to be restarted.</summary>
+    /// <summary>Starts the snapshot. Prefers a healthy follower as the source, ideally one that is not about to restart.</summary>
     private static Decision<EtcdStep>? Begin(EtcdPlanningContext context, string file)
     {
         var member = context
@@ -82,7 +83,8 @@ internal static class AskedSnapshotRules
     }
 
     /// <summary>
-    /// Ends the pod, which takes another snapshot. One that another version waits for is taken first, unless it cannot be.
+    /// Deletes a pod that is taking a different snapshot. A snapshot that a version change depends on may finish first, unless it is
+    /// blocked.
     /// </summary>
     private static Decision<EtcdStep>? MakeWay(EtcdPlanningContext context, SnapshotLive pod)
     {
@@ -99,7 +101,7 @@ internal static class AskedSnapshotRules
     {
         if (pod.State == SnapshotState.Verified)
         {
-            // The data is of the oldest release that a member runs. The accepted one may still wait for its restarts.
+            // The data has the version of the oldest member. The members may not have restarted with the accepted version yet.
             var versions = VersionChangeRules.Listed(context).Select(member => VersionChangeRules.LastVersionOf(context, member));
             var of = versions.OfType<EtcdVersion>().DefaultIfEmpty(context.Accepted.Spec.Version).Min();
             return Answer(context, KeptSnapshots.WithKept(context, pod, of), file, fault: null);
@@ -108,7 +110,7 @@ internal static class AskedSnapshotRules
         return Fault(pod) is not { } fault ? null : KeptSnapshots.ReplaceClaim(context) ?? Answer(context, context.Record, file, fault);
     }
 
-    /// <summary>Returns why there will be no snapshot; null while there may be one.</summary>
+    /// <summary>Returns the reason that the snapshot failed, or null if it can still succeed.</summary>
     private static string? Fault(SnapshotLive pod) =>
         pod switch
         {

@@ -8,21 +8,22 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// etcd's own users and roles are as the document says, and are there before authentication is switched on: whoever has none is turned away
-/// from that moment on.
+/// Keeps etcd's users and roles in sync with the manifest. They are created before authentication is enabled, because etcd then rejects
+/// every client that has no user.
 /// </summary>
 internal static class AuthenticationRules
 {
     private const string UntilAsked = "etcd to say what it knows of users";
 
     /// <summary>
-    /// Whether etcd may still ask for users that git knows no more: until it does not, the operator needs the certificate of root.
+    /// Returns whether authentication may still be enabled although the manifest no longer configures it. The operator needs the root
+    /// certificate until authentication is disabled.
     /// </summary>
     public static bool IsToBeOff(EtcdPlanningContext context) => context.Accepted.Spec.Auth is null && context.Record.HasAuth;
 
     /// <summary>
-    /// Disables authentication that this operator has enabled and git no longer asks for. It precedes changes of members: a member that
-    /// accepts plain text cannot identify clients by certificate.
+    /// Disables authentication if the operator enabled it and the manifest no longer configures it. This precedes member changes, because a
+    /// member that accepts plain text cannot identify clients by certificate.
     /// </summary>
     public static Decision<EtcdStep>? NoLongerAsked(EtcdPlanningContext context)
     {
@@ -42,8 +43,8 @@ internal static class AuthenticationRules
     }
 
     /// <summary>
-    /// Whether the data that a cluster has begun with may have authentication on, which etcd is to be asked then: the record is that of a
-    /// new life, and knows nothing of it.
+    /// Returns whether the cluster's initial data may have authentication enabled. The record of a new incarnation does not contain this
+    /// information, so the operator must query etcd.
     /// </summary>
     public static bool MayBeOn(EtcdPlanningContext context, EtcdIntent.Bootstrap founding) =>
         founding.From is { } from
@@ -51,8 +52,8 @@ internal static class AuthenticationRules
         && KeptSnapshots.Find(context, from) is not { HasAuth: false };
 
     /// <summary>
-    /// Gives users and roles as soon as git says so: a quorum is enough, and whoever is to lose a right has it until then. Authentication
-    /// is switched on once no member is to be restarted, since one that takes plain text would turn this operator away.
+    /// Applies users and roles as soon as the manifest changes. This requires only quorum, and a revoked permission remains usable until it
+    /// is applied. Authentication is enabled only after all restarts, because a member that accepts plain text would reject the operator.
     /// </summary>
     public static Decision<EtcdStep>? Authentication(EtcdPlanningContext context)
     {
@@ -63,7 +64,7 @@ internal static class AuthenticationRules
 
         if (context.Live.Auth is not { } live)
         {
-            // Old releases cannot say it, so a newer one comes first.
+            // Old etcd releases cannot report their authentication status, so let the upgrade run first.
             return context.Voters.Any(context.IsOutdated) ? null : new Progress(UntilAsked);
         }
 
@@ -80,14 +81,18 @@ internal static class AuthenticationRules
         return live.IsOn || context.Voters.Any(context.IsOutdated) ? null : new Act(new EtcdStep.SwitchAuthentication(On: true));
     }
 
-    /// <summary>Gives and takes users and roles while a member joins or leaves. Whether etcd asks for them does not change then.</summary>
+    /// <summary>
+    /// Applies user and role changes while a member joins or leaves. Authentication is not enabled or disabled during that time.
+    /// </summary>
     public static Act? Meanwhile(EtcdPlanningContext context) =>
         context is { Intent: EtcdIntent.Add or EtcdIntent.Remove, Accepted.Spec.Auth: { } wanted, Live.Auth: { } live }
         && Difference(wanted, live.Granted) is { } step
             ? new(step)
             : null;
 
-    /// <summary>Returns the next step from what etcd has to what is wanted: first what is to be given, then what is to go.</summary>
+    /// <summary>
+    /// Returns the next step from the live users and roles toward the desired ones. Additions and updates precede removals.
+    /// </summary>
     private static EtcdStep? Difference(EtcdAuth wanted, EtcdAuth has)
     {
         if (wanted.Roles.Except(has.Roles).FirstOrDefault() is { } role)
@@ -111,8 +116,8 @@ internal static class AuthenticationRules
     }
 
     /// <summary>
-    /// Those who connect with the certificate that all applications have are to be given time for another one: until then their user may
-    /// read or write something.
+    /// Rejects a manifest that would lock out applications that use the shared client certificate. Their user must keep some permission
+    /// until they have migrated to their own certificates.
     /// </summary>
     public static Refused? CutOff(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
     {

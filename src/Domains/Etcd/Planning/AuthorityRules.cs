@@ -6,12 +6,12 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Replaces and retires the authority that signs a cluster's certificates, and reports one that cannot sign.</summary>
+/// <summary>Rotates and retires the CA that signs a cluster's certificates, and reports a CA that cannot sign.</summary>
 internal static class AuthorityRules
 {
     /// <summary>
-    /// Another authority takes the place of the operator's own, since a document asks for it or the present one gets old. One replacement
-    /// is finished before the next begins: all members trust the authority that is replaced, and all certificates are signed by it.
+    /// Replaces the operator-managed CA if the manifest requests a rotation or the CA is due for renewal. A rotation starts only after the
+    /// previous rotation is complete: all members must trust the current CA, and the current CA must have signed all certificates.
     /// </summary>
     public static Act? AnotherAuthority(EtcdPlanningContext context, CertificateNeeds needs, AuthorityLive authority)
     {
@@ -35,8 +35,8 @@ internal static class AuthorityRules
     }
 
     /// <summary>
-    /// Ends the trust in a former authority once its overlap is over and nothing that is in use was signed by it. A member that showed a
-    /// certificate of an authority which another one does not trust would be cut off.
+    /// Stops trusting a previous CA once the overlap period has ended and no certificate from that CA is in use. A member would be
+    /// disconnected if it presented a certificate that its peers do not trust.
     /// </summary>
     public static Decision<EtcdStep>? RetireAuthority(EtcdPlanningContext context)
     {
@@ -65,7 +65,9 @@ internal static class AuthorityRules
             : null;
     }
 
-    /// <summary>Nothing else is left to do.</summary>
+    /// <summary>
+    /// Reports that a required certificate cannot be issued. This rule runs after member changes, so it does not block them.
+    /// </summary>
     public static Blocked? AuthorityUnusable(EtcdPlanningContext context)
     {
         if (
@@ -85,7 +87,7 @@ internal static class AuthorityRules
         return needs.Next() is { } next ? CertificateRules.Uncovered(context, certificates, next) : null;
     }
 
-    /// <summary>Nothing needs the operator's own authority yet, and some day a certificate will.</summary>
+    /// <summary>Reports a broken operator-managed CA early, before a certificate has to be issued.</summary>
     public static Blocked? AuthoritySpoilt(EtcdPlanningContext context) =>
         context.Accepted is { Transport.Trust: not null, Spec.Tls.Outside: null }
         && context.Live.Certificates is { Authority: { Fault: { } fault } authority }

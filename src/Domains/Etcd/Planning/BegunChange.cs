@@ -3,18 +3,18 @@ using GitOpsOperator.Domains.Etcd.Steps;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>A change of members that was admitted once, and is finished outside of maintenance windows, too.</summary>
+/// <summary>Recognizes a member change that has already started. Such a change may finish outside the maintenance window.</summary>
 internal static class BegunChange
 {
     public static bool IsContinuedBy(EtcdLive live, EtcdStep step)
     {
-        // What was announced was admitted, and takes effect before its own step.
+        // A recorded intent has already been admitted, and it takes effect before its step runs.
         if (live.Record is { Intent: EtcdIntent.Update or EtcdIntent.Remove })
         {
             return true;
         }
 
-        // A restore or a deletion is a change of its own, whatever restarts are left to do.
+        // A restore or deletion is a separate change, even if restarts are still pending.
         return live.Record is { HasBegun: true } && !LeadsToStop(live, step);
     }
 

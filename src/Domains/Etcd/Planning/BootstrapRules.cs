@@ -11,8 +11,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A cluster begins as one seed; all others join it as learners. <c>new</c> is allowed only until the seed's cluster id is latched: a
-/// seed that kept it would, its volume lost, found an empty cluster under the same id.
+/// Bootstraps a cluster from a single seed member. All other members join as learners. The initial cluster state <c>new</c> is allowed only
+/// until the cluster ID is recorded. If the seed kept that state and lost its volume, it would create an empty cluster with the same ID.
 /// </summary>
 internal static class BootstrapRules
 {
@@ -28,7 +28,7 @@ internal static class BootstrapRules
 
     public static Decision<EtcdStep> Founding(EtcdPlanningContext context, string why)
     {
-        // Volumes of earlier lives keep their names.
+        // Skip the indexes of earlier incarnations, because their retained volumes keep their names.
         var seed = context.Live.Record is { Former: not null } record ? record.NextIndex : SeedIndex;
         var founding = Founded(
             context,
@@ -42,8 +42,8 @@ internal static class BootstrapRules
             : new Act(new EtcdStep.WriteRecord(founding, $"{why} with {context.Name(seed)} as its seed"));
     }
 
-    /// <summary>What is true of the cluster in each of its lives stays: which snapshots there are.</summary>
-    /// <param name="former">Volumes of the lives before this one.</param>
+    /// <summary>Creates the record of a new incarnation. The list of snapshots is carried over from the previous record.</summary>
+    /// <param name="former">The volumes of earlier incarnations.</param>
     public static EtcdRecord Founded(
         EtcdPlanningContext context,
         AcceptedSpec accepted,
@@ -90,7 +90,7 @@ internal static class BootstrapRules
         var next =
             (HasBegun(seed, founding) ? RestartSeed(context, seed) : BeginAnew(context, seed, founding))
             ?? (
-                // An old record may say so of a seed that serves clients by now: what runs is never restored over.
+                // A stale record may mark a seed as not restored although it already serves clients. Never restore over a running seed.
                 founding is not { From: { } from, IsRestored: false }
                 || (seed.Claim is not null && HasBegun(seed, founding))
                     ? null
@@ -114,7 +114,7 @@ internal static class BootstrapRules
             ?? RestoreRules.Over(context)
             ?? Begin(context, seed, founding);
 
-        // A newer document might be the cure, so it is said why it is not in force.
+        // A newer manifest might fix the problem, so also report why that manifest is rejected.
         return next is Blocked blocked && founding.IsSuccessor && VersionChangeRules.ChangeRefused(context) is { By: var newer }
             ? new Refused(newer with { Reason = $"{blocked.By.Reason}; {newer.Reason}" })
             : next;
@@ -161,8 +161,8 @@ internal static class BootstrapRules
         };
 
     /// <summary>
-    /// It answers somebody, or is sealed, which only a seed is that has founded its cluster or holds a snapshot: then it may hold data,
-    /// whatever an old record says.
+    /// Returns whether the seed may hold data, even if a stale record indicates otherwise. This is the case if the seed responds to the
+    /// operator or the kubelet, or is sealed. A seed is sealed only after it has formed its cluster or received a snapshot.
     /// </summary>
     private static bool HasBegun(MemberLive seed, EtcdIntent.Bootstrap founding) =>
         !IsToBeRestoredAnew(seed, founding)
@@ -174,16 +174,16 @@ internal static class BootstrapRules
         );
 
     /// <summary>
-    /// Its volume holds the snapshot as an older document had it, and nothing else, since no client is sent to a seed before its cluster is
-    /// founded. That it answers by now changes nothing.
+    /// Returns whether the seed's volume holds only a snapshot that was restored for an older manifest. No client is routed to a seed
+    /// before the bootstrap completes, so the volume has no newer data even if the seed responds.
     /// </summary>
     private static bool IsToBeRestoredAnew(MemberLive seed, EtcdIntent.Bootstrap founding) =>
         founding is { From: not null, IsRestored: false, EmptyClaim: { } former } && seed.Claim?.Uid == former;
 
     /// <summary>
-    /// Accepts a newer document before anything else is done for the first one. Until a cluster id is latched nothing can be lost, and what
-    /// keeps the cluster from being founded may be a slip in that first document: a Secret that does not exist, or an image. Where it
-    /// goes on with data of a life before, what would be refused of a cluster that runs is refused here, too.
+    /// Accepts a newer manifest during bootstrap, before any further step for the first manifest. No data can be lost until the cluster ID
+    /// is recorded, and the first manifest may contain the error that prevents the bootstrap, such as a missing Secret or image. If the
+    /// cluster continues with the data of an earlier incarnation, the checks for a running cluster apply.
     /// </summary>
     public static Decision<EtcdStep>? AcceptBeforeFounding(EtcdPlanningContext context)
     {
@@ -214,7 +214,7 @@ internal static class BootstrapRules
                 : null;
         }
 
-        // Where the field asks for nothing new the seed keeps the snapshot that it was given: it may be none of the document's.
+        // Keep the seed's snapshot unless spec.restore names a new one. The seed's snapshot may not come from the manifest at all.
         var from =
             context.Desired.Spec.Restore is { } asked
             && (asked.IsSameDataAs(founding.From) || !asked.IsSameDataAs(context.Record.Accepted?.Spec.Restore))
@@ -223,7 +223,7 @@ internal static class BootstrapRules
         var isOutdated = OutdatedMember.Is(context.Desired.Under(context.Desired.Source, context.Live), seed, context.Hashes);
         var isKept = founding.IsRestored && from?.IsSameDataAs(founding.From) == true && (!isOutdated || SuitsRestored(context));
 
-        // A seed that was started with its snapshot may answer before it is stopped.
+        // A seed that was started with its snapshot may respond before it is stopped.
         var isMadeAnew = !isKept && (isOutdated || (founding.IsRestored && seed is { StatefulSet: not null } or { Pod: not null }));
         return Write(
             context,
@@ -243,8 +243,8 @@ internal static class BootstrapRules
     }
 
     /// <summary>
-    /// Whether a volume that a snapshot was restored to is as the newer document has it, so that only the pod is made anew: restoring takes
-    /// long where there is much data.
+    /// Returns whether the restored volume also fits the newer manifest, so that only the pod has to be recreated. Restoring a large
+    /// snapshot is slow.
     /// </summary>
     private static bool SuitsRestored(EtcdPlanningContext context)
     {
@@ -254,8 +254,9 @@ internal static class BootstrapRules
     }
 
     /// <summary>
-    /// What is left of the intent once the cluster is deleted; null where it was founded. Without it nothing could begin again. The
-    /// volume of a seed that never started is made anew then, since it may be what kept it from that.
+    /// Returns the bootstrap intent to keep when the cluster is deleted, or null if the bootstrap has completed. The bootstrap could not
+    /// resume without this intent. If the seed never started, its volume is marked for recreation because the volume may have been the
+    /// cause.
     /// </summary>
     public static EtcdIntent.Bootstrap? NotFounded(EtcdPlanningContext context)
     {
@@ -276,19 +277,22 @@ internal static class BootstrapRules
         context.Member(founding.Index) ?? new MemberLive(founding.Index);
 
     /// <summary>
-    /// It may have founded its cluster, and does not answer this operator, which has not sealed it yet: what it was made from may be why.
+    /// Returns whether the seed is unsealed and has been unresponsive for a long time. The seed may have formed its cluster, with settings
+    /// that make it unreachable for the operator.
     /// </summary>
     private static bool IsShut(MemberLive seed) => MemberHealth.IsSilentForLong(seed) && seed.Boot is not { Sealed: true };
 
-    /// <summary>Deletes the objects of such a seed once another document is accepted. It starts anew with what its volume holds.</summary>
+    /// <summary>
+    /// Deletes the objects of an unreachable seed after a newer manifest is accepted. The seed restarts with its existing volume.
+    /// </summary>
     private static Decision<EtcdStep>? RestartSeed(EtcdPlanningContext context, MemberLive seed) =>
         IsShut(seed) && context.IsOutdated(seed)
             ? ObjectRules.DeleteObjects(context, seed, withClaim: false, "is of a seed that is restarted")
             : null;
 
     /// <summary>
-    /// Deletes a seed that was made from an older document, with its empty volume: what kept it from starting may stand in either. Null
-    /// where there is none.
+    /// Deletes a seed that was created from an older manifest, together with its empty volume. Either may have prevented the seed from
+    /// starting. Returns null if there is no such seed.
     /// </summary>
     private static Decision<EtcdStep>? BeginAnew(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding) =>
         context.IsOutdated(seed)

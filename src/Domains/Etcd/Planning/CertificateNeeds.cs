@@ -6,8 +6,8 @@ using GitOpsOperator.Domains.Etcd.Steps;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Who needs a certificate, or another list of authorities to trust. A certificate is only given out once all who will be shown it trust
-/// the authority that has signed it.
+/// Determines which members and clients need a new certificate or trust bundle. A certificate is issued only after every party that will
+/// verify it trusts its CA.
 /// </summary>
 internal sealed class CertificateNeeds
 {
@@ -33,66 +33,65 @@ internal sealed class CertificateNeeds
         _members = [.. Members(context).Order().Select(index => new CertificateHolder.Member(index))];
     }
 
-    /// <summary>Whoever connects, then the members.</summary>
+    /// <summary>All certificate holders, with clients before members.</summary>
     private IEnumerable<CertificateHolder> Holders => _clients.Concat(_members);
 
-    /// <summary>The members that exist, and the one that is to join.</summary>
+    /// <summary>Returns the indexes of the existing members and of the member that is about to join.</summary>
     public static IEnumerable<int> Members(EtcdPlanningContext context) =>
         context
             .Live.Members.Select(member => member.Index)
             .Union(context.Intent is EtcdIntent.Add or EtcdIntent.Bootstrap ? [context.Intent.Index] : []);
 
-    /// <summary>The users that have a certificate of their own.</summary>
+    /// <summary>Returns the users that have their own certificate.</summary>
     public static IEnumerable<string> Users(EtcdPlanningContext context) =>
         context.Accepted.Spec.Auth?.Users.Select(user => user.Name).Where(name => name != EtcdAuth.Client) ?? [];
 
-    /// <summary>Whether anybody trusts the authority, or has a certificate of it.</summary>
+    /// <summary>Whether any member trusts the current CA, or any holder has a certificate from it.</summary>
     public bool IsAuthorityInUse =>
         Holders.Any(holder => holder.Has(_certificates)?.Issuer == _authority.KeyId)
         || _context.Live.Members.Any(member =>
             IsAmong(member.StatefulSet?.Trusted, _authority.KeyId) || IsAmong(member.Pod?.Trusted, _authority.KeyId)
         );
 
-    /// <summary>Whether all have certificates of the authority that signs now.</summary>
+    /// <summary>Whether every holder has a certificate from the current CA.</summary>
     public bool AreAllCurrent => Holders.All(holder => holder.Has(_certificates) is not null && !IsOfFormer(holder));
 
-    /// <summary>The first member without a certificate. Null if each has one.</summary>
+    /// <summary>The first member without a certificate, or null if every member has one.</summary>
     public CertificateHolder.Member? FirstWithout => _members.FirstOrDefault(member => member.Has(_certificates) is null);
 
-    /// <summary>Whether a holder needs a certificate that nobody can sign.</summary>
+    /// <summary>Whether any holder needs a new certificate. Callers check this when the CA cannot sign.</summary>
     public bool IsAnyUnmet => Holders.Any(NeedsAnother);
 
-    /// <summary>The next Secret to write. Null if there is none, or members have to be restarted before.</summary>
+    /// <summary>Returns the next Secret to write. Returns null if all Secrets are up to date or members must restart first.</summary>
     public EtcdStep.IssueCertificate? Next() => Issue() ?? TellWhomToTrust() ?? Replace();
 
-    /// <summary>
-    /// The certificates that would expire, each by an authority that all trust already.
-    /// </summary>
+    /// <summary>Returns renewals for expiring certificates. Each renewal uses a CA that is already trusted.</summary>
     public IEnumerable<EtcdStep.IssueCertificate> Renewals() =>
         Holders
             .Where(holder => holder.Has(_certificates) is { } has && (_given is null ? has.IsDue : IsReplaced(holder)))
             .Select(Accepted)
             .OfType<EtcdStep.IssueCertificate>();
 
-    /// <summary>Whoever has none comes first, and whoever needs another one while the authority stays the same.</summary>
+    /// <summary>Returns the first certificate that is missing or must be reissued for a reason other than a CA rotation.</summary>
     private EtcdStep.IssueCertificate? Issue() => Holders.Where(NeedsAnother).Select(Accepted).FirstOrDefault(issue => issue is not null);
 
     private EtcdStep.IssueCertificate? TellWhomToTrust() =>
         _authority.Fault is null && _clients.FirstOrDefault(IsUnaware) is { } unaware ? new(unaware) { TrustAlone = true } : null;
 
-    /// <summary>Certificates of a former authority give way to those of the present one, the members' last.</summary>
+    /// <summary>Replaces a certificate from a previous CA with one from the current CA. Member certificates are replaced last.</summary>
     private EtcdStep.IssueCertificate? Replace() =>
         _authority.Fault is null && Holders.FirstOrDefault(IsReplaced) is { } holder ? Current(holder) : null;
 
     /// <summary>
-    /// Whoever connects keeps its certificate until etcd asks for users no more: one that others have made is no user's.
+    /// Returns whether the holder's certificate can be replaced now. Clients keep their certificates until authentication is disabled,
+    /// because an externally issued certificate does not identify an etcd user.
     /// </summary>
     private bool IsReplaced(CertificateHolder holder) =>
         IsOfFormer(holder)
         && IsAccepted(IssuerFor(holder), holder)
         && (holder is CertificateHolder.Member || !AuthenticationRules.IsToBeOff(_context));
 
-    /// <summary>Returns a certificate that all who will be shown it accept. Null if there can be none yet.</summary>
+    /// <summary>Returns a step that issues a certificate that all verifiers accept, or null if that is not possible yet.</summary>
     public EtcdStep.IssueCertificate? Accepted(CertificateHolder holder)
     {
         if (_authority.Fault is null && IsAccepted(IssuerFor(holder), holder))
@@ -108,7 +107,7 @@ internal sealed class CertificateNeeds
         return holder is CertificateHolder.Member member && holder.Has(_certificates) is null ? CopyOfAnother(member) : null;
     }
 
-    /// <summary>All others accept the certificate that one of them has. It may be valid for this member, too.</summary>
+    /// <summary>Reuses the certificate of another member if it is already trusted and also covers this member's names.</summary>
     private EtcdStep.IssueCertificate? CopyOfAnother(CertificateHolder.Member member)
     {
         var names = EtcdRendering.NamesOfMember(_context.Accepted, member.Index);
@@ -161,8 +160,8 @@ internal sealed class CertificateNeeds
         holder is CertificateHolder.Member ? _certificates.GivenToMembers : _certificates.GivenToOperator;
 
     /// <summary>
-    /// Whether all who will be shown a certificate of that authority trust it. A member is among them, since it also connects to itself;
-    /// one that lacks a certificate has to be restarted anyway.
+    /// Returns whether every party that will verify the holder's certificate trusts the issuer. A member connects to itself, so it also
+    /// counts as a verifier. The exception is a member without a certificate, which must restart anyway.
     /// </summary>
     private bool IsAccepted(string issuer, CertificateHolder holder)
     {
@@ -177,7 +176,9 @@ internal sealed class CertificateNeeds
         || _certificates.Members.Values.Any(one => one.Issuer == issuer)
         || _clients.All(client => client.Has(_certificates) is { IsTakenUp: true } has && IsAmong(has.Trusted, issuer));
 
-    /// <summary>A member without certificates, or that does not run, is shown none.</summary>
+    /// <summary>
+    /// Returns whether the member trusts the issuer. A member that has no TLS or does not run verifies no certificates, so it passes.
+    /// </summary>
     private static bool Trusts(MemberLive member, string issuer) =>
         (member.StatefulSet?.Trusted is not { } next || IsAmong(next, issuer))
         && (member.Pod?.Trusted is not { } now || IsAmong(now, issuer));
@@ -185,7 +186,7 @@ internal sealed class CertificateNeeds
     private static bool IsAmong(string? keys, string key) => keys?.Split(',').Contains(key) == true;
 
     /// <summary>
-    /// Returns whether one of the names in a certificate covers another name (RFC 6125, 6.4.3: a wildcard stands for one label).
+    /// Returns whether one of the names in a certificate matches the given name. A wildcard matches one label (RFC 6125, 6.4.3).
     /// </summary>
     public static bool Covers(string certificate, string name) =>
         certificate

@@ -9,12 +9,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Certificates come before the members that need them, and are renewed while members run: a member that starts without one does not start
-/// at all.
+/// Issues certificates before the members that need them are created, and renews certificates while the members run. A member cannot start
+/// without its certificate.
 /// </summary>
 internal static class CertificateRules
 {
-    /// <summary>What is needed and missing, or is to be renewed. It changes nothing of etcd, and so needs no gate.</summary>
+    /// <summary>
+    /// Issues missing certificates and renews expiring ones. These steps do not change etcd, so they skip the quorum gate.
+    /// </summary>
     public static Decision<EtcdStep>? Certificates(EtcdPlanningContext context)
     {
         if (context.Accepted.Transport.Trust is null)
@@ -47,7 +49,7 @@ internal static class CertificateRules
                 return new Act(next);
             }
 
-            // Whoever has a certificate goes on with it, and no repair waits until somebody has corrected the Secret.
+            // A holder with a certificate keeps using it, so that repairs do not wait for a user to correct the Secret.
             if (next.Holder.Has(certificates) is null)
             {
                 return uncovered;
@@ -58,7 +60,7 @@ internal static class CertificateRules
     }
 
     /// <summary>
-    /// Renews certificates of a cluster that is otherwise left alone: members and clients turn each other away once these have expired.
+    /// Renews certificates of a cluster that the operator does not otherwise change. Members and clients reject expired certificates.
     /// </summary>
     public static Act? Renewal(EtcdPlanningContext context) =>
         context.Live is { Record.ClusterId: not null, Certificates: { Authority: { IsAbsent: false } authority } certificates }
@@ -71,8 +73,8 @@ internal static class CertificateRules
             : null;
 
     /// <summary>
-    /// Nobody can give a member a certificate that the others accept. One that has not begun to join waits until they do, so that nothing
-    /// else waits for it.
+    /// Handles a member for which no trusted certificate can be issued. If the member has not started to join, its addition is postponed so
+    /// that it does not block other changes.
     /// </summary>
     private static Decision<EtcdStep> WithoutCertificate(EtcdPlanningContext context, AuthorityLive authority, int index) =>
         context.Intent is EtcdIntent.Add { Index: var joining } && joining == index && context.IntentIsUntouched
@@ -87,7 +89,7 @@ internal static class CertificateRules
             : AuthorityRules.Unusable(context, authority);
 
     /// <summary>
-    /// Returns why no member can join now: nobody can give it a certificate that the others accept. Null if somebody can.
+    /// Returns a wait or a blocker if a new member cannot get a certificate that the other members accept. Otherwise returns null.
     /// </summary>
     public static Decision<EtcdStep>? NewcomerRefused(EtcdPlanningContext context)
     {
@@ -111,7 +113,8 @@ internal static class CertificateRules
     }
 
     /// <summary>
-    /// Returns why a successor of the cluster would get no certificates. No member is stopped for it until it can. Null if it can.
+    /// Returns a blocker if certificates cannot be issued for the cluster's next incarnation, or null otherwise. The current members keep
+    /// running while the blocker applies.
     /// </summary>
     public static Blocked? SuccessorRefused(EtcdPlanningContext context, EtcdSpec spec)
     {
@@ -135,7 +138,7 @@ internal static class CertificateRules
             : null;
     }
 
-    /// <summary>The key of a member or a user that is gone goes, too: nobody needs it, and somebody might find it.</summary>
+    /// <summary>Deletes the certificate of a removed member or user, so that the unused private key cannot leak.</summary>
     public static Act? CertificateOfNobody(EtcdPlanningContext context)
     {
         if (context.Live.Certificates is not { } certificates)
@@ -158,7 +161,10 @@ internal static class CertificateRules
         return null;
     }
 
-    /// <summary>etcd reads its certificate at each connection, and the kubelet needs up to two minutes to bring it another one.</summary>
+    /// <summary>
+    /// Waits until the members present their new certificates. etcd reads its certificate on every connection, but the kubelet takes up to
+    /// two minutes to update the mounted Secret.
+    /// </summary>
     public static Progress? CertificateNotShown(EtcdPlanningContext context) =>
         context.Live.Certificates?.Members.FirstOrDefault(member =>
             !member.Value.IsTakenUp && context.Member(member.Key) is { } holder && MemberHealth.IsUp(holder)
@@ -175,7 +181,8 @@ internal static class CertificateRules
         );
 
     /// <summary>
-    /// Members look up who connects to them, by each name in a certificate; and clients check the name that they connect to.
+    /// Returns a blocker if a user-supplied certificate does not cover all names of a member. Members verify a connecting peer by resolving
+    /// the names in its certificate, and clients verify the name that they connect to.
     /// </summary>
     public static Blocked? Uncovered(EtcdPlanningContext context, CertificatesLive certificates, EtcdStep.IssueCertificate needed)
     {

@@ -7,14 +7,14 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Judges what a changed document means to clients. A step knows only what it applies; who is no longer served follows from what the
-/// document said before.
+/// Determines how a manifest change affects clients. A step contains only the new settings, so the previous manifest is needed to find the
+/// clients that lose access.
 /// </summary>
 internal static class ClientEffects
 {
-    /// <summary>Returns the steps, each with the clients that it cuts off. Such a step is never safe.</summary>
-    /// <param name="actions">The same steps, in the same order.</param>
-    /// <param name="was">The spec in force. Null for a new cluster, which has no clients yet.</param>
+    /// <summary>Annotates each step with the clients that it cuts off. A step that cuts off clients is never classified as safe.</summary>
+    /// <param name="actions">The actions behind the planned steps, in the same order.</param>
+    /// <param name="was">The accepted spec, or null for a new cluster, which has no clients yet.</param>
     public static ImmutableArray<PlannedStep> Judge(
         ImmutableArray<PlannedStep> steps,
         ImmutableArray<EtcdStep> actions,
@@ -30,7 +30,7 @@ internal static class ClientEffects
         var judged = steps.Zip(actions, (step, action) => Judge(step, action, was, becomes)).ToArray();
         if (judged.Length > 0 && RefusedConnections(was.Tls, becomes.Tls) is { Length: > 0 } refused)
         {
-            // Members change one after the other, and none of them serves these clients after the last one.
+            // Members change one at a time, so these clients lose access completely at the last step.
             var last = Array.FindLastIndex(judged, step => !step.Minor);
             last = last < 0 ? judged.Length - 1 : last;
             judged[last] = CutOff(judged[last], refused);
@@ -97,12 +97,12 @@ internal static class ClientEffects
             : step;
     }
 
-    /// <summary>Kubernetes gives a load balancer ports of the nodes as well.</summary>
+    /// <summary>Returns whether the Service has node ports. Kubernetes also allocates node ports for a LoadBalancer Service.</summary>
     private static bool HasNodePorts(EtcdClientService service) => service.Type != EtcdClientService.DefaultType;
 
     private static bool HasLoadBalancer(EtcdClientService service) => service.Type == "LoadBalancer";
 
-    /// <summary>Describes the connections that members refuse with the new settings, or whose clients refuse the members.</summary>
+    /// <summary>Describes the connections that fail with the new TLS settings, whether the member or the client rejects them.</summary>
     private static string RefusedConnections(EtcdTls? was, EtcdTls? becomes)
     {
         var before = was?.Clients ?? TlsMode.Disabled;

@@ -8,13 +8,13 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// No voter takes a new member, since each lacks a connection to another one. The network may be cut; or one of them has given up a peer
-/// whose address has changed and never tries again, though both reach each other: then a restart of any of them is the cure, since whoever
-/// has just started has connections to all.
+/// Handles the case in which every voter lacks a connection to a peer, so that etcd rejects a new member. The network may be partitioned.
+/// Alternatively, a voter may have stopped reconnecting to a reachable peer whose address changed. Restarting any voter fixes the second
+/// case, because a freshly started member connects to all peers.
 /// </summary>
 internal static class ConnectionRules
 {
-    /// <summary>So many missing connections are named.</summary>
+    /// <summary>The maximum number of missing connections to list in a message.</summary>
     private const int MaxNamed = 5;
 
     public static Decision<EtcdStep>? VotersDisconnected(EtcdPlanningContext context)
@@ -28,7 +28,7 @@ internal static class ConnectionRules
             return null;
         }
 
-        // Whoever has them all takes the new member.
+        // A voter that is connected to all peers can accept the new member.
         if (context.Voters.Any(voter => pairs.All(pair => pair.Index != voter.Index)))
         {
             return null;
@@ -51,7 +51,7 @@ internal static class ConnectionRules
         return Restart(context, pairs);
     }
 
-    /// <summary>Why none is restarted for its connections; null where one may be.</summary>
+    /// <summary>Returns the reason that no voter may be restarted to reconnect, or null if a restart is allowed.</summary>
     private static string? NotRestarted(EtcdPlanningContext context)
     {
         if (context.Record.Reconnects >= EtcdRecord.MaxReconnects)
@@ -85,7 +85,7 @@ internal static class ConnectionRules
                     + (context.Voters.Length <= 2 ? ", and nothing is written meanwhile" : "")
         );
 
-    /// <summary>One with many missing connections first.</summary>
+    /// <summary>Returns the followers, starting with the follower that has the most missing connections.</summary>
     private static MemberLive[] Followers(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
         [
             .. context
@@ -94,7 +94,7 @@ internal static class ConnectionRules
                 .ThenBy(voter => voter.Index),
         ];
 
-    /// <summary>A follower, and another one at each try.</summary>
+    /// <summary>Restarts a follower. Each attempt picks a different follower.</summary>
     private static Decision<EtcdStep> Restart(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs)
     {
         var followers = Followers(context, pairs);

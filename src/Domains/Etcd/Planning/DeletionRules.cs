@@ -8,12 +8,13 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A cluster is deleted by a tombstone in git that names just this life of it: clients first, then the members one by one, volumes only
-/// where git says so, too. The record stays, since it tells what went, and what the volumes that are kept belong to.
+/// Deletes a cluster whose manifest has a tombstone that names the current incarnation. Client access is removed first, then the members
+/// one at a time. Volumes are deleted only if the manifest requests it. The record is kept, because it lists the deleted objects and
+/// identifies the owner of the retained volumes.
 /// </summary>
 internal static class DeletionRules
 {
-    /// <summary>Nothing is made of a document that is a tombstone already.</summary>
+    /// <summary>Prevents the creation of a cluster whose manifest already has a tombstone.</summary>
     public static Converged? NeverMade(EtcdPlanningContext context) =>
         context.Live.Record is null && context.Desired.Tombstone is not null ? new() : null;
 
@@ -102,8 +103,8 @@ internal static class DeletionRules
         ];
 
     /// <summary>
-    /// Clients first, then pods that serve a copy of the data, then the members one by one, at last what gives them their names; null where
-    /// nothing is left.
+    /// Returns the next deletion step, or null if the deletion is complete. The order is: the client Service and PodDisruptionBudget, pods
+    /// that hold a copy of the data, the members one at a time, and the peer Service.
     /// </summary>
     private static Decision<EtcdStep>? DeleteAll(EtcdPlanningContext context, MemberLive[] members, bool withVolumes)
     {
@@ -122,8 +123,8 @@ internal static class DeletionRules
     }
 
     /// <summary>
-    /// The tombstone has been taken away: what has kept its volume comes back with its data; of what has not, a new cluster is made. So it
-    /// is where nothing was founded and an older record does not say so.
+    /// Handles the removal of a tombstone. If volumes were kept, the cluster restarts with its data. Otherwise a new cluster is created. A
+    /// new cluster is also created if the bootstrap never completed and an older record lacks the bootstrap intent.
     /// </summary>
     private static Decision<EtcdStep> Live(EtcdPlanningContext context)
     {
@@ -132,7 +133,7 @@ internal static class DeletionRules
             return BootstrapRules.Founding(context, "the cluster that was here is deleted, and a new one begins");
         }
 
-        // A document of which a part is refused brings nothing back: nothing of it is applied.
+        // If any field of the manifest is rejected, the whole manifest is ignored and the cluster remains deleted.
         return VersionChangeRules.ChangeRefused(context)
             ?? Write(
                 context,

@@ -9,14 +9,15 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A member that etcd no longer lists. That the list lacks it proves nothing by itself: a member that was forced to be alone lists nobody
-/// else. What is left of it goes only once a quorum of all members known here gives the same list, or a person has approved it.
+/// Handles a member that etcd no longer lists. A single member list is no proof of removal, because a member that was forced to form its
+/// own cluster lists only itself. The member's objects are deleted only after a quorum of all known members reports the same list, or after
+/// a user approves the deletion.
 /// </summary>
 internal static class DepartureRules
 {
     /// <summary>
-    /// Asked at each pass before anything that follows from the list: while it may be another history's, no member is added, restarted or
-    /// removed on its word either.
+    /// Waits or blocks until every departure is confirmed. This rule runs before all rules that rely on the member list. No member may be
+    /// added, restarted or removed based on a list that could belong to a different history.
     /// </summary>
     public static Decision<EtcdStep>? DepartureUnconfirmed(EtcdPlanningContext context) =>
         context
@@ -44,12 +45,13 @@ internal static class DepartureRules
             : null;
 
     /// <param name="announced">
-    /// The record announced the removal of just this member, so its own vote does not count: two could never become one.
+    /// Whether the record contains the intent to remove this member. If so, the member does not count toward the quorum. Otherwise a
+    /// cluster could never shrink from two members to one.
     /// </param>
-    /// <returns>What it waits for or is held back by; null where it is certain that the member has left.</returns>
+    /// <returns>A wait, a blocker or a step that discards a history. Null if the member has certainly left.</returns>
     private static Decision<EtcdStep>? Unconfirmed(EtcdPlanningContext context, MemberLive gone, bool announced)
     {
-        // Of one whose StatefulSet, pod and volume somebody has deleted nothing is left that could go.
+        // If the StatefulSet, pod and volume are already deleted, there is no data left to protect.
         if (gone is { Claim: null, Pod: null, StatefulSet: null })
         {
             return null;
@@ -102,7 +104,8 @@ internal static class DepartureRules
     }
 
     /// <summary>
-    /// Returns whether the members that answer have less data than was seen before. Then they are wrong, and the others have not left.
+    /// Returns whether the responding members are behind the recorded log position. In that case their member list is wrong, and the
+    /// unlisted members have not left.
     /// </summary>
     private static bool IsBehind(EtcdPlanningContext context) =>
         context.Record.Reached is { } reached && Furthest(context) is { } furthest && furthest.IsBehind(reached);
@@ -150,7 +153,9 @@ internal static class DepartureRules
     private static bool IsDepartureApproved(EtcdPlanningContext context, MemberLive gone) =>
         context.Desired.Approvals.Contains(DepartureDigest(context, gone));
 
-    /// <summary>It holds for this volume alone, and goes with it.</summary>
+    /// <summary>
+    /// Returns the approval digest for deleting the member's objects. The approval is valid only for the member's current volume.
+    /// </summary>
     private static string DepartureDigest(EtcdPlanningContext context, MemberLive gone) =>
         ApprovalDigest.Compute(
             context.Desired.Cluster,

@@ -8,15 +8,16 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Back to the minor release before (https://etcd.io/docs/v3.6/downgrades/downgrade_3_6/). While all members run the newer one, etcd makes
-/// their data ready; then they are restarted as for any other change. The first that runs the older one keeps the cluster there, whether or
-/// not the downgrade is still enabled. While it is, no new member can join, so it is cancelled where one has to.
+/// Downgrades a cluster to the previous minor release (https://etcd.io/docs/v3.6/downgrades/downgrade_3_6/). etcd migrates the data while
+/// all members still run the newer release, and a normal rolling restart follows. Once one member runs the older release, the cluster
+/// version remains low even if the downgrade is disabled. An enabled downgrade prevents members from joining, so the operator cancels it if
+/// a member has to join.
 /// </summary>
 internal static class DowngradeRules
 {
     /// <summary>
-    /// Nobody in git asks for the downgrade that etcd has enabled, or it keeps a new member from joining. One that is on its way back with
-    /// the older release needs it until it is there.
+    /// Cancels an enabled downgrade if the manifest does not request it or it prevents a member from joining. The downgrade is not canceled
+    /// during a restart, because a member that restarts with the older release depends on it.
     /// </summary>
     public static Act? Cancel(EtcdPlanningContext context)
     {
@@ -35,7 +36,9 @@ internal static class DowngradeRules
             : null;
     }
 
-    /// <summary>What comes before a member is restarted with an older minor; null where the data of all is ready for it.</summary>
+    /// <summary>
+    /// Returns the step or wait that must precede a restart with an older minor release. Returns null if the data of all members is ready.
+    /// </summary>
     public static Decision<EtcdStep>? ReadyFirst(EtcdPlanningContext context)
     {
         var to = context.Accepted.Spec.Version;
@@ -44,7 +47,7 @@ internal static class DowngradeRules
             return null;
         }
 
-        // One that ran the older release and does not answer keeps the cluster there as well: it might run it still.
+        // An unresponsive member that last ran the older release also holds the cluster version down, because it may still be running.
         var isKept = Target(context) is not null || !IsLeftByAll(VersionChangeRules.Versions(context), to);
         var unready = Unready(context);
         if (isKept && unready.Length == 0)
@@ -52,7 +55,7 @@ internal static class DowngradeRules
             return null;
         }
 
-        // Until it knows what every member runs, etcd makes nobody's data ready.
+        // etcd does not migrate any data until it knows the version of every member.
         return RepairRules.VotersAnswer(context)
             ?? (
                 isKept
@@ -61,7 +64,7 @@ internal static class DowngradeRules
             );
     }
 
-    /// <summary>Members whose data what is accepted does not start on.</summary>
+    /// <summary>Returns the members whose storage version is too new for the accepted release.</summary>
     public static MemberLive[] Unready(EtcdPlanningContext context) =>
         [
             .. context.Live.Members.Where(m =>
@@ -69,7 +72,7 @@ internal static class DowngradeRules
             ),
         ];
 
-    /// <summary>All members have gone back.</summary>
+    /// <summary>Marks the downgrade as complete once all voters run the older release.</summary>
     public static Decision<EtcdStep>? Over(EtcdPlanningContext context) =>
         context is { Record.DowngradedFrom: { } former, Intent: null }
         && context.Voters.All(m =>
@@ -79,10 +82,9 @@ internal static class DowngradeRules
             : null;
 
     /// <summary>
-    /// As the record is to have it once the desired document is accepted. Where the cluster has only just gone back once and is to go on,
-    /// that is what it has gone back to.
+    /// Returns the value of <c>DowngradedFrom</c> to record when the desired manifest is accepted. If a second downgrade directly follows
+    /// the first, the value is the target release of the first downgrade. <inheritdoc cref="EtcdRecord.DowngradedFrom"/>
     /// </summary>
-    /// <inheritdoc cref="EtcdRecord.DowngradedFrom"/>
     public static FormerRelease? From(EtcdPlanningContext context) =>
         new[] { FormerRelease.FromSpec(Reached(context)), context.Record.DowngradedFrom }.FirstOrDefault(former =>
             former?.Version is { } version
@@ -90,7 +92,7 @@ internal static class DowngradeRules
             && EtcdReleases.Find(version)?.Downgrade is not null
         );
 
-    /// <summary>Returns the accepted document, or the one before it where no member has been given the accepted minor release.</summary>
+    /// <summary>Returns the accepted spec, or the previous spec if no member has received the accepted minor release yet.</summary>
     private static EtcdSpec Reached(EtcdPlanningContext context)
     {
         var accepted = context.Accepted.Spec;
@@ -104,11 +106,13 @@ internal static class DowngradeRules
             : accepted;
     }
 
-    /// <summary>Returns whether the member's next pod would have another image than its present one.</summary>
+    /// <summary>Returns whether the member's next pod would use a different image than its current pod.</summary>
     private static bool HasAnotherImageWaiting(MemberLive member) => member.Pod is { } pod && pod.Image != member.StatefulSet?.Image;
 
-    /// <summary>Why members cannot go back though the releases could; null where they can.</summary>
-    /// <param name="running">What the members run.</param>
+    /// <summary>
+    /// Returns a blocker if the releases support the downgrade but the state of this cluster does not. Otherwise returns null.
+    /// </summary>
+    /// <param name="running">The versions that the members run.</param>
     public static Blocker? NoWay(EtcdPlanningContext context, EtcdVersion[] running, EtcdVersion to)
     {
         if (!IsLeftByAll(running, to))
@@ -147,11 +151,13 @@ internal static class DowngradeRules
         return null;
     }
 
-    /// <summary>No member runs the minor, or one before it, so nothing keeps the cluster there.</summary>
+    /// <summary>
+    /// Returns whether all members run a newer minor release than the given one, so that no member holds the cluster version down.
+    /// </summary>
     private static bool IsLeftByAll(EtcdVersion[] running, EtcdVersion minor) =>
         running.Length > 0 && running.All(version => version.IsOfNewerMinorThan(minor));
 
-    /// <summary>The minor that etcd is to go back to, as any member says that can; null where none does.</summary>
+    /// <summary>Returns the downgrade target that any member reports, or null if no member reports one.</summary>
     private static EtcdVersion? Target(EtcdPlanningContext context) =>
         context.Statuses.Select(status => status.DowngradeTarget).FirstOrDefault(target => target is not null);
 }

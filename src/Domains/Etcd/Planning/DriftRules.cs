@@ -8,12 +8,11 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>What somebody has changed of the live cluster: reverted, or in mode <c>report</c> only reported.</summary>
+/// <summary>Reverts drift of the live cluster. In <c>report</c> mode, drift is only reported.</summary>
 internal static class DriftRules
 {
     /// <summary>
-    /// Rules by which the operator looks after certificates, backups and the members' files. None of them answers a change that somebody
-    /// has made of the live cluster.
+    /// The rules for routine maintenance of certificates, backups and database files. These rules never respond to drift.
     /// </summary>
     internal static readonly ImmutableHashSet<string> Duties =
     [
@@ -29,7 +28,7 @@ internal static class DriftRules
         "retire-authority",
     ];
 
-    /// <summary>Rules that put back what somebody has changed, and on which no other rule depends.</summary>
+    /// <summary>The rules that revert drift and that no other rule depends on.</summary>
     internal static readonly ImmutableHashSet<string> Reverting =
     [
         "shared-objects",
@@ -43,7 +42,9 @@ internal static class DriftRules
         "authentication",
     ];
 
-    /// <summary>Rules that restart members one by one, which mode <c>report</c> lets them do for other authorities alone.</summary>
+    /// <summary>
+    /// The rules that perform rolling restarts. In <c>report</c> mode, they start a restart only if the trusted CAs have changed.
+    /// </summary>
     internal static readonly ImmutableHashSet<string> Restarting = ["update-failed", "update-in-flight", "roll"];
 
     public static Act? Revert(EtcdPlanningContext context) =>
@@ -60,16 +61,16 @@ internal static class DriftRules
     private static bool IsOf(EtcdNames names, int index, string target) =>
         target == $"StatefulSet/{names.Member(index)}" || target == $"ConfigMap/{names.Boot(index)}" || target == $"Pod/{names.Pod(index)}";
 
-    /// <summary>Nothing that git says is under way, and the mode lets nothing else be changed.</summary>
+    /// <summary>Returns whether the cluster is in <c>report</c> mode and no change from Git is in progress.</summary>
     public static bool IsReportOnly(EtcdPlanningContext context) =>
         context.Desired.KeepsChanges(context.Live) && context.Intent is null or EtcdIntent.Update;
 
     /// <summary>
-    /// Decides among what the rules would do: a duty is done, and what would revert a change of the live cluster is only reported. Such a
-    /// change may stay for months, so it keeps no duty from being done. Where a member would be replaced, that comes before all else, and
-    /// nothing is done.
+    /// Chooses a decision in <c>report</c> mode. Routine maintenance runs, and steps that would revert drift are only reported. Drift can
+    /// persist for months, so it does not block maintenance. The exception is a pending member replacement, which takes precedence and
+    /// blocks all later rules.
     /// </summary>
-    /// <param name="decisions">In the order of the rules.</param>
+    /// <param name="decisions">The decisions of the rules, in rule order.</param>
     public static Decision<EtcdStep>? DecideInReportMode(
         EtcdPlanningContext context,
         IEnumerable<(Decision<EtcdStep> Decision, string Rule)> decisions
@@ -100,7 +101,8 @@ internal static class DriftRules
     }
 
     /// <summary>
-    /// Whether the authorities of a member were replaced, or renewed with their keys. Once the old ones have expired it accepts nobody.
+    /// Returns whether a member's trusted CAs have been replaced, or renewed with the same keys. Without a restart, the member rejects all
+    /// connections once the old CA certificates expire.
     /// </summary>
     private static bool HasOtherTrust(EtcdPlanningContext context) =>
         context.Accepted.Transport.TrustDigest is { } trusted
@@ -128,7 +130,10 @@ internal static class DriftRules
             )
             : null;
 
-    /// <summary>A document that changes nothing but the mode is reached already, unless the one before it is half way.</summary>
+    /// <summary>
+    /// Returns whether the desired manifest still has to be rolled out in <c>report</c> mode. A manifest that changes only the mode needs
+    /// no rollout, unless the previous rollout is incomplete.
+    /// </summary>
     public static bool IsUnreached(EtcdPlanningContext context) =>
         context.Desired.Mode == DriftMode.Report
         && (
@@ -137,7 +142,9 @@ internal static class DriftRules
             || context.Accepted.Spec with { Mode = null } != context.Desired.Spec with { Mode = null }
         );
 
-    /// <summary>Whether members are still to be restarted, added or removed. One that was lost is none of these.</summary>
+    /// <summary>
+    /// Returns whether members still have to be restarted, added or removed. The replacement of a lost member does not count.
+    /// </summary>
     private static bool IsHalfWay(EtcdPlanningContext context) =>
         context.Voters.Any(context.IsOutdated) || (context.Record.Voters > 0 && context.Record.Voters != context.Accepted.Spec.Size);
 }

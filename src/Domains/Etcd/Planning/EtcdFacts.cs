@@ -2,7 +2,5 @@ using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>
-/// All that a pass over an etcd cluster was decided on, as it is recorded: whoever has it can have the planner decide again.
-/// </summary>
+/// <summary>The recorded inputs of one reconcile pass of an etcd cluster. They are sufficient to replay the planner's decision.</summary>
 public sealed record EtcdFacts(EtcdDesired Desired, EtcdLive Live);

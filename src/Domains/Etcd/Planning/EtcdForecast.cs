@@ -11,8 +11,8 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A plan: the planner's own decisions, unfolded on the model until it has nothing more to do. There is no second opinion that could
-/// say one thing and do another.
+/// Computes a plan by applying the planner's decisions to the model until no step remains. Planning and reconciliation use the same
+/// planner, so they cannot disagree.
 /// </summary>
 public static class EtcdForecast
 {
@@ -22,14 +22,14 @@ public static class EtcdForecast
     {
         if (start.Record is { } record)
         {
-            // That the record notes whether the cluster is suspended changes nothing of it, and is no step of a plan.
+            // Recording the suspended flag does not change the cluster, so it must not appear as a step of the plan.
             start = start with
             {
                 Record = record with { Suspended = desired.Spec.Suspend },
             };
         }
 
-        // Each decision asks for the hashes of all members, and few steps change what they are made of.
+        // Cache the hashes. Every decision needs the hashes of all members, and few steps change their inputs.
         var hashes = rendered.Remembering();
         var model = new EtcdModel(desired, hashes);
         var forecast = Forecast.Unfold<EtcdLive, EtcdStep>(
@@ -62,23 +62,26 @@ public static class EtcdForecast
         {
             Noun = "member",
 
-            // Bookkeeping is counted and not listed, such as other certificates, which members read without a restart.
+            // Minor steps, such as replacing a certificate without a restart, are counted but not listed. Show their outages as warnings.
             Warnings = [.. steps.Where(step => step is { Minor: true, Risk: RiskClass.Outage }).Select(step => step.ClientImpact)],
             Outline = EtcdOutline.Summarize(steps, forecast.Actions),
         };
     }
 
-    /// <summary>The state right after a step.</summary>
+    /// <summary>Returns the state immediately after a step.</summary>
     internal static EtcdLive After(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdStep step) =>
         HistoryChoice.Apply(desired, model.ApplyTo(live, step));
 
-    /// <summary>What the world then does by itself; the same object where nothing is left to happen.</summary>
+    /// <summary>
+    /// Returns the state after Kubernetes and etcd have progressed on their own. Returns the same instance if no change is pending.
+    /// </summary>
     internal static EtcdLive Later(EtcdDesired desired, EtcdModel model, EtcdLive live) =>
         model.Advance(live) is var later && ReferenceEquals(later, live) ? live : HistoryChoice.Apply(desired, later);
 
     /// <summary>
-    /// One look does not say how long a member has been silent. One that cannot come back by itself will be silent beyond its grace, so
-    /// what is done then belongs to the plan. The same object where that is nothing.
+    /// Advances the model past the grace period. A single observation does not show how long a member has been unresponsive. A member that
+    /// cannot recover will exceed the grace period, so the resulting repair belongs in the plan. Returns the same instance if no step would
+    /// follow.
     /// </summary>
     private static EtcdLive PastGrace(EtcdDesired desired, EtcdHashes hashes, EtcdLive live)
     {

@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>A plan in few words: what is done to several members one after the other is said once.</summary>
+/// <summary>Summarizes a plan. Consecutive steps that make the same change to several members become one line.</summary>
 internal static class EtcdOutline
 {
     private enum Work
@@ -16,7 +16,7 @@ internal static class EtcdOutline
         Other,
     }
 
-    /// <param name="actions">The same steps, in the same order.</param>
+    /// <param name="actions">The actions behind the planned steps, in the same order.</param>
     public static ImmutableArray<string> Summarize(ImmutableArray<PlannedStep> steps, ImmutableArray<EtcdStep> actions)
     {
         var lines = ImmutableArray.CreateBuilder<string>();
@@ -37,7 +37,7 @@ internal static class EtcdOutline
         return lines.ToImmutable();
     }
 
-    /// <summary>Leadership moves for the sake of what follows.</summary>
+    /// <summary>Classifies a step. A leadership transfer is grouped with the next step, because it prepares that step.</summary>
     private static Work Kind((PlannedStep Said, EtcdStep Step)[] steps, int at) =>
         steps[at].Step switch
         {

@@ -8,14 +8,16 @@ using GitOpsOperator.Reconcile.Reviews;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// What to do next to one etcd cluster. A pure function: no clock, no network, no memory but the record in <see cref="EtcdLive"/>.
-/// It may be asked at any moment, whatever has or has not happened before.
+/// Decides the next step for an etcd cluster. The planner is a pure function: it uses no clock or network, and its only state is the record
+/// in <see cref="EtcdLive"/>. It can be called at any time, regardless of which earlier steps completed.
 /// </summary>
 public static class EtcdPlanner
 {
-    /// <summary>The rules in order; the first that answers wins, and none answering means that live is as desired.</summary>
+    /// <summary>
+    /// The rules in priority order. The first rule that returns a decision wins. If no rule does, the cluster has converged.
+    /// </summary>
     private static readonly RuleTable<EtcdPlanningContext, EtcdStep> Rules = new(
-        // Safety: is this ours, and do we know what we are looking at?
+        // Safety: verify that the operator owns the cluster and that the observed state matches the record.
         new(EtcdBlockers.ClusterOfOtherOperator.Id, SafetyRules.ClusterOfOtherOperator),
         new("foreign-objects", SafetyRules.ForeignObjects),
         new("record-unreadable", SafetyRules.RecordUnreadable),
@@ -33,19 +35,19 @@ public static class EtcdPlanner
         new("accepted-edited", SafetyRules.AcceptedEdited),
         new("tombstone", DeletionRules.Tombstone),
         new(SuccessorRule, Successor),
-        // Before any rule that acts for the accepted document, waits for it or is blocked by it: the next commit corrects it.
+        // This precedes all rules that act, wait or block on the accepted manifest, so that the next commit can correct it.
         new("accept-desired", AcceptanceRules.AcceptDesired),
         new("two-histories", HistoryRules.TwoHistories),
         new("discard-history", HistoryRules.DiscardHistory),
         new("unknown-members", SafetyRules.UnknownMembers),
         new("position-behind", HistoryRules.PositionBehind),
-        // A person asks for it, whatever else there is to do, and it changes nothing.
+        // A requested snapshot does not change the cluster, so it is taken regardless of other pending work.
         new("snapshot-asked", AskedSnapshotRules.SnapshotAsked),
         new("hibernate", HibernationRules.Hibernate),
         new(ReconcileBlockers.ReportOnly.Id, ReportOnly),
         new("accept-before-founding", BootstrapRules.AcceptBeforeFounding),
-        // What has to stand before etcd can answer. These change no etcd, so they need no gate and no member list:
-        // without the peer Service members cannot find each other, and a missing pod may be the missing quorum.
+        // Prerequisites for etcd to respond. These rules do not change etcd, so they need neither the quorum gate nor the member list.
+        // Members cannot find each other without the peer Service, and a missing pod may be the reason that quorum is lost.
         new("shared-objects", ObjectRules.SharedObjects),
         new("network-policy", ObjectRules.NetworkPolicy),
         new(CertificatesRule, CertificateRules.Certificates),
@@ -62,16 +64,16 @@ public static class EtcdPlanner
         new("foreign-member-departed", ForeignMemberRules.Departed),
         new("departure-unconfirmed", DepartureRules.DepartureUnconfirmed),
         new("older-history", HistoryRules.OlderHistory),
-        // Repair: what is broken comes before what is desired.
+        // Repairs take precedence over changes from the manifest.
         new("learner-without-intent", RepairRules.LearnerWithoutIntent),
         new("alarm-of-nobody", AlarmRules.AlarmOfNobody),
         new("replace-wiped", RepairRules.ReplaceWiped),
         new("replace-lost", RepairRules.ReplaceLost),
         new("corrupt-member", AlarmRules.CorruptMember),
-        // Finish what began.
+        // Complete changes that are in progress.
         new("cancel-downgrade", DowngradeRules.Cancel),
         new(EtcdBlockers.VotersDisconnected.Id, ConnectionRules.VotersDisconnected),
-        // A newcomer or a leaving member may be waited for for days, and whoever has lost a right has it until then.
+        // A member can take days to join or leave. Revoking a permission must not wait that long.
         new("users-meanwhile", AuthenticationRules.Meanwhile),
         new("space-again", AlarmRules.SpaceAgain),
         new("room-meanwhile", MaintenanceRules.RoomMeanwhile),
@@ -80,7 +82,7 @@ public static class EtcdPlanner
         new("departed-member", DepartureRules.DepartedMember),
         new("size-reached", ScalingRules.SizeReached),
         new("client-labels", ObjectRules.ClientLabels),
-        // The desired state now, one member at a time: the version and the rest of the pods before the size.
+        // Roll out the desired state one member at a time. The version and other pod settings change before the size.
         new("downgrade-over", DowngradeRules.Over),
         new("authentication-no-longer-asked", AuthenticationRules.NoLongerAsked),
         new("authentication", AuthenticationRules.Authentication),
@@ -118,24 +120,28 @@ public static class EtcdPlanner
     private const string CertificatesRule = "certificates";
 
     /// <summary>
-    /// Rules that may block a cluster of ours for months. Its certificates are renewed all the same, or its members and clients would turn
-    /// each other away in the end.
+    /// The rules that precede the certificate rule and can block an owned cluster for months. Certificates are still renewed during that
+    /// time, because members and clients would otherwise eventually reject each other.
     /// </summary>
     private static readonly ImmutableHashSet<string> BeforeCertificates =
     [
         .. Rules.Ids.SkipWhile(id => id != SuspendedRule).TakeWhile(id => id != CertificatesRule),
     ];
 
-    /// <summary>Ids of the rules in the order in which they are asked.</summary>
+    /// <summary>The rule IDs in evaluation order.</summary>
     public static ImmutableArray<string> RuleIds => Rules.Ids;
 
     public static Decision<EtcdStep> Next(EtcdDesired desired, EtcdLive live) => Decide(desired, live, EtcdHashes.Rendered).Decision;
 
-    /// <summary>The decision with the id of the rule that made it; <c>converged</c> where none had anything to say.</summary>
+    /// <summary>
+    /// Returns the decision and the ID of the rule that made it. The ID is <c>converged</c> if no rule returned a decision.
+    /// </summary>
     public static (Decision<EtcdStep> Decision, string Rule) Decide(EtcdDesired desired, EtcdLive live, EtcdHashes hashes) =>
         Decide(desired, live, hashes, QuorumGateChecks.Check);
 
-    /// <summary>Decides with the caller's quorum gate. The proofs open the gate, to check that their properties notice.</summary>
+    /// <summary>
+    /// Decides with the caller's quorum gate. The model checks pass an open gate to verify that they detect the resulting violations.
+    /// </summary>
     internal static (Decision<EtcdStep> Decision, string Rule) Decide(
         EtcdDesired desired,
         EtcdLive live,
@@ -153,8 +159,10 @@ public static class EtcdPlanner
             : decided;
     }
 
-    /// <summary>Decides what is done while the disruptive step that is next waits for its time. Null if that is nothing.</summary>
-    /// <param name="mayRun">Whether a step may run now.</param>
+    /// <summary>
+    /// Decides which work can proceed while the next disruptive step is postponed. Returns null if there is no such work.
+    /// </summary>
+    /// <param name="mayRun">Returns whether a step may run now.</param>
     public static (Decision<EtcdStep> Decision, string Rule)? DecideMeanwhile(
         EtcdDesired desired,
         EtcdLive live,
@@ -189,14 +197,16 @@ public static class EtcdPlanner
     private static IEnumerable<(Decision<EtcdStep> Decision, string Rule)> AfterSuccessor(EtcdPlanningContext context) =>
         Rules.DecisionsAfter(SuccessorRule, context);
 
-    /// <summary>Desired and live as the rules see them.</summary>
+    /// <summary>Creates the context that the rules receive for the given desired and live state.</summary>
     internal static EtcdPlanningContext Context(EtcdDesired desired, EtcdLive live) =>
         Context(desired, live, EtcdHashes.Rendered, QuorumGateChecks.Check);
 
     private static EtcdPlanningContext Context(EtcdDesired desired, EtcdLive live, EtcdHashes hashes, QuorumGate gate) =>
         new(desired, live, hashes, gate, CompareWithReviewed);
 
-    /// <summary>The plan for the change as if it had not been reviewed, against what was.</summary>
+    /// <summary>
+    /// Compares the current plan, computed without the review check, with the reviewed plan. Returns null unless the current plan is worse.
+    /// </summary>
     private static string? CompareWithReviewed(EtcdPlanningContext context)
     {
         if (ReviewRules.Reviewed(context) is not { } reviewed)
@@ -221,8 +231,8 @@ public static class EtcdPlanner
     }
 
     /// <summary>
-    /// Once what git says has been reached, mode <c>report</c> lets the rules below do only what the operator owes the cluster whatever
-    /// anybody has changed. A change of git has been accepted by then, and is carried out until it is reached.
+    /// Limits the later rules to routine maintenance in <c>report</c> mode, once the manifest has been rolled out. A change in Git is
+    /// accepted by an earlier rule and is still rolled out completely.
     /// </summary>
     private static Decision<EtcdStep>? ReportOnly(EtcdPlanningContext context) =>
         DriftRules.IsReportOnly(context)

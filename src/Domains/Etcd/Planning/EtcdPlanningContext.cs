@@ -4,9 +4,9 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Desired and live side by side, with the terms that the rules speak in. Nothing here decides.</summary>
-/// <param name="Gate">Judges whether a step that changes etcd itself may be sent now.</param>
-/// <param name="Review">In what the plan for a change that was reviewed is worse than what was shown; null where it is not.</param>
+/// <summary>Holds the desired and live state, and the derived values that the rules share. This type makes no decisions.</summary>
+/// <param name="Gate">Checks whether a step that changes etcd may run now.</param>
+/// <param name="Review">Describes how the current plan is worse than the reviewed plan. Returns null if it is not worse.</param>
 internal sealed record EtcdPlanningContext(
     EtcdDesired Desired,
     EtcdLive Live,
@@ -16,32 +16,33 @@ internal sealed record EtcdPlanningContext(
 )
 {
     /// <summary>
-    /// Entries by which a member may be behind the leader and count as caught up: no more than go by between two answers.
+    /// The number of log entries by which a member may lag the leader and still count as caught up. This allows for the writes between two
+    /// status responses.
     /// </summary>
     private const ulong CaughtUpWithin = 1000;
 
     private (bool Known, string? Worse) _reviewed;
 
     /// <summary>
-    /// The way in which the plan is worse than the reviewed one. Null if it is not, or was not reviewed. It is cached: several rules ask,
-    /// and the answer takes a whole forecast.
+    /// A description of how the plan is worse than the reviewed plan. Null if the plan is not worse or was not reviewed. The value is
+    /// cached, because several rules read it and computing it requires a full forecast.
     /// </summary>
     public string? WorseThanReviewed => (_reviewed = _reviewed.Known ? _reviewed : (true, Review(this))).Worse;
 
     public EtcdNames Names => new(Live.Cluster);
 
-    /// <summary>The rules that need it stand after the one that creates it.</summary>
+    /// <summary>The cluster's record. Rules that read this property must come after the rule that creates the record.</summary>
     public EtcdRecord Record =>
         Live.Record ?? throw new InvalidOperationException($"A rule asked for the record of {Live.Cluster}, which has none.");
 
     public EtcdIntent? Intent => Record.Intent;
 
-    /// <summary>
-    /// The desired state in force: what was last accepted, which a newer commit replaces only between membership changes.
-    /// </summary>
+    /// <summary>The last accepted desired state. A newer commit replaces it only between membership changes.</summary>
     public EtcdDesired Accepted { get; } = Desired.InForce(Live);
 
-    /// <summary>None where a tombstone undoes an import: the members leave the cluster that they were to take over.</summary>
+    /// <summary>
+    /// The target number of voters. Zero if a tombstone reverts an import, because the operator's members then leave the imported cluster.
+    /// </summary>
     public int Size => ImportRules.IsUndone(this) ? 0 : Accepted.Spec.Size;
 
     public ImmutableArray<MemberLive> Voters { get; } = [.. Live.Voters.OrderBy(m => m.Index)];
@@ -51,35 +52,35 @@ internal sealed record EtcdPlanningContext(
 
     public int HealthyVoters => Voters.Count(MemberHealth.IsHealthyVoter);
 
-    /// <summary>Voters of the cluster that is taken over.</summary>
+    /// <summary>The original voters of the cluster that is being imported.</summary>
     public ImmutableArray<ForeignMemberLive> ForeignVoters => Live.ForeignVoters;
 
-    /// <summary>All that etcd counts, whosever they are.</summary>
+    /// <summary>The total number of voters in etcd, including foreign voters.</summary>
     public int VoterCount => Voters.Length + ForeignVoters.Length;
 
     public int HealthyCount => HealthyVoters + ForeignVoters.Count(m => m.IsHealthy);
 
     /// <summary>
-    /// The leader that every listed member that answers agrees on; null where they do not, where none answers, and where it is not one of
-    /// this cluster's own.
+    /// The leader that all responding, listed members agree on. Null if they disagree, no member responds, or the leader is a foreign
+    /// member.
     /// </summary>
     public MemberLive? Leader => LeaderId is { } id ? Voters.FirstOrDefault(v => v.Entry?.Id == id) : null;
 
-    /// <summary>The same where it is a member of the cluster that is taken over.</summary>
+    /// <summary>The agreed leader if it is an original member of the imported cluster. Otherwise null.</summary>
     public ForeignMemberLive? ForeignLeader => LeaderId is { } id ? ForeignVoters.FirstOrDefault(v => v.Id == id) : null;
 
     private ulong? LeaderId => Statuses.Select(s => s.LeaderId).Distinct().ToArray() is [var id] ? id : null;
 
-    /// <summary>How far the leader is whose list is believed; null where none is seen.</summary>
+    /// <summary>The log position of the leader whose member list is trusted, or null if no leader is observed.</summary>
     public LogPosition? Position => LogPosition.FromCluster(Live);
 
     /// <summary>
-    /// <see cref="Position"/>, where every member that is known here is listed and none lists others: then it is that of the one history
-    /// there is, and may be remembered.
+    /// The value of <see cref="Position"/> if all known members are listed and report the same member list. Otherwise null. Only one
+    /// history exists in that case, so the position is safe to record.
     /// </summary>
     public LogPosition? CertainPosition => Live.OtherLists.IsEmpty && Live.Members.All(m => m.Entry is not null) ? Position : null;
 
-    /// <summary>What the listed members answered.</summary>
+    /// <summary>The status responses of the listed members.</summary>
     public IEnumerable<EndpointStatus> Statuses =>
         Voters
             .Concat(Learners)
@@ -93,7 +94,7 @@ internal sealed record EtcdPlanningContext(
 
     public string Name(int index) => Names.Member(index);
 
-    /// <summary>The voters that are not healthy, by their names, whosever they are.</summary>
+    /// <summary>The comma-separated names of the unhealthy voters, including foreign voters.</summary>
     public string NamesOfSilent =>
         string.Join(
             ", ",
@@ -110,10 +111,10 @@ internal sealed record EtcdPlanningContext(
     /// <inheritdoc cref="OutdatedMember.Is"/>
     public bool IsOutdated(MemberLive member) => OutdatedMember.Is(Accepted, member, Hashes);
 
-    /// <summary>Whether members have to be restarted, exchanged or removed until the accepted document is carried out.</summary>
+    /// <summary>Whether the accepted manifest still requires members to be restarted, replaced or removed.</summary>
     public bool IsDisruptionLeft => Voters.Length > Size || Voters.Any(IsOutdated);
 
-    /// <summary>It has applied as much as the leader, but for what goes by between two answers.</summary>
+    /// <summary>Returns whether the member has applied the leader's log, allowing for the writes between two status responses.</summary>
     public bool IsCaughtUp(MemberLive member) =>
         Leader is { } leader
         && MemberHealth.Status(leader) is { } leading
@@ -121,8 +122,8 @@ internal sealed record EtcdPlanningContext(
         && own.AppliedIndex + CaughtUpWithin >= leading.RaftIndex;
 
     /// <summary>
-    /// Whom of them leadership goes to: one that has caught up, and the first of those, since the last leave first. By how little each is
-    /// behind only says when it was asked.
+    /// Chooses the next leader among the given voters. Prefers the caught-up voter with the lowest index, because the highest indexes are
+    /// removed first. Small differences in lag are ignored, because they reflect only the time of each query.
     /// </summary>
     public MemberLive? Heir(IEnumerable<MemberLive> voters) =>
         voters
@@ -132,7 +133,7 @@ internal sealed record EtcdPlanningContext(
             .FirstOrDefault();
 
     /// <summary>
-    /// The one voter that has been silent for long while all others are healthy, and not only for us; null where it is none, or several.
+    /// The only unhealthy voter, if it has been unresponsive for a long time and its kubelet does not report it as ready. Otherwise null.
     /// </summary>
     public MemberLive? Lost =>
         Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToArray() is [var lost]
@@ -143,8 +144,8 @@ internal sealed record EtcdPlanningContext(
             : null;
 
     /// <summary>
-    /// The voters that have been silent for long since Kubernetes does not run them: they could not answer. Empty where others are not
-    /// healthy either, and of several where those that are healthy make no quorum.
+    /// The voters that have been unresponsive for a long time because Kubernetes does not run them. Empty if another voter is unhealthy for
+    /// a different reason, or if several voters are down and the healthy voters have no quorum.
     /// </summary>
     public ImmutableArray<MemberLive> Hindered =>
         Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToImmutableArray() is var down
@@ -159,7 +160,8 @@ internal sealed record EtcdPlanningContext(
             : [];
 
     /// <summary>
-    /// The voters that have been silent for long and run nowhere. Where nobody can say who votes, all that have started before.
+    /// The voters that have been unresponsive for a long time and have no running process. If the member list is unavailable, every member
+    /// that has started before counts as a voter.
     /// </summary>
     public ImmutableArray<MemberLive> Stopped =>
         [
@@ -171,8 +173,9 @@ internal sealed record EtcdPlanningContext(
         ];
 
     /// <summary>
-    /// Nothing of the intent has reached etcd yet, so dropping it leaves nothing half done: an addition that is not listed, or a removal
-    /// whose member still is. A member that is being updated is told by its objects, and one that left by itself is found again.
+    /// Whether the intent has not changed etcd yet and can be dropped safely. This holds for an addition whose member is not listed yet,
+    /// and for a removal whose member is still listed. Updates and departures can always be dropped, because the operator detects them
+    /// again from the live state.
     /// </summary>
     public bool IntentIsUntouched =>
         Intent switch

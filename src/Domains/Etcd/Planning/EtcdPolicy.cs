@@ -9,15 +9,18 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Applies the policy of its repository to a cluster whose document was recalled from its record.</summary>
+/// <summary>Applies the repository's policy to a cluster whose manifest was recovered from the cluster's record.</summary>
 /// <remarks>
-/// It judges the record as it is now, which may have been edited since. A takeover needs no rule: nobody is called for a recalled document.
+/// The policy is checked against the current record, which may have been edited. Imports need no check, because the operator contacts no
+/// external endpoint for a recovered manifest.
 /// </remarks>
 internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, EtcdLive live)
 {
     private readonly EtcdDesired _inForce = recalled.InForce(live);
 
-    /// <summary>Returns the live state with what the policy refuses marked as refused, so that the planner goes on without it.</summary>
+    /// <summary>
+    /// Returns the live state with the objects that violate the policy marked as refused, so that the planner continues without them.
+    /// </summary>
     public EtcdLive MarkRefused(EtcdHashes hashes)
     {
         var violations = Judge(_inForce.Spec);
@@ -47,10 +50,10 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
                 : fact;
     }
 
-    /// <summary>Returns all that the policy refuses of the document that is in force.</summary>
+    /// <summary>Returns all policy violations of the accepted manifest.</summary>
     public PolicyViolations JudgeInForce() => Judge(_inForce.Spec);
 
-    /// <summary>Returns why the step is forbidden. Null if it may run.</summary>
+    /// <summary>Returns the policy violation that forbids the step, or null if the step may run.</summary>
     public Finding? FindViolation(EtcdStep step)
     {
         var violations = Judge(_inForce.Spec);
@@ -68,7 +71,8 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
     }
 
     /// <summary>
-    /// Returns the spec of the pod that the step makes, or that has to bring back what the step takes away. Null if there is no such pod.
+    /// Returns the spec of the pod that the step creates, or of the pod that must replace one that the step removes. Returns null if there
+    /// is no such pod.
     /// </summary>
     private EtcdSpec? FindPodSpec(EtcdStep step) =>
         step switch
@@ -89,11 +93,16 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
 
     private bool HasSet(int index) => live.Members.Any(member => member.Index == index && member.StatefulSet is not null);
 
-    /// <summary>Returns whether a member that waits for its turn has no StatefulSet, and may not have its former one again.</summary>
+    /// <summary>
+    /// Returns whether a member that awaits its restart has no StatefulSet, and the policy forbids recreating the previous StatefulSet.
+    /// </summary>
     private bool IsFormerSetRefused(MemberLive member) =>
         member.StatefulSet is null && live.Record?.Waiting is not null && Judge(StartingSpec(member.Index)).Pods is not null;
 
-    /// <summary>Returns why a member's StatefulSet may not be put back. Null if it may, or if the target is something else.</summary>
+    /// <summary>
+    /// Returns the violation that forbids reverting a member's StatefulSet. Returns null if the revert is allowed or the target is a
+    /// different object.
+    /// </summary>
     private Finding? JudgeSet(string target, EtcdHashes hashes) =>
         live.Members.FirstOrDefault(member => target == $"StatefulSet/{new EtcdNames(live.Cluster).Member(member.Index)}") is { } owner
             ? Judge(StatefulSetOrigin.Document(_inForce, live, owner, hashes).Spec).Pods

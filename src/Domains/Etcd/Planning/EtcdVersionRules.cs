@@ -4,14 +4,14 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Whether the members of a running cluster may be replaced one by one by another version.</summary>
+/// <summary>Checks whether a running cluster can move to another etcd version one member at a time.</summary>
 public static class EtcdVersionRules
 {
-    /// <param name="running">Versions that the members answer with; more than one while a change is under way. Must not be empty.</param>
-    /// <returns>Null where it may be done.</returns>
+    /// <param name="running">The versions that the members report. There are several during a version change. Must not be empty.</param>
+    /// <returns>A blocker, or null if the change is allowed.</returns>
     public static Blocker? Check(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired)
     {
-        // The cluster's own version is the minor of its oldest member, and it is that which decides what may join and what may go back.
+        // The cluster version is the minor version of the oldest member. It determines which versions can join and which can be reverted.
         var lowest = running.Min();
         var highest = running.Max();
         if (EtcdReleases.Find(desired) is not { } release || EtcdReleases.Find(lowest) is null)
@@ -51,7 +51,7 @@ public static class EtcdVersionRules
         return null;
     }
 
-    /// <summary>Whether a cluster may begin with a snapshot of another version. Null where it may.</summary>
+    /// <summary>Checks whether a cluster can start from a snapshot of another version. Returns null if it can.</summary>
     /// <param name="of">The version of the member that the snapshot was taken from.</param>
     public static Blocker? CheckSnapshot(EtcdVersion of, EtcdVersion desired) =>
         of.IsOfNewerMinorThan(desired)
@@ -63,12 +63,13 @@ public static class EtcdVersionRules
             : Check([of], desired);
 
     /// <summary>
-    /// Whether the cluster's version rises once the last member of <paramref name="from"/> is replaced by <paramref name="to"/>.
+    /// Returns whether the cluster version rises once the last member moves from <paramref name="from"/> to <paramref name="to"/>.
     /// </summary>
     public static bool RaisesClusterVersion(EtcdVersion from, EtcdVersion to) => to.IsOfNewerMinorThan(from);
 
     /// <summary>
-    /// No member runs the older minor yet, so each has to make its data ready for it, which etcd can since 3.6. Null where it may be done.
+    /// Checks a downgrade to a minor version that no member runs yet. Every member must migrate its data first, which etcd supports since
+    /// 3.6. Returns null if the downgrade is allowed.
     /// </summary>
     private static Blocker? Back(EtcdVersion from, EtcdVersion to)
     {
@@ -108,14 +109,16 @@ public static class EtcdVersionRules
         return null;
     }
 
-    /// <param name="left">The minors that are left, the newest first.</param>
+    /// <param name="left">The minor releases that the downgrade leaves behind, newest first.</param>
     private static IEnumerable<string> HopsBack(EtcdVersion from, EtcdVersion to, EtcdRelease[] left) =>
         [
             from.ToString(),
             .. left.Select(release => release == left[^1] && to >= release.Floor ? to.ToString() : $"{release.Floor} or later"),
         ];
 
-    /// <summary>The versions to go through, the first being what runs. A hop that is not the last may be any later patch.</summary>
+    /// <summary>
+    /// Returns the upgrade path, starting with the running version. Any later patch release can replace an intermediate version.
+    /// </summary>
     internal static ImmutableArray<string> Hops(EtcdVersion from, EtcdVersion to)
     {
         var hops = ImmutableArray.CreateBuilder<string>();
@@ -129,7 +132,7 @@ public static class EtcdVersionRules
                 hops.Add($"{at} or later");
             }
 
-            // A stop on the way is chosen so that the next minor can be reached from it.
+            // Choose an intermediate version from which the next minor version can be reached.
             var next = EtcdReleases.Known.FirstOrDefault(r => r.Major == release.Major && r.Minor == release.Minor + 1);
             at = release.Minor == to.Minor ? to : next?.Floor ?? new(release.Major, release.Minor, 0);
             hops.Add(release.Minor == to.Minor ? to.ToString() : $"{at} or later");
@@ -146,7 +149,7 @@ public static class EtcdVersionRules
             "Give a version of one of those, or use a release of this operator that knows it"
         );
 
-    /// <param name="without">The newest release on the way that does not make its data ready for the one before.</param>
+    /// <param name="without">The newest release on the path that cannot migrate its data to the previous minor version.</param>
     private static Blocker Downgrade(EtcdVersion from, EtcdVersion to, EtcdRelease without) =>
         new(
             EtcdBlockers.VersionDowngrade,

@@ -8,14 +8,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Members that do not come back: one whose restart was announced, and those that Kubernetes does not run with the document that they were
-/// made from. What is accepted by now may be the cure.
+/// Recovers members that fail to start: a member that the operator restarted, and members that Kubernetes cannot run with their original
+/// manifest. The currently accepted manifest may fix them.
 /// </summary>
 internal static class FailedRestartRules
 {
     /// <summary>
-    /// Asked before the member list is needed: a restarted member may be the missing quorum, and then only this can bring it back. What git
-    /// says by now is in force already, so that a newer document is the remediation.
+    /// Handles a restarted member that does not recover. This rule runs before the member list is required, because quorum may depend on
+    /// that member. The newest manifest has already been accepted at this point, so a user can fix the member with a commit.
     /// </summary>
     public static Decision<EtcdStep>? UpdateFailed(EtcdPlanningContext context)
     {
@@ -29,7 +29,7 @@ internal static class FailedRestartRules
             return IsAtFormerAddress(context, member) ? new Act(RollingRestartRules.Update(context, member)) : null;
         }
 
-        // Whoever answers lists it no more: it may have been told to end by a member that was forced to be alone.
+        // The responding members no longer list this member. A member that was forced to form its own cluster may have made it shut down.
         if (context.Live.Membership is not null && member.Entry is null)
         {
             return null;
@@ -53,7 +53,7 @@ internal static class FailedRestartRules
                 : RestartSilent(context, member);
         }
 
-        // What one that Kubernetes does not run lacks may be its own, such as its node.
+        // If Kubernetes does not run this member, the cause may be specific to it, such as its node. Try another stopped member.
         if ((context.Live.Membership is null || MemberHealth.Hindrance(member) is not null) && StartAnew(context) is { } other)
         {
             return other;
@@ -88,8 +88,8 @@ internal static class FailedRestartRules
     }
 
     /// <summary>
-    /// The others look for the member at its new address, and it was not restarted yet, since the operator was stopped in between. Of two
-    /// members none reaches the other then, and nobody can be asked for the list.
+    /// Returns whether the member's peer URL has changed but its pod has not restarted, because the operator stopped between the two
+    /// actions. In a two-member cluster, the members then cannot reach each other and the member list is unavailable.
     /// </summary>
     private static bool IsAtFormerAddress(EtcdPlanningContext context, MemberLive member)
     {
@@ -119,15 +119,15 @@ internal static class FailedRestartRules
             $"{context.Name(member.Index)} does not come back with {context.Accepted.Spec.Version}: "
                 + $"{Why(member)}; no other member is touched"
                 + AcceptanceRules.Waiting(context),
-            // It may be the missing majority, and gone for good.
+            // The member may be needed for quorum and may be permanently lost, so also offer the recovery options.
             remedy + (context.Live.Membership is null ? LostQuorumRules.Further(context) : Remedy.None)
         );
     }
 
     /// <summary>
-    /// The announced restart of a silent member goes on with what is accepted now. One that runs nowhere costs nothing to restart. For one
-    /// that runs the gate is asked, which needs the member list; without one, only a member that nobody finds well is restarted, and the
-    /// single one, which has no other to lose.
+    /// Continues the restart of an unresponsive member with the currently accepted manifest. A member without a running process is always
+    /// safe to restart. A running member must pass the quorum gate, which requires the member list. Without that list, a running member is
+    /// restarted only if its kubelet does not report it as ready, or if it is the only member.
     /// </summary>
     private static Decision<EtcdStep>? RestartSilent(EtcdPlanningContext context, MemberLive member)
     {
@@ -140,21 +140,21 @@ internal static class FailedRestartRules
             return new Act(RollingRestartRules.Update(context, member));
         }
 
-        // Nobody can ask it to hand over.
+        // The operator cannot transfer leadership away from a leader that it cannot reach.
         return context.Leader?.Index == member.Index ? RepairRules.OutOfReach(context, [member]) : null;
     }
 
     /// <summary>
-    /// A member that runs nowhere and was made from an older document is made anew from what is accepted now: the older one may be what
-    /// keeps it from running. It has its volume and its seal still, and no vote or write is lost by it, so that neither the gate nor the
-    /// member list is needed. One at a time: the next once this one answers, or Kubernetes still does not run it.
+    /// Recreates a stopped, outdated member from the accepted manifest, because the older manifest may be the reason that it does not run.
+    /// The member keeps its volume and remains sealed. No vote or write can be lost, so neither the quorum gate nor the member list is
+    /// needed. The next member is recreated once this member responds, or once Kubernetes has again failed to run it.
     /// </summary>
     public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) => MayGiveUpIntent(context) ? StartAnew(context) : null;
 
     /// <summary>
-    /// Returns whether another restart may be announced in the place of what is. Without a quorum no member is added or removed, and a
-    /// restarted one that answers has had its turn; that a member joins or leaves is seen again once there is a list. Of the last two
-    /// members nobody could say then which has left.
+    /// Returns whether a restart may replace the current intent. Without quorum, an addition or removal cannot proceed, and it is detected
+    /// again once the member list is available. A restart is complete if its member responds. The removal of one of the last two members is
+    /// kept, because the operator could not determine later which member had left.
     /// </summary>
     private static bool MayGiveUpIntent(EtcdPlanningContext context) =>
         context.Intent switch
@@ -190,7 +190,7 @@ internal static class FailedRestartRules
         && (set.ClaimSize, set.StorageClass) == (storage.Size, storage.StorageClassName)
         && context.IsOutdated(member);
 
-    /// <summary>Nothing is left to be done before a member is restarted with the version that is accepted.</summary>
+    /// <summary>Returns whether all prerequisites for restarting a member with the accepted version are met.</summary>
     private static bool IsVersionProven(EtcdPlanningContext context) =>
         !context.Record.SnapshotDue
         && VersionChangeRules.VersionRefusal(context, context.Accepted.Spec.Version) is null

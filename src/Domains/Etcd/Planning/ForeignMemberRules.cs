@@ -8,10 +8,16 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>The members of a cluster that is being taken over: they vote as any others do, until they leave.</summary>
+/// <summary>
+/// Handles the foreign members, which are the original members of a cluster that is being imported. They vote like any other member until
+/// they are removed.
+/// </summary>
 internal static class ForeignMemberRules
 {
-    /// <summary>Neither ours nor the others say who is a member: the data is not lost with ours, so nothing else is concluded.</summary>
+    /// <summary>
+    /// Waits or blocks if no member returns the member list during an import. The foreign members also hold the data, so the later rules
+    /// must not conclude that the data is lost.
+    /// </summary>
     public static Decision<EtcdStep>? Unreachable(EtcdPlanningContext context)
     {
         if (context.Live.Membership is not null || context.Record.Import is not { } import)
@@ -56,8 +62,8 @@ internal static class ForeignMemberRules
     }
 
     /// <summary>
-    /// One of its own that etcd does not list any more has left where that was announced, or where a quorum of all members known here says
-    /// so: one that was forced to be alone lists nobody else.
+    /// Records that foreign members have left once etcd no longer lists them. An unplanned departure must be confirmed by a quorum of all
+    /// known members, because a member that was forced to form its own cluster lists only itself.
     /// </summary>
     public static Decision<EtcdStep>? Departed(EtcdPlanningContext context)
     {
@@ -104,15 +110,18 @@ internal static class ForeignMemberRules
     }
 
     /// <summary>
-    /// How many of its own members are known here, be they listed or not, and how many of them give the list that is believed. One that is
-    /// announced to leave is no witness of that.
+    /// Returns the number of known foreign members, listed or not, and the number that confirm the trusted member list. A member that has
+    /// left as planned is not counted.
     /// </summary>
     public static (int Known, int Confirming) Witnesses(EtcdPlanningContext context) =>
         context.Record.Import is { } import
             ? (import.Members.Count(m => m.Id != import.Leaving || IsListed(context, m)), context.ForeignVoters.Count(m => m.IsHealthy))
             : (0, 0);
 
-    /// <summary>Once as many of ours vote as are desired: the dead first, the leader last, and it hands over to one of ours.</summary>
+    /// <summary>
+    /// Removes the foreign members once the desired number of the operator's members vote. Unhealthy members are removed first. The leader
+    /// is removed last, after it has transferred leadership to one of the operator's members.
+    /// </summary>
     public static Decision<EtcdStep>? Leave(EtcdPlanningContext context)
     {
         if (context.Record.Import is not { } import || context.ForeignVoters.IsEmpty || context.Size == 0)

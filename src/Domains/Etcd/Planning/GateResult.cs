@@ -3,10 +3,10 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>One line of the gate's verdict.</summary>
-/// <param name="Rule">What it looks at; where it fails and does not pass, that is the blocker.</param>
-/// <param name="Passes">By itself and soon: the planner waits rather than reporting a blocker.</param>
-/// <param name="Says">What was found, as a sentence without a full stop.</param>
+/// <summary>The result of one check of the quorum gate.</summary>
+/// <param name="Rule">The rule that is checked. It is reported as the blocker if the check fails and the failure is not transient.</param>
+/// <param name="Passes">Whether a failure is transient. If so, the planner waits instead of reporting a blocker.</param>
+/// <param name="Says">The finding, as a sentence without a final period.</param>
 public sealed record GateCheck(BlockerRule Rule, bool Ok, bool Passes, string Says)
 {
     public string Id => Rule.Id;
@@ -14,7 +14,7 @@ public sealed record GateCheck(BlockerRule Rule, bool Ok, bool Passes, string Sa
     public override string ToString() => $"{(Ok ? "ok  " : "stop")} {Id}: {Says}";
 }
 
-/// <summary>What the gate found for one step, check by check, so that a refusal can be explained line by line.</summary>
+/// <summary>The results of all quorum gate checks for one step, so that a rejection can be explained check by check.</summary>
 public sealed record GateResult(ImmutableArray<GateCheck> Checks)
 {
     public bool Open => Checks.All(c => c.Ok);

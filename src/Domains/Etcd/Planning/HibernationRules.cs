@@ -9,8 +9,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A cluster that nobody needs for a while: its members are stopped, and their volumes, addresses and secrets stay. They come back all at
-/// once, each with its own data and none as a new one, so that nobody has to found anything.
+/// Hibernates a cluster that is temporarily unused. The members are stopped, and their volumes, addresses and Secrets are kept. On wake-up,
+/// all members start together with their existing data, so no bootstrap is needed.
 /// </summary>
 internal static class HibernationRules
 {
@@ -31,15 +31,15 @@ internal static class HibernationRules
             _ => MayBegin(context) ? Begin(context) : null,
         };
 
-    /// <summary>Waits where nothing else is left to do and the members still run, although git says that they are to stop.</summary>
+    /// <summary>Waits if the manifest requests hibernation, the members still run, and no other rule has work to do.</summary>
     public static Progress? HibernationAwaited(EtcdPlanningContext context) =>
         context.Desired.Spec.Hibernate && !context.Record.Hibernates
             ? new("the members to agree on a leader and to say their version, before they are stopped")
             : null;
 
     /// <summary>
-    /// A document that is refused or held back stops nobody. What is broken or half done would be so in the end as well, and nobody would
-    /// see it.
+    /// Returns whether hibernation can start. The manifest must be accepted, not rejected or postponed. The cluster must be healthy with no
+    /// change in progress, because hibernation would hide the problem until wake-up.
     /// </summary>
     private static bool MayBegin(EtcdPlanningContext context) =>
         context.Accepted.Spec.Hibernate
@@ -50,7 +50,7 @@ internal static class HibernationRules
         && context.Learners.IsEmpty
         && !context.Voters.Any(context.IsOutdated);
 
-    /// <summary>A document of which a part is refused wakes nobody: nothing of it is applied.</summary>
+    /// <summary>Ends hibernation, unless a field of the manifest is rejected. A rejected manifest is ignored completely.</summary>
     private static Decision<EtcdStep> Wake(EtcdPlanningContext context)
     {
         if (VersionChangeRules.ChangeRefused(context) is { } refused)
@@ -58,7 +58,7 @@ internal static class HibernationRules
             return refused;
         }
 
-        // All members ran the accepted release when they were stopped, whatever the record of an earlier operator says.
+        // All members ran the accepted release when they were stopped, even if an earlier operator release left a downgrade in the record.
         var awake = context.Record with
         {
             Hibernates = false,
@@ -67,7 +67,7 @@ internal static class HibernationRules
         };
         if (awake.Accepted is { Spec: { Hibernate: true } spec } accepted)
         {
-            // Else the cluster would fall asleep again if the operator were started anew and could not use the document.
+            // Otherwise the cluster would hibernate again if the operator restarted and could not use the manifest.
             awake = awake with
             {
                 Accepted = accepted.InPart(spec with { Hibernate = false }),
@@ -77,7 +77,10 @@ internal static class HibernationRules
         return Write(context, awake, "the members come back with what their volumes hold");
     }
 
-    /// <summary>While they sleep nobody would notice that a volume is lost.</summary>
+    /// <summary>
+    /// Takes a snapshot and then starts hibernation. The snapshot is needed because the loss of a volume is not detected while the members
+    /// are stopped.
+    /// </summary>
     private static Decision<EtcdStep>? Begin(EtcdPlanningContext context)
     {
         var purpose = $"{PlanText.ShortCommit(context.Desired.Source.Commit)}-before-hibernation";

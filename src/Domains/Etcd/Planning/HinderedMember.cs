@@ -7,13 +7,15 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A member whose node is lost, drained or full, or whose container Kubernetes cannot start, has its data still, and comes back with the
-/// node or the image. Whether these come back is known to people only, so one of them approves that another member takes its place, and
-/// that its volume goes. Of several at once each is replaced in its turn.
+/// Handles members that Kubernetes does not run because a node is lost, drained or full, or because the container cannot start. Such a
+/// member still has its data and recovers once the node or image is available. Only a user knows whether that will happen, so replacing the
+/// member and deleting its volume requires an approval. Several affected members are replaced one at a time.
 /// </summary>
 internal static class HinderedMember
 {
-    /// <summary>Whether somebody approves that a member which is listed is replaced, or that its node is gone for good.</summary>
+    /// <summary>
+    /// Returns whether a user has approved replacing this listed member, or has confirmed that its node is permanently lost.
+    /// </summary>
     public static bool IsReplacementApproved(EtcdPlanningContext context, MemberLive lost) =>
         context.Desired.Approvals.Contains(ReplacementDigest(context, lost))
         || (NodeDigest(lost) is { } node && context.Desired.Approvals.Concat(context.Desired.RepositoryApprovals).Contains(node));
@@ -23,7 +25,7 @@ internal static class HinderedMember
             ? "is without its node for good, as somebody has approved,"
             : "cannot be started for good, as somebody has approved,";
 
-    /// <summary>What is said of members that Kubernetes does not run. They have their data, and their silence says nothing.</summary>
+    /// <summary>Returns the blocker for members that Kubernetes does not run. Their lack of response does not indicate data loss.</summary>
     public static Blocked Hindered(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
     {
         var isNode = held.Any(member => MemberHealth.NodeNotReadyReason(member) is not null);
@@ -62,7 +64,8 @@ internal static class HinderedMember
     }
 
     /// <summary>
-    /// Returns the remedy that approves replacing the members. One approval of a lost node covers everything on it, in all clusters.
+    /// Returns the remedy that approves replacing the members. One approval of a lost node covers all members on that node, in all
+    /// clusters.
     /// </summary>
     private static Remedy Approve(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
     {
@@ -80,7 +83,8 @@ internal static class HinderedMember
     }
 
     /// <summary>
-    /// It holds for this member on this volume alone. Neither comes back under its id once it has gone, so it counts only once.
+    /// Returns the approval digest for replacing this member on this volume. Member IDs and volume UIDs are never reused, so the approval
+    /// works only once.
     /// </summary>
     private static string ReplacementDigest(EtcdPlanningContext context, MemberLive lost) =>
         ApprovalDigest.Compute(
@@ -96,7 +100,10 @@ internal static class HinderedMember
             used: 0
         );
 
-    /// <summary>It holds for this outage of this node, and not for the next one; null where the node could not be read.</summary>
+    /// <summary>
+    /// Returns the approval digest for the current outage of the member's node. The digest is not valid for a later outage. Returns null if
+    /// the node could not be read.
+    /// </summary>
     private static string? NodeDigest(MemberLive lost) =>
         lost.Pod is { Node: { } node, Outage: { } outage } ? ContentDigest.Compute(["node gone for good", node, outage]) : null;
 }

@@ -7,17 +7,18 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A person's choice between two histories of a cluster: an approval in git that names whom to keep and whose volumes go. The record only
-/// remembers what it meant; it counts until a document takes the approval back. Pure.
+/// Evaluates a user's choice between two diverged histories of a cluster. The choice is an approval in Git that identifies the members to
+/// keep and the volumes to delete. The record stores the details of the choice, which apply until the approval is removed from the
+/// manifest. All methods are pure.
 /// </summary>
 internal static class HistoryChoice
 {
-    /// <summary>
-    /// One history that could be kept: what is listed there, by whom, and who would go, since they follow another one.
-    /// </summary>
+    /// <summary>A history that could be kept.</summary>
+    /// <param name="Followers">The members that follow this history.</param>
+    /// <param name="Others">The member IDs that this history lists, and the members that would be discarded if it is kept.</param>
     internal sealed record Side(ImmutableArray<MemberLive> Followers, DiscardedHistory Others);
 
-    /// <summary>The histories that are seen, each as the one that is kept; the one with most members first.</summary>
+    /// <summary>Returns one side for each observed history, starting with the history that has the most members.</summary>
     public static ImmutableArray<Side> Sides(EtcdLive live)
     {
         var given = live
@@ -27,8 +28,8 @@ internal static class HistoryChoice
     }
 
     /// <summary>
-    /// The history of those that do not answer while others, which have forced themselves to be alone, do: nobody knows what it lists, and
-    /// the others go.
+    /// Returns the side of the unresponsive members, for the case in which the responding members were forced to form their own cluster.
+    /// The member list of this side is unknown. Keeping it discards the responding members.
     /// </summary>
     public static Side OfTheSilent(EtcdLive live)
     {
@@ -37,7 +38,7 @@ internal static class HistoryChoice
         return new(silent, new([], [.. alone.Select(Volume)]));
     }
 
-    /// <summary>What a person puts into the document to discard that history.</summary>
+    /// <summary>Returns the digest that a user adds to the manifest to approve discarding the given history.</summary>
     public static string Digest(ClusterKey cluster, string incarnation, DiscardedHistory others) =>
         ApprovalDigest.Compute(
             cluster,
@@ -51,8 +52,8 @@ internal static class HistoryChoice
         );
 
     /// <summary>
-    /// The history that is being discarded; null where none is, or where its approval is not in git any more. Where the document cannot be
-    /// used nothing says that it is not: who was stopped stays so.
+    /// Returns the history that is being discarded. Returns null if there is no such history or its approval has been removed from Git. If
+    /// the manifest is unusable, the choice still applies and the discarded members remain stopped.
     /// </summary>
     public static DiscardedHistory? InForce(EtcdDesired desired, EtcdRecord? record) =>
         record?.Discarded is { } discarded
@@ -63,7 +64,7 @@ internal static class HistoryChoice
     public static bool IsDiscarded(EtcdDesired desired, EtcdRecord? record, MemberLive member) =>
         InForce(desired, record) is { } discarded && discarded.Members.Any(volume => volume.IsOf(member));
 
-    /// <summary>What is seen without the word of those that are discarded: they count as silent, and what they list is not asked.</summary>
+    /// <summary>Returns the live state with the discarded members treated as unresponsive and their member lists ignored.</summary>
     public static EtcdLive Apply(EtcdDesired desired, EtcdLive live)
     {
         var discarded = live.Members.Where(member => IsDiscarded(desired, live.Record, member)).Select(member => member.Index).ToHashSet();
@@ -101,7 +102,7 @@ internal static class HistoryChoice
         return new(followers, new([.. list.Entries.Select(entry => entry.Id).Order()], [.. others.Select(Volume)]));
     }
 
-    /// <summary>Whom a member lists; null where it serves no reads or did not say.</summary>
+    /// <summary>Returns the member list that a member reports, or null if the member serves no reads or returned no list.</summary>
     private static MembershipLive? ListOf(EtcdLive live, MemberLive member)
     {
         if (MemberHealth.Status(member) is not { LinearizableRead: true })

@@ -9,12 +9,16 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// One cluster id, two histories: a member that was forced to be a cluster of its own, or runs on an older copy of its volume, lists whom
-/// it knows and serves reads as its peers do. Which history clients have written to is not to be seen from here, so a person decides.
+/// Handles diverged histories that share one cluster ID. A member diverges if it was forced to form its own cluster or runs on an older
+/// copy of its volume. Such a member still returns a member list and serves reads. The operator cannot determine which history clients have
+/// written to, so a user must decide.
 /// </summary>
 internal static class HistoryRules
 {
-    /// <summary>The position is written for its own sake only once it is so much, and twice as far, beyond the one that is known.</summary>
+    /// <summary>
+    /// The minimum progress that justifies writing the record only to update the log position. The current index must exceed twice the sum
+    /// of the recorded index and this value.
+    /// </summary>
     private const ulong PositionStep = 1_000;
 
     public static Decision<EtcdStep>? TwoHistories(EtcdPlanningContext context)
@@ -39,7 +43,7 @@ internal static class HistoryRules
 
         var contradicting = context.Live.Members.Where(m => unlisted.Contains(m) || others.Any(other => other.Index == m.Index)).ToArray();
 
-        // A member that has just left answers for a moment longer, and a list that changes is read by one before the other.
+        // A removed member responds for a moment longer, and members see a change of the member list at slightly different times.
         if (!context.Live.Settled)
         {
             return new Progress($"{context.NamesOf(contradicting)} and the other members to agree on who is a member");
@@ -69,7 +73,7 @@ internal static class HistoryRules
     private static Remedy Keep(EtcdPlanningContext context, HistoryChoice.Side side) =>
         $"{Annotation(context, side)} keeps that of {context.NamesOf(side.Followers)}{Loss(context, side)}";
 
-    /// <summary>What a person puts into the document to keep that side.</summary>
+    /// <summary>Returns the annotation that a user adds to the manifest to keep the given side.</summary>
     public static Cure Annotation(EtcdPlanningContext context, HistoryChoice.Side side) =>
         new Cure.Approve(DigestOf(context, side)) { Members = [.. side.Others.Members.Select(volume => context.Name(volume.Index))] };
 
@@ -86,7 +90,7 @@ internal static class HistoryRules
             {
                 Discarded = side.Others,
 
-                // The history that is kept may be the one that is further back.
+                // Reset the log position, because the kept history may be behind the discarded history.
                 Reached = null,
                 Intent =
                     context.IntentIsUntouched || side.Others.Members.Any(volume => volume.Index == context.Intent?.Index)
@@ -97,8 +101,8 @@ internal static class HistoryRules
         );
 
     /// <summary>
-    /// Whoever is discarded is stopped first: one that was forced tells its peers that they are no members. Its volume goes once those
-    /// that are kept agree that it has left.
+    /// Removes the members of a discarded history. They are stopped first, because a member that was forced to form its own cluster
+    /// notifies its peers that they have been removed. A volume is deleted once the kept members agree that its member has left.
     /// </summary>
     public static Decision<EtcdStep>? DiscardHistory(EtcdPlanningContext context)
     {
@@ -127,7 +131,7 @@ internal static class HistoryRules
             return null;
         }
 
-        // etcd takes one change at a time, so whoever joins does that first.
+        // etcd allows one membership change at a time, so let the learner finish joining first.
         if (context.Learners.Any(m => !left.Contains(m)))
         {
             return null;
@@ -165,7 +169,7 @@ internal static class HistoryRules
             : ObjectRules.DeleteObjects(context, left[0], withClaim: true, "follows the history that is discarded");
     }
 
-    /// <summary>All agree, and on less than was there before.</summary>
+    /// <summary>Blocks if the members agree with each other but are behind the recorded log position.</summary>
     public static Decision<EtcdStep>? OlderHistory(EtcdPlanningContext context)
     {
         if (context.Record.Reached is not { } reached || context.Position is not { } now || !now.IsBehind(reached))
@@ -217,8 +221,8 @@ internal static class HistoryRules
     }
 
     /// <summary>
-    /// How far the cluster has come is written along with whatever else the record has to say; where nothing has been to say for long,
-    /// for its own sake.
+    /// Writes the record only to update the log position. Every record write includes the position, so this is needed only after a long
+    /// period without other writes.
     /// </summary>
     public static Decision<EtcdStep>? PositionBehind(EtcdPlanningContext context) =>
         context.Intent is null
@@ -231,11 +235,14 @@ internal static class HistoryRules
     private static string DigestOf(EtcdPlanningContext context, HistoryChoice.Side side) =>
         HistoryChoice.Digest(context.Desired.Cluster, context.Record.Incarnation, side.Others);
 
-    /// <summary>The record says that just this member leaves, so that it still answers is no contradiction.</summary>
+    /// <summary>
+    /// Returns whether the record contains the intent to remove this member. Such a member may still respond without indicating a second
+    /// history.
+    /// </summary>
     private static bool IsAnnounced(EtcdPlanningContext context, ulong memberId) =>
         context.Intent is EtcdIntent.Remove remove && remove.MemberId == memberId;
 
-    /// <summary>Whom a member follows, how far it is and whom it lists: what there is to decide by.</summary>
+    /// <summary>Describes a member's leader, log position and member list, so that a user can choose a history.</summary>
     private static string Testimony(EtcdPlanningContext context, MemberLive member, MembershipLive membership)
     {
         var status = MemberHealth.Status(member)!;

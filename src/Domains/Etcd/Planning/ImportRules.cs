@@ -9,13 +9,13 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A running cluster of somebody else's is taken over without a pause: our members join it one by one, as they would join their own, and
-/// once all vote its own leave one by one. The cluster stays the same to etcd and to clients.
+/// Imports a running, externally managed cluster without downtime. The operator's members join the cluster one at a time. Once they all
+/// vote, the original members are removed one at a time. The cluster keeps its identity for etcd and for clients.
 /// </summary>
 internal static class ImportRules
 {
-    /// <summary>The record names whom it is taken over from before anything is changed there.</summary>
-    /// <param name="record">Of a new cluster.</param>
+    /// <summary>Checks the source cluster and records its members before making any change to it.</summary>
+    /// <param name="record">The initial record of a new cluster.</param>
     public static Decision<EtcdStep> Begin(EtcdPlanningContext context, OtherEtcd from, EtcdRecord record)
     {
         if (context.Live.Import is not { IsAskedAfterMerge: false } import)
@@ -74,7 +74,9 @@ internal static class ImportRules
         );
     }
 
-    /// <summary>A member is known to the others by its name, at its first start.</summary>
+    /// <summary>
+    /// Returns the lowest index above all member names in use. A member is identified by name at its first start, so names must be unique.
+    /// </summary>
     private static int FreeIndex(EtcdPlanningContext context, ImportLive import) =>
         import.Members.Select(m => context.Names.IndexOfMember(m.Member.Name) + 1 ?? 0).Max();
 
@@ -140,8 +142,8 @@ internal static class ImportRules
     }
 
     /// <summary>
-    /// An import goes on only while git asks for it: whoever may edit ConfigMaps could have written into the record that somebody else's
-    /// etcd is taken over. Another operator may have begun to manage it since, too.
+    /// Blocks an import that the manifest does not request. Anyone who can edit ConfigMaps could otherwise take over an unrelated etcd
+    /// cluster by editing the record. Also blocks if another operator has started to manage the source cluster.
     /// </summary>
     public static Decision<EtcdStep>? GoesOn(EtcdPlanningContext context)
     {
@@ -152,7 +154,7 @@ internal static class ImportRules
 
         if (IsNotAskedFor(context.Desired, context.Record))
         {
-            // Who has left is written down all the same, and with the last of them the import is over.
+            // Still record the members that have left. The import is complete when the last original member has left.
             return ForeignMemberRules.Departed(context) is Act departed ? departed : NotAsked(context, import.From);
         }
 
@@ -180,10 +182,10 @@ internal static class ImportRules
         );
     }
 
-    /// <summary>Returns whether the record names an etcd that is taken over, and git does not.</summary>
+    /// <summary>Returns whether the record contains an import that the manifest does not request.</summary>
     public static bool IsNotAskedFor(EtcdDesired desired, EtcdRecord record) => record.Import is { } import && !desired.AsksFor(import);
 
-    /// <summary>Finds members that an operator like this one manages for another cluster.</summary>
+    /// <summary>Detects members that an instance of this operator manages as part of another cluster.</summary>
     private static (string Why, string Remediation)? FindManaged(EtcdPlanningContext context, MembershipLive list) =>
         list
             .Entries.Select(entry => EtcdNames.ClusterOfPeerUrl(entry.PeerUrl))
@@ -196,7 +198,8 @@ internal static class ImportRules
             : null;
 
     /// <summary>
-    /// Whoever added the field to a cluster that runs may have meant a new one. Where it was there at the beginning it has done its work.
+    /// Rejects adding <c>importFrom</c> to an existing cluster, because the user may have intended a new cluster. The field is allowed to
+    /// remain if the cluster was created with it.
     /// </summary>
     public static Refused? IntoExisting(EtcdPlanningContext context) =>
         context.Desired.Spec.ImportFrom is { } from
@@ -211,16 +214,17 @@ internal static class ImportRules
             : null;
 
     /// <summary>
-    /// A tombstone while its own members are still there: ours leave, and it is as it was, but for those of its own that have left.
+    /// Returns whether a tombstone reverts an incomplete import. The operator's members then leave the source cluster. Original members
+    /// that have already been removed are not restored.
     /// </summary>
     public static bool IsUndone(EtcdPlanningContext context) =>
         context.Live.Record is { Import: not null, Deleted: null } record && context.Desired.Tombstone == record.Incarnation;
 
     /// <summary>
-    /// Ours leave by the rules that any shrinking has, and only then is anything deleted: whoever is still listed when its process is gone
-    /// counts against the others' quorum.
+    /// Reverts an import. The operator's members leave through the normal scale-down rules before any object is deleted. A listed member
+    /// without a process would count against the quorum of the remaining members.
     /// </summary>
-    /// <returns>What no other rule does for it; null where that is nothing.</returns>
+    /// <returns>A record update that no other rule makes, or null if no update is needed.</returns>
     public static Decision<EtcdStep>? GiveBack(EtcdPlanningContext context)
     {
         if (context.Record.Import is { IsGivenBack: false } import && context.Intent is not EtcdIntent.Remove)
@@ -240,7 +244,7 @@ internal static class ImportRules
             : null;
     }
 
-    /// <summary>The tombstone is gone before all has been given back: the import continues.</summary>
+    /// <summary>Resumes the import if the tombstone is removed before the revert is complete.</summary>
     public static Decision<EtcdStep>? Continue(EtcdPlanningContext context) =>
         context.Record.Import is { IsGivenBack: true } import && context.Intent is not EtcdIntent.Remove
             ? Write(
@@ -253,7 +257,7 @@ internal static class ImportRules
             )
             : null;
 
-    /// <summary>What is said of it in a status; null where nothing is being taken over.</summary>
+    /// <summary>Describes the progress of the import for the status. Returns null if no import is in progress.</summary>
     public static string? Progress(EtcdPlanningContext context)
     {
         if (context.Live.Record?.Import is not { } import)

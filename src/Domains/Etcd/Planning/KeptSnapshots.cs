@@ -8,14 +8,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Takes snapshots, and keeps the record's list of them.</summary>
+/// <summary>Takes snapshots and maintains the list of snapshots in the record.</summary>
 internal static class KeptSnapshots
 {
-    /// <summary>Takes a snapshot that what is to be done waits for, has it verified and notes it in the record.</summary>
-    /// <param name="file">What it is for.</param>
-    /// <param name="what">The same as people call it.</param>
-    /// <param name="or">What else ends the wait, as the end of a sentence.</param>
-    /// <param name="noted">The record with it.</param>
+    /// <summary>Takes, verifies and records a snapshot that a pending change depends on.</summary>
+    /// <param name="file">The file name that identifies the purpose of the snapshot.</param>
+    /// <param name="what">The description of the snapshot for messages.</param>
+    /// <param name="or">An alternative way to end the wait, as a clause that completes the remedy.</param>
+    /// <param name="noted">Returns the record with the verified snapshot added.</param>
     public static Decision<EtcdStep> Keep(
         EtcdPlanningContext context,
         string file,
@@ -68,19 +68,19 @@ internal static class KeptSnapshots
     }
 
     /// <summary>
-    /// Says which program of a pod runs and since when, as the end of a sentence, so that people see where it takes long. Empty where none
-    /// is known.
+    /// Returns a message suffix that names the running container and its start time, so that users can see which phase is slow. Returns an
+    /// empty string if no running container is known.
     /// </summary>
     public static string Doing(string name, SnapshotLive pod) =>
         pod.Running is var (container, since)
             ? $" (container {container} of pod {name} has run since {RestoreRequest.Shown(since)}, and its log says what it does)"
             : "";
 
-    /// <summary>Ends a pod by force whose node does not say that it has ended; null where none is stuck.</summary>
+    /// <summary>Force-deletes a snapshot pod whose node does not confirm its termination. Returns null if the pod is not stuck.</summary>
     public static Act? EndStuck(SnapshotLive? pod) =>
         pod is { Terminating: true, CannotStart: true, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid) { IsForced = true }) : null;
 
-    /// <summary>Lets one be finished that was asked for, and ends any other.</summary>
+    /// <summary>Lets a requested snapshot finish, and deletes the pod of any other snapshot.</summary>
     private static Decision<EtcdStep> FinishOther(EtcdPlanningContext context, SnapshotLive pod) =>
         AskedSnapshotRules.IsAsked(context) && pod.File == context.Live.AskedSnapshot
             ? AskedSnapshotRules.SnapshotAsked(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
@@ -106,7 +106,8 @@ internal static class KeptSnapshots
         new(file, KeptSnapshot.FileAfter(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots), index, of, image);
 
     /// <summary>
-    /// Takes the file that is written over off the list first: whatever becomes of the new snapshot, the old one is not there any more.
+    /// Starts a snapshot. The file that will be overwritten is first removed from the record, because the old snapshot is lost even if the
+    /// new snapshot fails.
     /// </summary>
     public static Decision<EtcdStep> Begin(EtcdPlanningContext context, EtcdStep.TakeSnapshot take)
     {
@@ -123,7 +124,9 @@ internal static class KeptSnapshots
             : new Act(take);
     }
 
-    /// <summary>Returns the record with a snapshot that is verified, and those that are on the claim beside it.</summary>
+    /// <summary>
+    /// Returns the record with the verified snapshot as the newest entry, followed by the earlier snapshots on the same PVC.
+    /// </summary>
     public static EtcdRecord WithKept(EtcdPlanningContext context, SnapshotLive verified, EtcdVersion of)
     {
         var newest = new KeptSnapshot(verified.Place ?? verified.File!, of)
@@ -139,7 +142,7 @@ internal static class KeptSnapshots
         return context.Record with { Snapshot = newest, Earlier = Without(before, newest.File) };
     }
 
-    /// <summary>Returns what the records say of a snapshot that a document names; null where they do not know it.</summary>
+    /// <summary>Returns the recorded details of the snapshot that a manifest names, or null if no record lists that snapshot.</summary>
     public static KeptSnapshot? Find(EtcdPlanningContext context, EtcdRestore from)
     {
         if (from.Etcd is not null)
@@ -164,15 +167,15 @@ internal static class KeptSnapshots
         return left.Length == 0 ? null : new(left);
     }
 
-    /// <summary>Deletes the claim of snapshots where somebody has approved that; null where nobody has.</summary>
+    /// <summary>Deletes the snapshot PVC if a user has approved its replacement. Otherwise returns null.</summary>
     public static Act? ReplaceClaim(EtcdPlanningContext context) =>
         context.Live.SnapshotClaim is { } claim && context.Desired.Approvals.Contains(ClaimDigest(context, claim))
             ? new(new EtcdStep.DeleteSnapshots(claim.Uid))
             : null;
 
     /// <summary>
-    /// Says how another claim takes the place of the one that there is, after a sentence without a full stop: where its volume is full, or
-    /// on a node that is gone, no pod can help. Empty where there is none.
+    /// Returns a remedy that explains how to replace the snapshot PVC, or an empty remedy if there is no PVC. A new pod does not help if
+    /// the volume is full or its node is lost. The text follows a sentence that has no final period.
     /// </summary>
     public static Remedy AnotherClaim(EtcdPlanningContext context)
     {

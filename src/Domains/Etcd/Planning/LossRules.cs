@@ -8,10 +8,15 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>The data of a cluster is gone. Such a cluster is lost and not new, and an empty one in its place would hide that.</summary>
+/// <summary>
+/// Handles a cluster that has lost all of its data. The operator does not create an empty replacement without approval, because that would
+/// hide the loss.
+/// </summary>
 internal static class LossRules
 {
-    /// <summary>Git's status, or this operator itself, has seen it; now neither its record nor any object or volume is there.</summary>
+    /// <summary>
+    /// Handles a cluster that the status branch or the operator has seen before, but that has no record, objects or volumes left.
+    /// </summary>
     public static Decision<EtcdStep>? ClusterLost(EtcdPlanningContext context)
     {
         if (context.Live.Record is not null)
@@ -36,7 +41,7 @@ internal static class LossRules
         );
     }
 
-    /// <summary>The record is there, and nothing that it remembers is.</summary>
+    /// <summary>Handles a cluster whose record exists but whose members and volumes are all gone.</summary>
     public static Decision<EtcdStep> NothingLeft(EtcdPlanningContext context) =>
         Lost(
             context,
@@ -48,15 +53,15 @@ internal static class LossRules
         );
 
     /// <summary>
-    /// No quorum can ever come back: no member has any data left, or so many have lost theirs with their pods, where storage is ephemeral,
-    /// that the others are too few. Null where that is not so: whoever is left on a volume may be what people go on from.
+    /// Handles a cluster that can never regain quorum. Either no member has data, or too many members with ephemeral storage have lost
+    /// their data. Otherwise returns null, because a user can still recover from a remaining volume.
     /// </summary>
     public static Decision<EtcdStep>? DataGone(EtcdPlanningContext context)
     {
         var members = context.Live.Members.Where(MemberHealth.HasObjects).ToArray();
         var holding = members.Where(member => member is { Claim: not null } or { Pod: not null } or { StatefulSet: not null }).ToArray();
         var wiped = holding.Where(MemberHealth.IsWiped).ToArray();
-        // A member that was replaced may have left a volume that holds more than nothing.
+        // The retained volume of a replaced member may still contain data.
         var volumes = context.Live.RetainedVolumes.Length;
         var isEphemeral = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral;
         var voters = Math.Max(context.Record.Voters, members.Length - (context.Intent is EtcdIntent.Add ? 1 : 0));
@@ -104,7 +109,9 @@ internal static class LossRules
             );
     }
 
-    /// <summary>Whether git says that the cluster gives up all that it has stored: the record alone is not believed.</summary>
+    /// <summary>
+    /// Returns whether the manifest approves discarding all data of the cluster. The record is not sufficient proof of approval.
+    /// </summary>
     public static bool MayBeginAnew(EtcdPlanningContext context) => context.Desired.Approvals.Contains(AnewDigest(context));
 
     private static string AnewDigest(EtcdPlanningContext context) =>
@@ -115,7 +122,7 @@ internal static class LossRules
             used: 0
         );
 
-    /// <param name="bringBack">How it may be had back, as a sentence without a full stop.</param>
+    /// <param name="bringBack">The instructions for recovering the cluster, as a sentence without a final period.</param>
     private static Decision<EtcdStep> Lost(EtcdPlanningContext context, string uid, BlockerRule rule, string reason, string bringBack)
     {
         var digest = ApprovalDigest.Compute(

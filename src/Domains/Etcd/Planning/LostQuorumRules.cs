@@ -6,14 +6,12 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// What a cluster that can have no quorum any more may go on with: what a member that is left has stored, or a snapshot. Only a person
-/// decides on that.
+/// Offers recovery options for a cluster that has permanently lost quorum: the data of a surviving member, or a snapshot. Every option
+/// requires a user's approval.
 /// </summary>
 internal static class LostQuorumRules
 {
-    /// <summary>
-    /// Goes on with the cluster in the way that a person has approved, since it can have no quorum any more. Null where nobody has.
-    /// </summary>
+    /// <summary>Starts the recovery option that a user has approved. Returns null if no option is approved.</summary>
     public static Decision<EtcdStep>? Approved(EtcdPlanningContext context)
     {
         if (WaysOn(context).FirstOrDefault(way => context.Desired.Approvals.Contains(way.Digest)) is not { } approved)
@@ -33,15 +31,15 @@ internal static class LostQuorumRules
         );
     }
 
-    /// <summary>As <see cref="Ways"/>, after a sentence without a full stop and with none at the end.</summary>
+    /// <summary>Returns the same text as <see cref="Ways"/>, but with a leading period and without a final period.</summary>
     public static Remedy Further(EtcdPlanningContext context) => Offer(context) is { } offer ? $". {offer}" : Remedy.None;
 
     /// <summary>
-    /// What a person may approve where no quorum can come back, as sentences that follow others; empty where that is nothing.
+    /// Describes the recovery options as complete sentences to append to a remedy. The result is empty if there are no options.
     /// </summary>
     public static Remedy Ways(EtcdPlanningContext context) => Offer(context) is { } offer ? $" {offer}." : Remedy.None;
 
-    /// <summary>Sentences without the last full stop; null where there is no way on.</summary>
+    /// <summary>Describes the recovery options without a final period. Returns null if there are no options.</summary>
     private static Remedy? Offer(EtcdPlanningContext context)
     {
         var ways = WaysOn(context).Select(way => By(way.With, way.Digest)).ToList();
@@ -61,7 +59,7 @@ internal static class LostQuorumRules
         static Remedy By(string with, string digest) => $"with {with}, by {RestoreRequest.Annotation(digest)}";
     }
 
-    /// <summary>What a cluster without a quorum may go on with: a member that is left, or the newest snapshot, wherever that is.</summary>
+    /// <summary>Returns the recovery options: a surviving member, and the newest snapshot from each location that stores it.</summary>
     private static IEnumerable<WayOn> WaysOn(EtcdPlanningContext context)
     {
         if (Survivor(context) is { } survivor)
@@ -86,7 +84,7 @@ internal static class LostQuorumRules
             yield return new($"the snapshot {kept.File}{taken}", DigestWith(context, kept.File, kept)) { From = new(null, kept.File) };
         }
 
-        // The volume of the claim may be on a node that is lost as well.
+        // Also offer the copy in the object store, because the snapshot PVC may be on a lost node too.
         if (kept.Object is { } name && StoreOf(context, kept) is { } store)
         {
             yield return new($"the snapshot {name} of bucket {store.Bucket}", DigestWith(context, name, kept))
@@ -96,7 +94,7 @@ internal static class LostQuorumRules
         }
     }
 
-    /// <summary>Says how the newest snapshot is restored where it takes another version; null where it does not.</summary>
+    /// <summary>Explains how to restore the newest snapshot if it requires a different etcd version. Otherwise returns null.</summary>
     private static Remedy? OtherVersion(EtcdPlanningContext context)
     {
         if (NewerSnapshot(context) is not { } newer)
@@ -108,12 +106,15 @@ internal static class LostQuorumRules
             + $"{newer.File}}}";
     }
 
-    /// <summary>The newest snapshot where the version in force does not start on it, as in the middle of a downgrade; else null.</summary>
+    /// <summary>
+    /// Returns the newest snapshot if the accepted version is too old to start on it, such as during a downgrade. Otherwise returns null.
+    /// </summary>
     private static KeptSnapshot? NewerSnapshot(EtcdPlanningContext context) =>
         context.Record.Snapshot is { } kept && kept.Of.IsOfNewerMinorThan(context.Accepted.Spec.Version) ? kept : null;
 
     /// <summary>
-    /// Finds the voter that knows most of those that answer: what it has applied is in its snapshot. Null where none can be asked for one.
+    /// Finds the responding voter with the highest applied index. Its snapshot contains all entries that it has applied. Returns null if no
+    /// voter can provide a snapshot.
     /// </summary>
     private static MemberLive? Survivor(EtcdPlanningContext context)
     {
@@ -133,14 +134,19 @@ internal static class LostQuorumRules
             .FirstOrDefault();
     }
 
-    /// <summary>The store that an object is in, by what the document says of it now where it names the same one.</summary>
+    /// <summary>
+    /// Returns the object store that holds the snapshot. Uses the manifest's current settings if they name the same bucket and endpoint.
+    /// </summary>
     private static EtcdObjectStore? StoreOf(EtcdPlanningContext context, KeptSnapshot kept)
     {
         var named = context.Accepted.Spec.Backup?.Store;
         return kept.Store is { } then && (then.Bucket, then.Endpoint) != (named?.Bucket, named?.Endpoint) ? then : named;
     }
 
-    /// <summary>The decision is another one where a further member answers, or one of them knows more.</summary>
+    /// <summary>
+    /// Returns the approval digest for recovering from a survivor. The digest changes if another member responds or the survivor's applied
+    /// index changes.
+    /// </summary>
     private static string DigestWith(EtcdPlanningContext context, MemberLive survivor) =>
         RestoreRequest.Digest(
             context,
@@ -151,11 +157,11 @@ internal static class LostQuorumRules
     private static string DigestWith(EtcdPlanningContext context, string name, KeptSnapshot kept) =>
         RestoreRequest.Digest(context, $"go on with {name} {kept.For} {kept.Taken?.ToUnixTimeSeconds()}", "quorum lost");
 
-    /// <summary>What a cluster without a quorum may go on with, once somebody approves that.</summary>
-    /// <param name="With">The same in words.</param>
+    /// <summary>A recovery option that a user can approve for a cluster without quorum.</summary>
+    /// <param name="With">The description of the data source for messages.</param>
     private sealed record WayOn(string With, string Digest)
     {
-        /// <summary>Index of the member whose data it is; null where it is a snapshot.</summary>
+        /// <summary>The index of the member that provides the data, or null if the data comes from an existing snapshot.</summary>
         public int? Survivor { get; init; }
 
         public EtcdRestore? From { get; init; }

@@ -9,14 +9,18 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>The record is gone, and members or their volumes are left. It is written anew from what etcd and the objects say.</summary>
+/// <summary>
+/// Handles a missing record when members or their volumes still exist. The record is rebuilt from etcd and the Kubernetes objects.
+/// </summary>
 internal static class LostRecordRules
 {
     private const string BringRecordBack =
         "Put the record back, or delete those StatefulSets, ConfigMaps and claims if their data is no longer needed. Where a quorum of the "
         + "members answers, the record is written anew";
 
-    /// <summary>How far a change had come is read from etcd's list and the objects in any case.</summary>
+    /// <summary>
+    /// Rebuilds the record. No progress is lost, because the progress of a change is always derived from the member list and the objects.
+    /// </summary>
     public static Decision<EtcdStep>? RecordLost(EtcdPlanningContext context)
     {
         if (
@@ -82,7 +86,7 @@ internal static class LostRecordRules
                 Accepted = context.Desired.Source.InPart(RunningSpec.Read(context, left)),
                 Unreached = context.Desired.Mode == DriftMode.Report,
 
-                // Whoever has switched it on: what git says of it holds from now on.
+                // From now on the manifest controls authentication, even if a user enabled it manually.
                 HasAuth = context.Live.Auth is { IsOn: true },
             },
             $"the record was gone; {context.NamesOf(left)} are members of cluster {membership.ClusterId:x}, as etcd lists them"
@@ -119,13 +123,15 @@ internal static class LostRecordRules
         );
     }
 
-    /// <summary>Whether nobody starts a member any more: the cluster slept, or was deleted with its volumes kept.</summary>
+    /// <summary>
+    /// Returns whether all members are stopped with only their volumes left, as after hibernation or a deletion that kept the volumes.
+    /// </summary>
     private static bool AreStopped(EtcdPlanningContext context, MemberLive[] left) =>
         context.Desired is { Tombstone: null, Spec.Hibernate: false }
         && KeepsVolumes(context)
         && Array.TrueForAll(left, m => m is { StatefulSet: null, Claim: not null });
 
-    /// <summary>Members that are made from git's document start with their volumes.</summary>
+    /// <summary>Returns whether members that are created from the manifest would mount their existing volumes.</summary>
     private static bool KeepsVolumes(EtcdPlanningContext context) => context.Desired.Spec.Storage is EtcdStorage.Persistent;
 
     private static Remedy WithStart(EtcdPlanningContext context, string digest)
@@ -134,7 +140,7 @@ internal static class LostRecordRules
         return $"{BringRecordBack}. {Start} {context.Desired.Source.Path}, put the annotation {new Cure.Approve(digest)} on that document";
     }
 
-    /// <summary>Starts members that no record speaks of. No client is sent to them before a quorum has told what they are.</summary>
+    /// <summary>Starts members that have no record. No client is routed to them until a quorum has confirmed their membership.</summary>
     private static Decision<EtcdStep> Start(EtcdPlanningContext context, MemberLive[] left)
     {
         if (context.Live.Shared.PeerServiceHash is null)
@@ -161,8 +167,8 @@ internal static class LostRecordRules
         );
 
     /// <summary>
-    /// Beyond all that are there, and all that were: of a member that has left nothing may remain but a process on a node that is lost.
-    /// Whoever may write the status branch may write anything, so a number near the end of what a record may hold is none.
+    /// Returns an index above all current and former members. A former member may still run on a lost node even though its objects are
+    /// gone. The status branch is untrusted, so a value from it is ignored if it is close to the maximum index.
     /// </summary>
     private static int NextIndex(EtcdPlanningContext context, string incarnation, MemberLive[] left) =>
         new[]
@@ -177,7 +183,7 @@ internal static class LostRecordRules
     private static MemberLive[] Left(EtcdPlanningContext context) =>
         [.. context.Live.Members.Where(m => MemberHealth.HasObjects(m) || m.Entry is not null)];
 
-    /// <summary>What keeps it from being certain that the list is that of all the members; null where it is.</summary>
+    /// <summary>Returns the reason that the member list may be incomplete, or null if the list certainly contains all members.</summary>
     private static string? Doubt(EtcdPlanningContext context, MemberLive[] left, MembershipLive membership)
     {
         if (left.Where(m => m.Entry is null).ToArray() is { Length: > 0 } unlisted)

@@ -8,17 +8,17 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Room that members hold and do not need: etcd reuses it, gives none back by itself, and counts all of it against the quota
+/// Reclaims unused space in the members' databases. etcd reuses this space but never releases it, and counts it against the quota
 /// (https://etcd.io/docs/v3.5/op-guide/maintenance/#defragmentation).
 /// </summary>
 internal static class MaintenanceRules
 {
-    /// <summary>Less than that is not worth a pause: etcd writes into it soon.</summary>
+    /// <summary>The minimum unused space, in bytes, that justifies pausing a member. etcd soon reuses smaller amounts.</summary>
     private const long LeastWaste = 16 * EtcdVolumeSizing.Mebibyte;
 
     /// <summary>
-    /// While etcd has no space it takes no writes, so that nothing is spared by waiting: old values go first, then the room that they had.
-    /// Null where neither would help.
+    /// Frees space during a space alarm by compacting and then defragmenting. etcd already rejects writes, so there is no benefit in
+    /// waiting. Returns null if neither action would help.
     /// </summary>
     public static Decision<EtcdStep>? MakeRoom(EtcdPlanningContext context)
     {
@@ -40,19 +40,19 @@ internal static class MaintenanceRules
         return LeaderLast(context, m => IsToMakeRoom(context, m)) is { } next ? Gated(context, new EtcdStep.Defragment(next.Index)) : null;
     }
 
-    /// <summary>Others may be waited for for days, such as a newcomer, and etcd takes no writes until there is room.</summary>
+    /// <summary>
+    /// Frees space while another change is waiting. A member can take days to join, and etcd rejects writes until space is freed.
+    /// </summary>
     public static Act? RoomMeanwhile(EtcdPlanningContext context) => MakeRoom(context) as Act;
 
-    /// <summary>Whether defragmentation would give a member room that lacks it.</summary>
+    /// <summary>Returns whether defragmentation would free enough space on a member that has reached the quota.</summary>
     public static bool IsRoomToBeHad(EtcdPlanningContext context) =>
         context.Voters.Any(member => AlarmRules.IsFull(member) && IsToMakeRoom(context, member));
 
     private static bool IsToMakeRoom(EtcdPlanningContext context, MemberLive member) =>
         member.DefragmentationFault is null && !AlarmRules.HasSpace(context, member) && AlarmRules.WouldHaveSpace(context, member);
 
-    /// <summary>
-    /// Returns why room that members do not need is not given back though etcd has none left. Null if nothing is known to be in the way.
-    /// </summary>
+    /// <summary>Returns a blocker if a member has reached the quota and its defragmentation has failed. Otherwise returns null.</summary>
     public static Blocked? NotGivenBack(EtcdPlanningContext context)
     {
         var kept = context
@@ -75,7 +75,9 @@ internal static class MaintenanceRules
         );
     }
 
-    /// <summary>At the time that the document has for it, one after the other, and never one that leads if another can.</summary>
+    /// <summary>
+    /// Defragments members one at a time on the manifest's schedule. The leader first transfers leadership if another voter is healthy.
+    /// </summary>
     public static Decision<EtcdStep>? Maintain(EtcdPlanningContext context)
     {
         if (context.Record.Defragmenting is { } index && (context.Member(index) is not { } last || !MemberHealth.IsSilent(last)))
@@ -108,14 +110,20 @@ internal static class MaintenanceRules
             : Gated(context, new EtcdStep.Defragment(next.Index));
     }
 
-    /// <summary>A member that is defragmented meanwhile holds all its locks until the snapshot is saved, and serves nobody.</summary>
+    /// <summary>
+    /// Returns whether a snapshot is being read. A member that is defragmented during a snapshot holds all of its locks and serves no
+    /// clients until the snapshot is saved.
+    /// </summary>
     private static bool IsBeingRead(EtcdPlanningContext context) =>
         context.Live.Snapshot is { State: SnapshotState.UnderWay, Taken: null, CannotStart: false, Terminating: false };
 
     private static MemberLive? LeaderLast(EtcdPlanningContext context, Func<MemberLive, bool> isDue) =>
         context.Voters.Where(isDue).OrderBy(m => HadTurn(context, m)).ThenBy(m => m.Index == context.Leader?.Index).FirstOrDefault();
 
-    /// <summary>Whether the member was defragmented, or could not be: its volume may lack the room for a second copy of the data.</summary>
+    /// <summary>
+    /// Returns whether defragmentation of the member has been attempted. An attempt can fail if the volume has no space for a second copy
+    /// of the data.
+    /// </summary>
     private static bool HadTurn(EtcdPlanningContext context, MemberLive member) =>
         context.Record.Defragmented?.Indexes.Contains(member.Index) == true;
 

@@ -4,15 +4,19 @@ using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>What is said of members that do not run: by their nodes, by Kubernetes and by themselves.</summary>
+/// <summary>Builds the text that explains why members do not run, from their node status, pod status and termination messages.</summary>
 internal static class MemberCircumstances
 {
-    /// <summary>What keeps members from running, as far as their nodes and their own last words tell; empty where they do not.</summary>
+    /// <summary>
+    /// Returns a message suffix with the reasons from Kubernetes and the fatal log line. Returns an empty string if no reason is known.
+    /// </summary>
     public static string Circumstances(IReadOnlyList<MemberLive> members) =>
         string.Concat(members.Select(MemberHealth.Hindrance).OfType<string>().Distinct().Take(3).Select(reason => $"; {reason}"))
         + LastWords(members);
 
-    /// <summary>What keeps a member from starting just now, as the end of a sentence; empty where nothing is known to.</summary>
+    /// <summary>
+    /// Returns a message suffix that explains why a member currently cannot start, or an empty string if no reason is known.
+    /// </summary>
     public static string Trouble(MemberLive member) =>
         MemberHealth.IsSilent(member) && TroubleOf(member) is { } trouble ? $": {trouble}{LastWords([member])}" : "";
 
@@ -26,7 +30,7 @@ internal static class MemberCircumstances
             _ => null,
         };
 
-    /// <summary>What a document has to say for a member that does not start, by what keeps it; a sentence without a full stop.</summary>
+    /// <summary>Suggests a fix for the problem that prevents a member from starting, as a sentence without a final period.</summary>
     public static string Cure(MemberLive member) =>
         member.Pod switch
         {
@@ -42,7 +46,7 @@ internal static class MemberCircumstances
             _ => "Look at the pod's events and log",
         };
 
-    /// <summary>The object whose events say more about a member that does not run.</summary>
+    /// <summary>Returns the kind and name of the object whose events explain why a member does not run.</summary>
     public static string Evented(EtcdPlanningContext context, MemberLive member) =>
         member.Pod is null ? $"StatefulSet {context.Name(member.Index)}" : $"pod {context.Names.Pod(member.Index)}";
 
@@ -51,20 +55,24 @@ internal static class MemberCircumstances
             members.Select(m => FatalLine(m.Pod?.TerminationMessage)).OfType<string>().Take(1).Select(line => $"; last words: {line}")
         );
 
-    /// <summary>Whether etcd has ended since its data is of a newer minor release: the words of 3.6, and of those before.</summary>
+    /// <summary>
+    /// Returns whether etcd exited because its data is from a newer minor release. Matches the messages of etcd 3.6 and of earlier
+    /// releases.
+    /// </summary>
     private static bool IsOfNewerData(string log) =>
         log.Contains("is not supported", StringComparison.Ordinal) && log.Contains("discovery failed", StringComparison.Ordinal)
         || log.Contains("invalid downgrade; server version is lower", StringComparison.Ordinal);
 
     /// <summary>
-    /// The line that says why, among the last of a log: etcd marks it as fatal or panic. Cut, since what a container says has no bound.
+    /// Returns the log line that explains why etcd exited, usually a fatal or panic line. The line is truncated, because container output
+    /// has no length limit.
     /// </summary>
     public static string? FatalLine(string? log)
     {
         const int Longest = 400;
         var lines = (log ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
-        // Of a flag that it does not take etcd complains first, and then explains all the others.
+        // For an unknown flag, etcd prints the error first and then the usage text.
         var line =
             (lines.Contains("Usage:") ? lines[0] : null)
             ?? lines.FirstOrDefault(l => l.StartsWith("panic: ", StringComparison.Ordinal))
@@ -75,13 +83,13 @@ internal static class MemberCircumstances
         return line is { Length: > Longest } ? line[..Longest] + "…" : line;
     }
 
-    /// <summary>Recognises a fatal log line, in JSON or with <c>log-format: console</c>.</summary>
+    /// <summary>Recognizes a fatal log line in JSON format or with <c>log-format: console</c>.</summary>
     private static bool IsFatal(string line) =>
         line.Contains("\"fatal\"", StringComparison.Ordinal) || line.Contains("\tfatal\t", StringComparison.Ordinal);
 
     /// <summary>
-    /// Leaves out when and where in etcd's code it happened, which tells people here nothing. Its lines are JSON, or on a console time,
-    /// level, place, message and JSON, with tabs between them.
+    /// Extracts the message and error from a log line, omitting the timestamp and source location. A line is either JSON or, in console
+    /// format, the tab-separated time, level, location, message and JSON fields.
     /// </summary>
     private static string Words(string line)
     {

@@ -7,7 +7,7 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Kubernetes objects that are missing or behind. These steps change no membership.</summary>
+/// <summary>Creates and updates Kubernetes objects that are missing or outdated. These steps do not change membership.</summary>
 internal static class ObjectRules
 {
     public static Decision<EtcdStep>? SharedObjects(EtcdPlanningContext context)
@@ -37,7 +37,7 @@ internal static class ObjectRules
     }
 
     /// <summary>
-    /// Says what is in the way of the Service for clients once all else is done: members are repaired and certificates renewed without it.
+    /// Reports that the client Service cannot be applied. This rule runs late, so that repairs and certificate renewals are not blocked.
     /// </summary>
     public static Blocked? ClientServiceRefused(EtcdPlanningContext context) =>
         RefusedClientService(context) is { } refused ? new(refused.Why) : null;
@@ -48,7 +48,7 @@ internal static class ObjectRules
             ? refused
             : null;
 
-    /// <summary>Before any member runs: a port that is open for a moment is open.</summary>
+    /// <summary>Applies the NetworkPolicy before any member runs, so that the ports are never exposed, even briefly.</summary>
     public static Decision<EtcdStep>? NetworkPolicy(EtcdPlanningContext context)
     {
         if (context.Live.NetworkPolicy is not { } policy)
@@ -56,7 +56,8 @@ internal static class ObjectRules
             return context.Accepted.Spec.Clients is null ? null : new Blocked(PoliciesNotManaged());
         }
 
-        // Members of both clusters may have to reach each other, and nobody else is let in on the record's word.
+        // Keep the current policy if only the record requests the import. The members of both clusters may still need to reach each other,
+        // but the record is not trusted to grant more access.
         var isKept = policy.Hash is not null && ImportRules.IsNotAskedFor(context.Desired, context.Record);
         return isKept || policy.Hash == EtcdRendering.NetworkPolicyHash(context.Accepted)
             ? null
@@ -70,7 +71,7 @@ internal static class ObjectRules
             "Set etcd.networkPolicies: true in the operator's configuration, and give it the rights that deploy/rbac.yaml has"
         );
 
-    // As early as possible: a member that is wiped before it is sealed could come back under its old id having forgotten its votes.
+    // Seal as early as possible. An unsealed member that loses its data could rejoin under its old ID without remembering its votes.
     public static Act? Seal(EtcdPlanningContext context) =>
         context.Live.Members.FirstOrDefault(m => m is { Boot.Sealed: false } && HasStartedOnce(m)) is { } member
             ? new(new EtcdStep.SealMember(member.Index))
@@ -85,8 +86,9 @@ internal static class ObjectRules
             : null;
 
     /// <summary>
-    /// It has started before and stays. Where etcd cannot be asked, whoever is to leave may still be listed, and whoever was joining may
-    /// vote by now: either may be the missing quorum. Only one whose boot is not sealed, or is still to come, has never started.
+    /// Returns whether the member has started before and should remain in the cluster. Without a member list, a leaving member may still be
+    /// listed and a joining member may already vote, so quorum may depend on either. A joining member counts as never started only if its
+    /// boot ConfigMap is unsealed or not written yet.
     /// </summary>
     private static bool IsKept(EtcdPlanningContext context, MemberLive member) =>
         !HistoryChoice.IsDiscarded(context.Desired, context.Record, member)
@@ -101,16 +103,17 @@ internal static class ObjectRules
         );
 
     /// <summary>
-    /// Returns whether a joining member may be waiting for its name in DNS (<see cref="EtcdStep.StartMember"/>). A sealed boot would keep
-    /// it from joining. That wait ends with the grace period, so one whose boot was deleted instead gets it back then.
+    /// Returns whether a joining member may be waiting for its DNS name (<see cref="EtcdStep.StartMember"/>). A sealed boot ConfigMap would
+    /// prevent it from joining. The wait ends with the grace period, so a boot ConfigMap that was actually deleted is restored after that
+    /// period.
     /// </summary>
     private static bool AwaitsFirstBoot(MemberLive member) =>
         member is { Boot: null, StatefulSet.HasPeerCertificates: true, Pod: null or { Phase: PodPhase.Pending } }
         && !MemberHealth.IsSilentForLong(member);
 
     /// <summary>
-    /// Returns whether a member that is to leave has left, whether or not etcd can be asked: the others' data has moved on to a newer
-    /// minor, which it does not while a member of the older one is listed.
+    /// Returns whether a leaving member has certainly left, without using the member list. The other members' storage version cannot
+    /// advance to a newer minor release while a member of the older release is listed.
     /// </summary>
     private static bool IsLeftBehind(EtcdPlanningContext context, MemberLive member)
     {
@@ -128,10 +131,9 @@ internal static class ObjectRules
         && (member.Claim is { Terminating: false } || member.Pod is { Terminating: false, Phase: PodPhase.Running });
 
     /// <summary>
-    /// What is left of a member goes: its StatefulSet, then, when nothing of it writes any more, its volume. Null where nothing is left to
-    /// delete.
+    /// Deletes a member's StatefulSet and then, once its pod has terminated, its volume. Returns null if no object remains to be deleted.
     /// </summary>
-    /// <param name="whose">What is said of a pod that nothing stops.</param>
+    /// <param name="whose">The phrase that describes the pod in the message about a pod without a StatefulSet.</param>
     public static Decision<EtcdStep>? DeleteObjects(EtcdPlanningContext context, MemberLive member, bool withClaim, string whose) =>
         member switch
         {
@@ -160,7 +162,7 @@ internal static class ObjectRules
             _ => null,
         };
 
-    /// <summary>The same for one after the other; null where nothing is left of any.</summary>
+    /// <summary>Deletes the objects of several members, one member at a time. Returns null if no object remains to be deleted.</summary>
     public static Decision<EtcdStep>? DeleteObjects(EtcdPlanningContext context, IEnumerable<MemberLive> members, bool withClaims) =>
         members.Select(member => DeleteObjects(context, member, withClaims, "runs")).FirstOrDefault(step => step is not null);
 

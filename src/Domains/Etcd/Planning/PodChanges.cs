@@ -3,10 +3,13 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Says for a plan which settings of the members' pods a commit changes.</summary>
+/// <summary>Describes for a plan which pod settings a commit changes.</summary>
 internal static class PodChanges
 {
-    /// <summary>A longer change is only named, and is read in the diff.</summary>
+    /// <summary>
+    /// The maximum combined length of the old and new value. For longer values, the plan names only the field and the Git diff shows the
+    /// rest.
+    /// </summary>
     private const int LongestShown = 120;
 
     public static IEnumerable<string> Describe(EtcdPodSettings was, EtcdPodSettings desired)

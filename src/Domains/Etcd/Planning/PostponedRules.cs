@@ -5,23 +5,25 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Decides what is done while a disruptive step waits for its time, such as for a maintenance window that opens in days. What only adds,
-/// and what the cluster needs from its operator, does not wait with it.
+/// Decides which work can proceed while a disruptive step is postponed, such as until a maintenance window opens days later. Scaling up and
+/// routine maintenance do not wait for that step.
 /// </summary>
 internal static class PostponedRules
 {
-    /// <summary>Rules that stop the whole cluster. Until then it runs, and all other rules hold.</summary>
+    /// <summary>
+    /// The rules that stop the whole cluster. While such a rule is postponed, the cluster keeps running and all other rules apply.
+    /// </summary>
     internal static readonly ImmutableHashSet<string> Stopping = ["tombstone", "hibernate"];
 
-    /// <summary>Rules that give the same answer whether or not members are restarted or removed before.</summary>
+    /// <summary>The rules whose decision does not depend on whether pending restarts or removals have happened.</summary>
     internal static readonly ImmutableHashSet<string> Independent = DriftRules.Duties.Add(Growth);
 
     private const string Growth = "grow";
 
-    /// <param name="postponed">The rule whose step waits.</param>
-    /// <param name="decisions">What the rules after it decide, in their order.</param>
-    /// <param name="mayRun">Whether a step may run now.</param>
-    /// <returns>Another step that may run, or what keeps the cluster from one. Null if there is neither.</returns>
+    /// <param name="postponed">The rule whose step is postponed.</param>
+    /// <param name="decisions">The decisions of the later rules, in rule order.</param>
+    /// <param name="mayRun">Returns whether a step may run now.</param>
+    /// <returns>Another step that may run, or the wait or blocker that prevents such a step. Null if there is neither.</returns>
     public static (Decision<EtcdStep> Decision, string Rule)? Decide(
         EtcdPlanningContext context,
         string postponed,
@@ -58,12 +60,12 @@ internal static class PostponedRules
         return null;
     }
 
-    /// <summary>A member that joins, leaves or is restarted comes before anything else.</summary>
+    /// <summary>Returns whether a member change or a restore is in progress. Such a change takes precedence over all other work.</summary>
     private static bool IsUnderWay(EtcdPlanningContext context) => context.Intent is not null || context.Record.Successor is not null;
 
     /// <summary>
-    /// Returns whether a rule may act while a step is postponed. After a failed join, the next new member would delay the restarts once
-    /// their time has come.
+    /// Returns whether a rule may act while a step is postponed. Scaling up stops after a failed join, because another attempt could delay
+    /// the restarts when the maintenance window opens.
     /// </summary>
     private static bool IsIndependent(EtcdPlanningContext context, string rule) =>
         Independent.Contains(rule) && (rule != Growth || context.Record.FailedJoins == 0);

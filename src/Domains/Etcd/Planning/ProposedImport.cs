@@ -6,8 +6,8 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// The plan of a pull request that takes over an etcd which is asked only after the merge: anybody who may push a branch could have the
-/// operator call any address otherwise.
+/// Builds the plan for a pull request that imports an etcd cluster, without contacting that cluster before the merge. Otherwise anyone who
+/// can push a branch could make the operator connect to an arbitrary address.
 /// </summary>
 internal static class ProposedImport
 {

@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>What a step means for quorum, as figures of a plan.</summary>
+/// <summary>Computes the quorum figures that a plan shows before and after a step.</summary>
 internal static class QuorumFigures
 {
     public static ImmutableArray<PlanFigure> Compare(EtcdLive before, EtcdLive after)

@@ -5,10 +5,10 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Judges whether a step that changes etcd itself may be sent now.</summary>
+/// <summary>Checks whether a step that changes etcd may run now.</summary>
 internal delegate GateResult QuorumGate(EtcdPlanningContext context, IGatedStep step);
 
-/// <summary>The one gate before every step that changes etcd's membership or leader.</summary>
+/// <summary>The safety checks that precede every step that changes etcd's membership or leader.</summary>
 internal static class QuorumGateChecks
 {
     public static GateResult Check(EtcdPlanningContext context, IGatedStep step) =>
@@ -51,7 +51,7 @@ internal static class QuorumGateChecks
 
     private static GateCheck NoOtherLearner(EtcdPlanningContext context, IGatedStep step)
     {
-        // Of two learners, which somebody may have added, one has to vote first.
+        // A user may have added a second learner. Promotion must still be allowed, or the two learners would block each other.
         var others = step.Effect == GatedEffect.Promotes ? [] : context.Learners.Where(m => m.Index != step.Subject).ToArray();
         return others.Length == 0
             ? Ok(EtcdBlockers.NoOtherLearner, "no other member is a learner")
@@ -60,8 +60,8 @@ internal static class QuorumGateChecks
 
     private static GateCheck NoAlarm(EtcdPlanningContext context, IGatedStep step)
     {
-        // Of a full quota the cure is a restart with a larger one, and no member comes to harm by a change meanwhile. One that is corrupt
-        // may hand its data to a newcomer, so it goes first; what is dead may go before it.
+        // A space alarm does not close the gate, because the fix is a restart with a larger quota and changes are harmless meanwhile. A
+        // corrupt member could replicate its data to a new member, so it must be removed first. Dead members may be removed before it.
         var raised = context
             .Voters.Concat(context.Learners)
             .Where(m =>
@@ -92,8 +92,8 @@ internal static class QuorumGateChecks
 
     private static GateCheck VotersAnswer(EtcdPlanningContext context, IGatedStep step)
     {
-        // Before 3.5.30, 3.6.11 and 3.7 etcd refuses an addition while any member is down: remove first, then add. A second member is never
-        // taken down while one is, nor a healthy one removed; one that is down already may be.
+        // Before 3.5.30, 3.6.11 and 3.7, etcd rejects an addition while any member is down, so the removal must come first. While a member
+        // is down, no other member is restarted and no healthy member is removed. The member that is down may be restarted or removed.
         var silent = context.Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToArray();
         var foreign = context.ForeignVoters.Where(m => !m.IsHealthy).ToArray();
         var did = step.Effect switch
@@ -150,7 +150,7 @@ internal static class QuorumGateChecks
 
     private static GateCheck Settled(EtcdPlanningContext context, IGatedStep step)
     {
-        // A learner has no vote: what changed last is its own arrival, and etcd itself judges whether it has caught up.
+        // A promotion does not wait. The latest change is the learner's own addition, and etcd checks that the learner has caught up.
         if (step.Effect == GatedEffect.Promotes)
         {
             return Ok(EtcdBlockers.Settled, "a promotion follows the learner's own arrival");
@@ -167,9 +167,9 @@ internal static class QuorumGateChecks
     }
 
     /// <summary>
-    /// Returns whether a rolling change continues without waiting. It waits twice: before the first member, and while that member proves
-    /// its new template, since crashes come within seconds. After that, observed facts are enough. etcd itself considers the past only for
-    /// changes of membership.
+    /// Returns whether a rolling restart may continue without the settle time. The rollout waits only before the first member and while
+    /// that member runs the new template, because crashes occur within seconds. After that, the current observation is sufficient. etcd
+    /// requires a period of stability only for membership changes.
     /// </summary>
     private static bool IsRollingOn(EtcdPlanningContext context, IGatedStep step) =>
         step.Effect is GatedEffect.Restarts or GatedEffect.MovesLeader

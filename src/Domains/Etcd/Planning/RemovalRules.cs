@@ -7,8 +7,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Finishes the removal of a member that the record announces, before anything else is begun. Its progress is read from etcd's list
-/// and the objects, never from the record, so it does not matter where the operator was stopped.
+/// Completes the member removal in the record before any other change starts. Progress is derived from etcd's member list and the
+/// Kubernetes objects, never from the record, so the operator can resume after a restart at any point.
 /// </summary>
 internal static class RemovalRules
 {
@@ -94,7 +94,7 @@ internal static class RemovalRules
             );
         }
 
-        // Someone else may have removed another member meanwhile; this one would then be one too many.
+        // A user may have removed another member in the meantime. This removal would then make the cluster too small.
         if (remove.Reason == RemovalReason.Shrink && context.Voters.Length <= context.Size)
         {
             return Write(
@@ -107,11 +107,13 @@ internal static class RemovalRules
             );
         }
 
-        // The gate is asked first: clients and leadership are taken away only from a member that can then also leave.
+        // Check the gate first, so that clients and leadership are moved only if the member can then be removed.
         return Gated(context, new EtcdStep.RemoveMember(member.Index, remove.MemberId), () => NextStepOfRemoval(context, member, remove));
     }
 
-    /// <summary>Takes the clients away from a member, then the leadership, and then removes it.</summary>
+    /// <summary>
+    /// Returns the next step of a removal: take the member out of the client Service, transfer leadership, or remove the member.
+    /// </summary>
     private static EtcdStep NextStepOfRemoval(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove remove)
     {
         if (member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true })
@@ -130,7 +132,7 @@ internal static class RemovalRules
             : new EtcdStep.RemoveMember(member.Index, remove.MemberId);
     }
 
-    /// <summary>Whether a learner that was given up answers, and no member can hand it corrupt data.</summary>
+    /// <summary>Returns whether an abandoned learner now responds and cannot receive corrupt data from any member.</summary>
     private static bool MayJoinAfterAll(EtcdPlanningContext context, MemberLive member) =>
         member.Entry is { IsLearner: true }
         && !MemberHealth.IsSilent(member)
@@ -138,8 +140,8 @@ internal static class RemovalRules
         && !AlarmRules.IsSomebodyCorrupt(context);
 
     /// <summary>
-    /// Why a voter was to be replaced is looked at again before it is: an operator that has just started has seen no silence yet, and
-    /// what was wrong may be over. Null where it still holds.
+    /// Checks again whether a voter still has to be replaced. The problem may have been resolved, and a freshly started operator has not
+    /// yet observed the voter for a full grace period. Returns null if the replacement should proceed.
     /// </summary>
     private static Decision<EtcdStep>? StillThere(EtcdPlanningContext context, MemberLive member, RemovalReason reason)
     {

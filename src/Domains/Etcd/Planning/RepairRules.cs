@@ -7,8 +7,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A broken member is removed first and a new one added afterwards: many releases of etcd refuse an addition while a member is down, and a
-/// dead one counts against the quorum as long as it is listed.
+/// Replaces a broken member by removing it before adding a new member. Many etcd releases reject an addition while a member is down, and a
+/// dead member counts against quorum as long as it is listed.
 /// </summary>
 internal static class RepairRules
 {
@@ -29,9 +29,10 @@ internal static class RepairRules
             ? Replace(context, wiped, RemovalReason.Wiped, "has lost its data")
             : null;
 
-    // One silent member is that member's fault; several at once are more likely the network's, and come back by themselves.
-    // One that we have restarted is silent because of what it was restarted with: another member with that would be no better.
-    // One that its kubelet finds ready is silent to us alone, and has its data. One that Kubernetes does not run cannot answer.
+    // Only a single unresponsive member is replaced automatically. Several at the same time suggest a temporary network problem. A member
+    // that the operator just restarted is not replaced, because a new member with the same settings would also fail. A member that its
+    // kubelet reports as ready still has its data and is unreachable only for the operator. A member that Kubernetes does not run has had
+    // no chance to respond, so replacing it requires an approval.
     public static Decision<EtcdStep>? ReplaceLost(EtcdPlanningContext context)
     {
         if (context.Hindered is { IsEmpty: false } hindered)
@@ -49,7 +50,7 @@ internal static class RepairRules
             : null;
     }
 
-    /// <param name="isGivenUp">A person has approved it.</param>
+    /// <param name="isGivenUp">Whether a user has approved the replacement.</param>
     public static Decision<EtcdStep>? Replace(
         EtcdPlanningContext context,
         MemberLive broken,
@@ -58,7 +59,7 @@ internal static class RepairRules
         bool isGivenUp = false
     )
     {
-        // Of several that have to go each is announced until it has gone: taking turns, none ever would.
+        // Finish one removal before starting the next. If several broken members kept overwriting the intent, no removal would complete.
         var inFlight =
             context.Intent
                 is EtcdIntent.Remove

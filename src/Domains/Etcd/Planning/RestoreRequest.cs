@@ -7,10 +7,15 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>The restore that <c>spec.restore</c> asks of a running cluster: whether it can work, and the approval that it needs.</summary>
+/// <summary>
+/// Validates a restore that <c>spec.restore</c> requests for a running cluster, and computes the approval that it requires.
+/// </summary>
 internal static class RestoreRequest
 {
-    /// <summary>The document asks for data that is none of this life of the cluster; null where it does not, or has it already.</summary>
+    /// <summary>
+    /// Returns the restore that the manifest requests. Returns null if no restore is requested or this incarnation already started from
+    /// that data.
+    /// </summary>
     public static EtcdRestore? Asked(EtcdPlanningContext context) =>
         context.Record is { Accepted: { } accepted } and ({ ClusterId: not null } or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true } })
         && context.Desired.Spec.Restore is { } from
@@ -20,8 +25,8 @@ internal static class RestoreRequest
             : null;
 
     /// <summary>
-    /// Returns why a restore that git asks for is not begun; null where there is none, or where it may be. It is not done unasked: whoever
-    /// added the field to a cluster that runs may have meant a new one.
+    /// Returns the reason that a requested restore is rejected, or null if no restore is requested or it may start. A restore requires an
+    /// approval, because a user who adds the field to a running cluster may have intended a new cluster.
     /// </summary>
     public static Refused? RestoreRefused(EtcdPlanningContext context)
     {
@@ -56,8 +61,8 @@ internal static class RestoreRequest
     }
 
     /// <summary>
-    /// Says that the record lists no such file on the cluster's own claim, as the end of a sentence. Somebody may have put it there, so it
-    /// is not refused.
+    /// Returns a message suffix that warns if the record does not list the file on the cluster's own snapshot PVC. The restore is still
+    /// allowed, because a user may have copied the file there.
     /// </summary>
     private static string Unlisted(EtcdPlanningContext context, EtcdRestore from)
     {
@@ -74,8 +79,8 @@ internal static class RestoreRequest
         from is { Store: null, Etcd: null } && (from.Claim is null || from.Claim == context.Names.SnapshotClaim);
 
     /// <summary>
-    /// Returns why the new life could not begin, or would turn clients away, though its data were there; null where nothing is known to be
-    /// in its way. Afterwards it would be too late: the members that there are have stopped.
+    /// Returns a blocker if the new incarnation could not start or would reject clients even after a successful restore. Otherwise returns
+    /// null. This must be checked in advance, because the current members are stopped before the new incarnation starts.
     /// </summary>
     public static Blocker? Unfit(EtcdPlanningContext context, EtcdRestore from)
     {
@@ -129,8 +134,8 @@ internal static class RestoreRequest
         + (KeptSnapshots.Find(context, from) is { Taken: { } taken } ? $" of {Shown(taken)}" : "");
 
     /// <summary>
-    /// Files are written in turn, so a name alone says nothing of what is in there by the time that it is restored. Names of objects are
-    /// never given again.
+    /// Returns the approval digest for a restore. Snapshot file names are reused in rotation, so the digest includes the purpose and time
+    /// of the snapshot. Names in an object store are never reused.
     /// </summary>
     public static string Digest(EtcdPlanningContext context, EtcdRestore from) =>
         from.Store is null && KeptSnapshots.Find(context, from) is { Taken: { } taken } kept

@@ -7,13 +7,13 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>A snapshot is written to the volume of a member that has never run, and that is alone in a new cluster.</summary>
+/// <summary>Restores a snapshot to the volume of a seed, which has never run and is the only member of a new cluster.</summary>
 internal static class RestoreRules
 {
-    /// <param name="seed">Index of that member.</param>
-    /// <param name="incarnation">Of the new cluster.</param>
-    /// <param name="or">What else people may do where it fails, as the end of a sentence.</param>
-    /// <param name="done">What follows once it is there.</param>
+    /// <param name="seed">The index of the seed.</param>
+    /// <param name="incarnation">The incarnation of the new cluster.</param>
+    /// <param name="or">An alternative action if the restore fails, as a clause that completes the remedy.</param>
+    /// <param name="done">Returns the decision that follows a successful restore.</param>
     public static Decision<EtcdStep> Restore(
         EtcdPlanningContext context,
         int seed,
@@ -42,24 +42,25 @@ internal static class RestoreRules
             { Terminating: true } => new Progress($"pod {pod} to end"),
             null when claim is { Terminating: true } => new Progress($"claim {context.Names.Claim(seed)} to be gone"),
 
-            // How much of it was written is not known, and etcd's tool writes to an empty folder only.
+            // The volume may contain a partial restore, and etcd's restore tool requires an empty directory.
             null when claim is not null => new Act(new EtcdStep.DeleteClaim(seed, claim.Uid)),
             null => new Act(new EtcdStep.RestoreSnapshot(seed, incarnation, from)),
             { File: var other, Uid: var uid } when other != EtcdRendering.RestoredAs(context.Live.Cluster, seed, from) => new Act(
                 new EtcdStep.EndRestore(uid)
             ),
 
-            // A release does not start on what a newer one has served, and another one may read what this one could not.
+            // Restore again if the image has changed. A release cannot start on data that a newer release has served, and the new image may
+            // be able to read a snapshot that the old image could not.
             { RestoredBy: { } image, Uid: var uid } when image != Begun(context).Spec.Image => new Act(new EtcdStep.EndRestore(uid)),
 
-            // A newer document may name another node, volume or credential.
+            // Retry with a newer manifest, which may specify a different node, volume or credential.
             { Commit: { } commit, Uid: var uid } restore
                 when commit != Begun(context).Commit
                     && (restore is { State: SnapshotState.Failed } or { CannotStart: true } || claim is null) => new Act(
                 new EtcdStep.EndRestore(uid)
             ),
 
-            // The operator was stopped between the two.
+            // The operator stopped after creating the pod and before creating the PVC.
             { State: SnapshotState.UnderWay } when claim is null => new Act(new EtcdStep.RestoreSnapshot(seed, incarnation, from)),
             { State: SnapshotState.Verified } when claim is { Terminating: false } => done(),
             { State: SnapshotState.Verified, Uid: var uid } => new Act(new EtcdStep.EndRestore(uid)),
@@ -79,15 +80,16 @@ internal static class RestoreRules
     }
 
     /// <summary>
-    /// Returns why the version that is to run does not begin with a snapshot; null where it does, or where the snapshot's is not known.
+    /// Returns a blocker if the target version cannot start from the snapshot. Returns null if it can, or if the snapshot's version is
+    /// unknown.
     /// </summary>
     private static Blocker? Unfit(EtcdPlanningContext context, EtcdRestore from) =>
         KeptSnapshots.Find(context, from) is { Of: var of } ? EtcdVersionRules.CheckSnapshot(of, Begun(context).Spec.Version) : null;
 
-    /// <summary>The document of the cluster that begins with the snapshot.</summary>
+    /// <summary>Returns the manifest of the cluster that starts from the snapshot.</summary>
     private static AcceptedSpec Begun(EtcdPlanningContext context) => context.Record.Successor?.Accepted ?? context.Accepted.Source;
 
-    /// <summary>The pod that has restored it makes way for the member; null once it is gone.</summary>
+    /// <summary>Deletes the restore pod so that the member can use the volume. Returns null once the pod is gone.</summary>
     public static Decision<EtcdStep>? Over(EtcdPlanningContext context) =>
         context.Live.Restore switch
         {

@@ -6,10 +6,10 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>The volume of a voter that is replaced stays until another voter is in its place.</summary>
+/// <summary>Retains the volume of a replaced voter until the replacement has become a voter.</summary>
 internal static class RetentionRules
 {
-    /// <summary>The record that announces the replacement says whose volume stays.</summary>
+    /// <summary>Returns the record with the replaced member's volume marked as retained.</summary>
     public static EtcdRecord Retaining(EtcdRecord record, MemberLive replaced) =>
         replaced.Claim is not { Uid: var uid }
             ? record
@@ -21,7 +21,9 @@ internal static class RetentionRules
                 ]),
             };
 
-    /// <summary>The member stays, and its volume with it.</summary>
+    /// <summary>
+    /// Returns the record without the member's retention entry. Used when a replacement is canceled and the member keeps its volume.
+    /// </summary>
     public static EtcdRecord NoLonger(EtcdRecord record, int index) =>
         record.Retained?.Members.Where(volume => volume.Index != index).ToArray() is not { } left
             ? record
@@ -33,7 +35,9 @@ internal static class RetentionRules
     public static bool IsRetained(EtcdPlanningContext context, MemberLive member) =>
         context.Record.Retained is { } retained && member.Claim is not null && retained.Members.Any(volume => volume.IsOf(member));
 
-    /// <summary>Asked where every voter is healthy and there are as many as desired.</summary>
+    /// <summary>
+    /// Deletes the retained volumes. This rule is reached only if all voters are healthy and the cluster has the desired size.
+    /// </summary>
     public static Decision<EtcdStep>? ReleaseVolume(EtcdPlanningContext context)
     {
         if (context.Record.Retained is null || context.Intent is not null || ImportRules.IsUndone(context))

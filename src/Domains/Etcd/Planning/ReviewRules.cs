@@ -9,16 +9,20 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A change that was reviewed is taken over only while its plan is no worse than the reviewed one. Until then what was accepted before
-/// stays in force, so what is broken is repaired first, and with it the change is often as it was reviewed again.
+/// Accepts a reviewed change only if its current plan is no worse than the reviewed plan. Until then, the previous manifest remains active
+/// and repairs continue. After the repairs, the plan often matches the reviewed plan again.
 /// </summary>
 internal static class ReviewRules
 {
-    /// <summary>Why what git says now is not taken over though no rule forbids it; null where it is in force, or may be.</summary>
+    /// <summary>
+    /// Returns a blocker if the newest manifest is postponed because its plan is worse than the reviewed plan. Otherwise returns null.
+    /// </summary>
     public static Blocked? WorseThanReviewed(EtcdPlanningContext context) =>
         Reviewed(context) is { } reviewed && context.WorseThanReviewed is { } worse ? new(PlanReview.Blocks(reviewed, worse)) : null;
 
-    /// <summary>What was shown of the change that is to be taken over; null where it was not reviewed, or where nothing changes.</summary>
+    /// <summary>
+    /// Returns the plan that reviewers saw for the pending change. Returns null if the change was not reviewed or the spec is unchanged.
+    /// </summary>
     public static ReviewedPlan? Reviewed(EtcdPlanningContext context)
     {
         if (context.Live.Record is not { Accepted: { } accepted } record || accepted.Spec == context.Desired.Spec)
@@ -30,15 +34,14 @@ internal static class ReviewRules
     }
 
     /// <summary>
-    /// Returns whether git still says what is held back. Whoever commits the document again without a review has seen why it waits, and
-    /// means it.
+    /// Returns whether Git still contains the postponed change. Committing the manifest again without a review is a deliberate override.
     /// </summary>
     private static bool IsStillPostponed(HeldChange held, EtcdDesired desired) =>
         held.Spec == desired.Spec && (desired.Reviewed is not null || IsOfSameCommit(held, desired));
 
     private static bool IsOfSameCommit(HeldChange held, EtcdDesired desired) => held.Commit is null || held.Commit == desired.Source.Commit;
 
-    /// <summary>Written down before anything else, so that it stays held back when the operator is started anew.</summary>
+    /// <summary>Records the postponed change before any other step, so that it remains postponed after an operator restart.</summary>
     public static Decision<EtcdStep>? Postpone(EtcdPlanningContext context, string worse)
     {
         if (context.Record.Held is { } held && held.Spec == context.Desired.Spec && IsOfSameCommit(held, context.Desired))

@@ -8,8 +8,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// A change of what the pods are made from: version, image, resources. Followers first; leadership moves to a member that has it already;
-/// the old leader last; one member at a time, and the next only when the last one is back, healthy, caught up and as desired.
+/// Rolls out changes to the pod template, such as the version, image or resources. Followers restart first. Leadership then moves to an
+/// updated member, and the previous leader restarts last. Each restart waits until the previous member is healthy, caught up and up to
+/// date.
 /// </summary>
 internal static class RollingRestartRules
 {
@@ -41,7 +42,7 @@ internal static class RollingRestartRules
             return Exchange(context, moving);
         }
 
-        // Of two members both are needed, so that the one that is to leave does that first.
+        // Two members are both needed for quorum, so scale down to one member before restarting.
         if (context.Voters.Length == 2 && context.Size == 1)
         {
             return null;
@@ -70,13 +71,13 @@ internal static class RollingRestartRules
     }
 
     /// <summary>
-    /// Whether a member is added before others are restarted. Fewer than desired and an even number: one was lost, or an addition is half
-    /// way. One or two can spare none, and four no more than three can.
+    /// Returns whether the cluster must grow before members restart. An undersized cluster with an even number of voters has lost a member
+    /// or is partway through scaling up. One or two voters tolerate no failure, and four voters tolerate no more failures than three.
     /// </summary>
     private static bool IsGrownFirst(EtcdPlanningContext context) =>
         context.Voters.Length < context.Size && (context.Voters.Length <= 2 || context.Voters.Length % 2 == 0);
 
-    /// <summary>Whether members that keep their volumes are restarted before the cluster grows.</summary>
+    /// <summary>Returns whether members that keep their volumes must restart before the cluster grows.</summary>
     public static bool IsDueBeforeGrowth(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent
         && context.Voters.Length < context.Size
@@ -85,9 +86,8 @@ internal static class RollingRestartRules
         && !context.Voters.Any(voter => VolumeRules.IsOfOtherStorage(context, voter));
 
     /// <summary>
-    /// Without a claim a member's data goes with its pod, and a claim's class never changes, so members are exchanged instead: a new one
-    /// joins, then one of the old leaves.
-    /// There is one more of them meanwhile, never one fewer.
+    /// Replaces members instead of restarting them. This is needed because ephemeral data is lost with its pod and the storage class of a
+    /// PVC is immutable. A new member joins before an old member leaves, so the cluster never drops below its desired size.
     /// </summary>
     private static Decision<EtcdStep>? Exchange(EtcdPlanningContext context, MemberLive[] outdated)
     {
@@ -135,8 +135,8 @@ internal static class RollingRestartRules
     }
 
     /// <summary>
-    /// A tag may be of any form and a digest names no version, so only etcd can say what an image holds. Each rule for versions builds on
-    /// what the document says of it.
+    /// Blocks if an updated member reports a different version than the manifest specifies. A tag or digest does not reliably identify the
+    /// version of an image, and all version checks rely on the version in the manifest.
     /// </summary>
     public static Decision<EtcdStep>? AnotherVersion(EtcdPlanningContext context) =>
         context.Voters.FirstOrDefault(member =>
@@ -155,14 +155,15 @@ internal static class RollingRestartRules
         );
 
     /// <summary>
-    /// It has come to lead since its turn was announced. Nothing of it has been taken down, so its turn can be given to another.
+    /// Handles a member that became the leader after its restart was recorded. The member has not been stopped yet, so another member can
+    /// restart first.
     /// </summary>
     private static Decision<EtcdStep> LeadsNow(EtcdPlanningContext context, MemberLive member) =>
         Updated(context, member) is { Entry: { } to } successor
             ? Gated(context, new EtcdStep.MoveLeader(member.Index, member.Entry!.Id, successor.Index, to.Id))
             : Write(context, context.Record with { Intent = null }, $"{context.Name(member.Index)} leads now, so its turn comes later");
 
-    /// <summary>It is not as desired, or the record announces that just this pod goes.</summary>
+    /// <summary>Returns whether the member is outdated, or the intent requests a restart of its current pod.</summary>
     public static bool IsToRestart(EtcdPlanningContext context, MemberLive member) =>
         context.IsOutdated(member)
         || (context.Intent is EtcdIntent.Update { Pod: { } uid } && member.Pod is { Terminating: false } pod && pod.Uid == uid);
@@ -180,7 +181,7 @@ internal static class RollingRestartRules
         return new(member.Index, from, to, last) { Pod = (context.Intent as EtcdIntent.Update)?.Pod };
     }
 
-    /// <summary>A voter that has the change already.</summary>
+    /// <summary>Returns an up-to-date voter that can take over leadership, or null if there is no such voter.</summary>
     private static MemberLive? Updated(EtcdPlanningContext context, MemberLive except) =>
         context.Heir(context.Voters.Where(m => m.Index != except.Index && !context.IsOutdated(m)));
 }

@@ -5,11 +5,12 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Answers that many rules give.</summary>
+/// <summary>Builds decisions that many rules share.</summary>
 internal static class RuleAnswers
 {
     /// <summary>
-    /// Sends <paramref name="step"/> through the gate; <paramref name="then"/> is what to do if it is open, by default the step itself.
+    /// Checks <paramref name="step"/> against the quorum gate. If the gate is open, acts on the result of <paramref name="then"/>, which
+    /// defaults to the step itself.
     /// </summary>
     public static Decision<EtcdStep> Gated<TGated>(EtcdPlanningContext context, TGated step, Func<EtcdStep>? then = null)
         where TGated : EtcdStep, IGatedStep
@@ -26,7 +27,10 @@ internal static class RuleAnswers
         };
     }
 
-    /// <summary>An alarm stays raised until somebody disarms it, even where its member is gone; all else is over by itself.</summary>
+    /// <summary>
+    /// Returns the remedy for a failed gate check. An alarm remains active until it is disarmed, even if its member has left. Most other
+    /// conditions clear on their own.
+    /// </summary>
     private static string Remediation(GateCheck blocker)
     {
         if (blocker.Rule == EtcdBlockers.NoAlarm)
@@ -44,8 +48,8 @@ internal static class RuleAnswers
             : "It resumes automatically once the members answer and are healthy";
     }
 
-    /// <summary>Answers that data which somebody has approved to delete stays until the approval can be read again.</summary>
-    /// <param name="what">What was approved, as a sentence without a full stop.</param>
+    /// <summary>Returns the blocker that pauses an approved deletion of data until the approval can be read again.</summary>
+    /// <param name="what">The approved action, as a sentence without a final period.</param>
     public static Blocked ApprovalUnread(EtcdPlanningContext context, string what) =>
         new(
             EtcdBlockers.ApprovalUnread,
@@ -55,8 +59,9 @@ internal static class RuleAnswers
         );
 
     /// <summary>
-    /// Returns the step that writes the record. It also stores the cluster's log position, which never goes back, that git does not suspend
-    /// it, which addresses are encrypted, whether a change that has begun is complete, and which members wait for the accepted document.
+    /// Returns the step that writes the record. Every write also updates the log position, which never decreases, the suspended flag, and
+    /// the list of encrypted peer addresses. It also records whether a started change is complete and which members still await the
+    /// accepted manifest.
     /// </summary>
     public static Decision<EtcdStep> Write(EtcdPlanningContext context, EtcdRecord record, string why)
     {

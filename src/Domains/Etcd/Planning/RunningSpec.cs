@@ -3,11 +3,12 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Finds out what a cluster runs, from its members and what git says, where no record says it.</summary>
+/// <summary>Infers the spec of a running cluster from its members and the manifest when the record is missing.</summary>
 internal static class RunningSpec
 {
     /// <summary>
-    /// What git says and live is not is then a change like any other, with all that is asked before one: what was refused stays so.
+    /// Returns the manifest's spec, adjusted to match the live members. Any difference then becomes a normal change with all of the usual
+    /// checks, so a rejected change remains rejected.
     /// </summary>
     public static EtcdSpec Read(EtcdPlanningContext context, MemberLive[] left) =>
         WithReleaseOf(left, context.Desired.Spec) with
@@ -19,8 +20,8 @@ internal static class RunningSpec
         };
 
     /// <summary>
-    /// A document with the oldest release that a member runs, where that is not its own. The image belongs to it, and flags that it does
-    /// not take would keep a member from starting.
+    /// Returns the spec with the version and image of the oldest member, if that version differs from the spec. Flags that this version
+    /// does not support are dropped, because they would prevent a member from starting.
     /// </summary>
     private static EtcdSpec WithReleaseOf(MemberLive[] left, EtcdSpec asked)
     {
@@ -45,7 +46,10 @@ internal static class RunningSpec
         return former with { ImageRepository = repository, ImageDetails = details == EtcdImage.Own ? null : details };
     }
 
-    /// <summary>Volumes before none, and those that git asks for before others: members may have been on their way to them.</summary>
+    /// <summary>
+    /// Returns the members' storage. Members can differ during a migration, so persistent storage is preferred, and then the storage that
+    /// the manifest requests.
+    /// </summary>
     private static EtcdStorage StorageOf(MemberLive[] left, EtcdStorage asked) =>
         left.Select(m => m.StatefulSet?.Storage)
             .OfType<EtcdStorage>()
@@ -53,7 +57,10 @@ internal static class RunningSpec
             .ThenByDescending(storage => storage == asked)
             .FirstOrDefault(asked);
 
-    /// <summary>Clients that connect in plain text are given time to change that, as at any other time.</summary>
+    /// <summary>
+    /// Returns the TLS settings to record. If clients still connect in plain text, TLS is not recorded as required, so that they get the
+    /// usual time to migrate.
+    /// </summary>
     private static EtcdTls? TlsOf(MemberLive[] left, EtcdTls? asked)
     {
         if (asked is not { Clients: TlsMode.Required } || ClientsOf(left) != TlsMode.Disabled)
@@ -64,6 +71,6 @@ internal static class RunningSpec
         return left.Any(m => m.StatefulSet is { HasPeerCertificates: true }) ? asked with { Clients = TlsMode.Disabled } : null;
     }
 
-    /// <summary>How clients connect to the members; the furthest way that one of them is on.</summary>
+    /// <summary>Returns the strictest client TLS mode of any member.</summary>
     public static TlsMode ClientsOf(MemberLive[] left) => left.Max(m => m.StatefulSet?.Clients ?? TlsMode.Disabled);
 }

@@ -8,7 +8,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Is this cluster ours, and is it the one that the record remembers? Nothing is changed until both are certain.</summary>
+/// <summary>
+/// Verifies that the operator owns the cluster and that the cluster matches its record. No change is made until both are certain.
+/// </summary>
 internal static class SafetyRules
 {
     private const string BringThemBack =
@@ -16,8 +18,8 @@ internal static class SafetyRules
         + "resources), correct it in git: those that do not run are restarted with it";
 
     /// <summary>
-    /// Whoever has documents of another operator read may have forgotten that it still runs. A cluster beside its own would be empty, and
-    /// clients would find the one or the other. Once there is a record the name is ours, and a Service of that name somebody's alias.
+    /// Rejects a manifest of another operator's kind if that operator still runs the cluster. A second cluster would be empty, and clients
+    /// could reach either cluster. Once a record exists, this operator owns the name and treats a Service with that name as an alias.
     /// </summary>
     public static Refused? ClusterOfOtherOperator(EtcdPlanningContext context)
     {
@@ -83,7 +85,8 @@ internal static class SafetyRules
     }
 
     /// <summary>
-    /// Whoever notices it stops, and by that the other one would never notice: so it is told, by the only thing that both of them read.
+    /// Blocks if another operator instance writes the same record. The operator that detects the conflict stops writing, so it must first
+    /// flag the conflict for the other operator. The record is the only object that both operators read.
     /// </summary>
     public static Decision<EtcdStep>? OtherOperator(EtcdPlanningContext context)
     {
@@ -113,8 +116,8 @@ internal static class SafetyRules
     }
 
     /// <summary>
-    /// Reads the field from git rather than from what was accepted: a pause must work in the middle of a change too. The record notes it
-    /// for a restart of the operator at which the document cannot be used.
+    /// Blocks while <c>spec.suspend</c> is set. The field is read from Git instead of the accepted manifest, so that it also works during a
+    /// change. The record stores the value in case the operator restarts while the manifest is unusable.
     /// </summary>
     public static Decision<EtcdStep>? Suspended(EtcdPlanningContext context)
     {
@@ -174,8 +177,8 @@ internal static class SafetyRules
     }
 
     /// <summary>
-    /// Whoever may edit ConfigMaps could have members started with an image or with flags that no policy has seen. Where nothing is in
-    /// flight, what git says now is accepted in its place anyway.
+    /// Restores the accepted spec from Git if it was edited in the record. Anyone who can edit ConfigMaps could otherwise start members
+    /// with an image or flags that bypass the policy. If no change is in progress, the normal acceptance rule overwrites the edit instead.
     /// </summary>
     public static Decision<EtcdStep>? AcceptedEdited(EtcdPlanningContext context) =>
         context.Intent is not null
@@ -192,7 +195,7 @@ internal static class SafetyRules
             )
             : null;
 
-    // One that has never started holds nothing and only counts against the quorum. One that runs may be somebody's means to an end.
+    // An unknown member that never started has no data and only counts against quorum. A running one may have been added on purpose.
     public static Decision<EtcdStep>? UnknownMembers(EtcdPlanningContext context)
     {
         var unknown = context.Live.UnknownEntries;
@@ -219,8 +222,8 @@ internal static class SafetyRules
     }
 
     /// <summary>
-    /// etcd lets nobody change its members then who has no user there. That it asks for one proves a quorum: the question comes after the
-    /// linearizable read.
+    /// Blocks if etcd requires a user that the operator does not have, because etcd then rejects membership changes. etcd checks
+    /// permissions after the linearizable read, so an authentication error proves quorum.
     /// </summary>
     public static Blocked? AuthenticationEnabled(EtcdPlanningContext context) =>
         context.Live.Members.Any(m => m.Endpoint is EndpointLive.Closed or EndpointLive.Reachable { Status.NeedsUser: true })
@@ -242,7 +245,7 @@ internal static class SafetyRules
 
         var silent = context.Live.Members.Where(MemberHealth.IsSilentForLong).ToArray();
 
-        // Members may have stopped since their volumes are full, and larger ones need nobody's vote.
+        // The members may have stopped because their volumes are full. Expanding a volume does not require quorum.
         if (
             silent.Length > 0
             && LostQuorumRules.Approved(context) is null
@@ -262,7 +265,7 @@ internal static class SafetyRules
             return gone;
         }
 
-        // An election is over in less than the settle time.
+        // An election takes less than the settle time, so it cannot explain the missing member list.
         if (context.Live.Settled && !context.Live.Members.Any(MemberHealth.IsSilent))
         {
             return LostQuorumRules.Approved(context)

@@ -6,7 +6,7 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>The size that is accepted, reached one member at a time.</summary>
+/// <summary>Scales the cluster to the accepted size, one member at a time.</summary>
 internal static class ScalingRules
 {
     public static Decision<EtcdStep>? Grow(EtcdPlanningContext context) => context.Voters.Length >= context.Size ? null : Add(context);
@@ -46,7 +46,9 @@ internal static class ScalingRules
             );
     }
 
-    /// <summary>Notes that no voter is missing where the size was reached by members that were lost, and not by removing any.</summary>
+    /// <summary>
+    /// Updates the recorded voter count if the cluster reached a smaller size by losing members instead of removing them.
+    /// </summary>
     public static Decision<EtcdStep>? SizeReached(EtcdPlanningContext context) =>
         context.Record is { Intent: null, Import: null } && context.Voters.Length == context.Size && context.Record.Voters > context.Size
             ? Write(context, context.Record with { Voters = context.Size }, $"no voter is missing: the size is {context.Size}")
@@ -59,7 +61,7 @@ internal static class ScalingRules
             return null;
         }
 
-        // The rules of repair have taken the dead by now; one that is merely silent still goes before a healthy one.
+        // The repair rules have already removed dead members. Remove an unresponsive member before a healthy member.
         var victim = context.Voters.LastOrDefault(m => !MemberHealth.IsHealthyVoter(m)) ?? context.Voters[^1];
         return (MemberHealth.IsSilent(victim) || victim.Pod is { Terminating: true }) && !MemberHealth.IsSilentForLong(victim)
             ? new Progress($"{context.Name(victim.Index)} to answer again, or to be out of the grace period")

@@ -9,12 +9,12 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Before the first member is restarted with another version, a snapshot is taken and verified: once all are new, no old version starts
-/// on their data, and what was saved before is the only way back.
+/// Takes and verifies a snapshot before the first member restarts with a different version. Once all members are upgraded, the old version
+/// cannot start on their data, and the snapshot is the only way to roll back.
 /// </summary>
 internal static class SnapshotRules
 {
-    /// <summary>The pod is not needed any more, or what it was to come before has not to be done any more.</summary>
+    /// <summary>Deletes a snapshot pod that is no longer needed, or cancels a pending snapshot whose change is no longer planned.</summary>
     public static Decision<EtcdStep>? SnapshotOver(EtcdPlanningContext context) =>
         context switch
         {
@@ -75,7 +75,7 @@ internal static class SnapshotRules
             );
     }
 
-    /// <summary>Has the snapshot before another version taken again where it has become old before the first restart.</summary>
+    /// <summary>Retakes the snapshot for a version change if it has become stale before the first restart.</summary>
     public static Act? TakeAgainBeforeVersion(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent
         && context.Record is { SnapshotDue: false, HasBegun: false }
@@ -84,8 +84,8 @@ internal static class SnapshotRules
             : null;
 
     /// <summary>
-    /// Has a snapshot taken again that has become old while the step after it waited, such as for a maintenance window: it would lack what
-    /// was written since. Null where it is recent.
+    /// Retakes a snapshot that became stale while the next step was waiting, such as for a maintenance window. A stale snapshot lacks
+    /// recent writes. Returns null if the snapshot is recent.
     /// </summary>
     public static Act? TakeAgain(EtcdPlanningContext context)
     {
@@ -94,7 +94,7 @@ internal static class SnapshotRules
             return null;
         }
 
-        // The pod of the old one would be taken for that of the new one.
+        // Delete the old snapshot's pod first, or it would be mistaken for the new snapshot's pod.
         if (context.Live.Snapshot is { State: SnapshotState.Verified, Terminating: false, Uid: var uid })
         {
             return new(new EtcdStep.EndSnapshot(uid));
@@ -105,8 +105,8 @@ internal static class SnapshotRules
     }
 
     /// <summary>
-    /// What git asks for is started on a copy of the data first: whatever is wrong with it is known before a member has it. Null where
-    /// nothing is.
+    /// Checks the trial run of the requested image on a copy of the data, which reveals problems before any member is changed. Returns null
+    /// if no problem was found.
     /// </summary>
     private static Blocked? Unfit(EtcdPlanningContext context, EtcdSpec asked, SnapshotLive taken)
     {

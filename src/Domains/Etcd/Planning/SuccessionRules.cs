@@ -9,13 +9,13 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Another life of a cluster, made from a snapshot, takes the place of one that has lost its majority for good, or whose data people want
-/// to have back as it was. Only a person decides on that. The new life has etcd ids and volumes of its own: first its data is restored,
-/// then all members of the old one are stopped, and only then does the first of the new one start, so that no two lives ever serve clients.
+/// Replaces a cluster with a new incarnation that starts from a snapshot, after a permanent loss of quorum or to return to earlier data.
+/// This always requires a user's approval. The new incarnation has its own etcd IDs and volumes. The operator restores the data, stops all
+/// old members, and only then starts the new seed, so two incarnations never serve clients at the same time.
 /// </summary>
 internal static class SuccessionRules
 {
-    /// <summary>Goes on with what was announced, and announces what a document asks for once that is approved.</summary>
+    /// <summary>Continues the restore in the record, or records a new restore once the manifest requests and approves it.</summary>
     public static Decision<EtcdStep>? Succeed(EtcdPlanningContext context)
     {
         if (context.Record.Successor is not { } successor)
@@ -46,8 +46,8 @@ internal static class SuccessionRules
     }
 
     /// <summary>
-    /// Goes on with a newer document, which may correct what keeps the snapshot from being restored. Null if there is none, or if the new
-    /// life could not begin with it.
+    /// Accepts a newer manifest for the successor, because it may fix a failing restore. Returns null if there is no newer manifest or the
+    /// new incarnation could not start with it.
     /// </summary>
     private static Decision<EtcdStep>? Correct(EtcdPlanningContext context, SuccessorCluster successor)
     {
@@ -60,11 +60,11 @@ internal static class SuccessionRules
         var newest = context.Desired.Source;
         var isSame = from.IsSameDataAs(newest.Spec.Restore);
 
-        // Without a majority only the snapshot can say whether another version fits, which Unfit has asked if the record lists it.
+        // Without quorum, a version change can be checked only against the snapshot. Unfit has done that if the record lists the snapshot.
         var isVersionJudged = !successor.OnlyWithoutQuorum || KeptSnapshots.Find(context, from) is not null;
         var spec = isVersionJudged ? newest.Spec : AcceptanceRules.WithVersion(context, was.Version);
 
-        // Another snapshot is approved by itself, once the cluster is back.
+        // A different snapshot requires its own approval after the cluster has recovered.
         spec = isSame ? spec : spec with { Restore = was.Restore };
         if (spec == was || spec.Storage is not EtcdStorage.Persistent)
         {
@@ -106,7 +106,7 @@ internal static class SuccessionRules
             () => PutInPlace(context, successor, from)
         );
 
-        // The claim of snapshots may be on one node at a time, so a backup goes on only while nothing is read from it.
+        // The snapshot PVC may be attachable to only one node at a time, so a backup continues only while the restore is not reading it.
         var isReading = next is Progress or Act { Step: EtcdStep.RestoreSnapshot };
         var isBackup = AskedSnapshotRules.IsAsked(context) && context.Live.Snapshot?.File == context.Live.AskedSnapshot;
         return isBackup && !isReading && !successor.OnlyWithoutQuorum ? next : EndSnapshot(context) ?? next;
@@ -122,7 +122,7 @@ internal static class SuccessionRules
             return refused;
         }
 
-        // The other etcd has gone on to take writes while its copy waited.
+        // The source etcd has kept accepting writes while the copy was waiting, so copy the data again.
         if (from.Etcd is not null && context.Live is { IsRestoreOld: true, Restore.Uid: var old })
         {
             return new Act(new EtcdStep.EndRestore(old) { PrecedesDisruption = true });
@@ -160,7 +160,8 @@ internal static class SuccessionRules
         );
 
     /// <summary>
-    /// Why nothing of it is done any more; null where it goes on. Members that were stopped already have their volumes, and come back.
+    /// Returns the reason to cancel the restore, or null if it should continue. Members that were already stopped still have their volumes
+    /// and are restarted.
     /// </summary>
     private static string? Obsolete(EtcdPlanningContext context, SuccessorCluster successor)
     {
@@ -183,8 +184,8 @@ internal static class SuccessionRules
     }
 
     /// <summary>
-    /// Its approval may still stand in the document. Where that cannot be read, what was approved goes on: the record does not say what git
-    /// asks for.
+    /// Returns whether the manifest no longer requests the restore, even if it still contains the approval. If the manifest cannot be read,
+    /// the approved restore continues, because the record does not show the current request.
     /// </summary>
     private static bool IsAskedNoMore(EtcdPlanningContext context, SuccessorCluster successor) =>
         context.Desired.IsFromGit
@@ -192,14 +193,14 @@ internal static class SuccessionRules
         && !from.IsSameDataAs(context.Desired.Spec.Restore);
 
     /// <summary>
-    /// The operator of another cluster goes on to write snapshots to its claim. Where nobody says when the file was written, it is none
-    /// that is known to be another one.
+    /// Returns whether the snapshot file was overwritten after the approval. This can happen because another cluster keeps writing
+    /// snapshots to its own PVC. A file without a recorded time is assumed to be unchanged.
     /// </summary>
     private static bool IsOtherFile(EtcdPlanningContext context, SuccessorCluster successor) =>
         successor is { OnlyWithoutQuorum: false, IsRestored: false, From: { } from }
         && KeptSnapshots.Find(context, from) is { Taken: not null }
         && successor.Approval != RestoreRequest.Digest(context, from)
-        // Of a release that knew the file by its name alone.
+        // Also accept an approval from an earlier operator release, which identified the file only by name.
         && successor.Approval != RestoreRequest.DigestOfRestore(context, from);
 
     private static Decision<EtcdStep> Undo(EtcdPlanningContext context, SuccessorCluster successor, string why) =>
@@ -211,7 +212,9 @@ internal static class SuccessionRules
             null => Write(context, context.Record with { Successor = null }, $"the cluster stays as it is: {why}"),
         };
 
-    /// <summary>No majority, no writes: what the snapshot holds is all that the member will ever know.</summary>
+    /// <summary>
+    /// Takes a snapshot of the surviving member. No writes are possible without quorum, so the snapshot contains the member's final state.
+    /// </summary>
     private static Decision<EtcdStep> SaveSurvivor(EtcdPlanningContext context, SuccessorCluster successor, int index) =>
         context.Member(index) is { Pod.Image: { } image } survivor && MemberHealth.VersionOf(survivor) is { } of
             ? KeptSnapshots.Keep(

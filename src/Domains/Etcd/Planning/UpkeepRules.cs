@@ -7,21 +7,25 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Repairs and backs up a cluster while the restore that is to replace its data has failed, or waits for its time. That may take days, in
-/// which the cluster serves clients as the accepted document says.
+/// Keeps repairing and backing up a cluster while a restore that will replace its data is blocked or postponed. This can last for days,
+/// during which the cluster serves clients with the accepted manifest.
 /// </summary>
 internal static class UpkeepRules
 {
-    /// <summary>Rules that carry out a change, for which members that are to be stopped for good are not disrupted any more.</summary>
+    /// <summary>
+    /// The rules that roll out a change. They are skipped, because there is no benefit in disrupting members that the restore will stop.
+    /// </summary>
     internal static readonly ImmutableHashSet<string> Changing = ["hibernate", "roll", "shrink", "reached", "hibernation-awaited"];
 
-    /// <summary>Returns what the rules after that of the successor decide, in their order.</summary>
+    /// <summary>Returns the decisions of the rules after the successor rule, in rule order.</summary>
     public delegate IEnumerable<(Decision<EtcdStep> Decision, string Rule)> LaterRules(EtcdPlanningContext context);
 
-    /// <summary>Returns what is done or waited for in the place of the restore's own decision. Null if that is nothing.</summary>
+    /// <summary>
+    /// Returns a step or wait that takes precedence over the restore's decision, or null if the restore's decision applies.
+    /// </summary>
     public static Decision<EtcdStep>? Before(EtcdPlanningContext context, Decision<EtcdStep> restoring, LaterRules rules)
     {
-        // A change that has begun is admitted outside of maintenance windows, and the end of all members would be admitted with it.
+        // A started change may continue outside the maintenance window. Finish it first, or stopping all members would be admitted as well.
         var wouldSlipIn =
             restoring is Act { Step: var step }
             && context.Intent is EtcdIntent.Update or EtcdIntent.Remove
@@ -39,7 +43,9 @@ internal static class UpkeepRules
         };
     }
 
-    /// <summary>Returns what the running cluster needs next. Null if that is nothing, or if no cluster runs beside the restore.</summary>
+    /// <summary>
+    /// Returns the next decision for the running cluster. Returns null if it needs no action, or if no cluster runs during the restore.
+    /// </summary>
     public static (Decision<EtcdStep> Decision, string Rule)? Next(EtcdPlanningContext context, LaterRules rules)
     {
         var record = context.Record;
@@ -55,7 +61,7 @@ internal static class UpkeepRules
         return next.Decision is null || isAnotherLife ? null : next;
     }
 
-    /// <summary>Returns the cluster as if git still said what is accepted, and the successor's first member did not exist.</summary>
+    /// <summary>Returns a context in which Git still contains the accepted manifest and the successor's seed does not exist.</summary>
     private static EtcdPlanningContext WithoutRestore(EtcdPlanningContext context, SuccessorCluster successor) =>
         new(
             context.Desired with
@@ -72,7 +78,9 @@ internal static class UpkeepRules
             context.Review
         );
 
-    /// <summary>Returns why no snapshot may be taken: files are written in turn, and the next is the one that is restored.</summary>
+    /// <summary>
+    /// Returns an error message if the next snapshot in the rotation would overwrite the file to be restored. Otherwise returns null.
+    /// </summary>
     private static string? Overwritten(EtcdPlanningContext context, SuccessorCluster successor)
     {
         var next = KeptSnapshot.FileAfter(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots);

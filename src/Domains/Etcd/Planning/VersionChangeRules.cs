@@ -6,10 +6,12 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>What of a commit is not done, by a rule, and whether enough is known to judge it.</summary>
+/// <summary>Rejects manifest changes that are not allowed, and determines the member versions that the checks require.</summary>
 internal static class VersionChangeRules
 {
-    /// <summary>What git asks for and is not done, by a rule. Nothing of such a document is applied.</summary>
+    /// <summary>
+    /// Returns the first rejection of the desired manifest, or null if the manifest is allowed. No part of a rejected manifest is applied.
+    /// </summary>
     public static Refused? ChangeRefused(EtcdPlanningContext context)
     {
         var was = context.Accepted.Spec;
@@ -30,7 +32,7 @@ internal static class VersionChangeRules
             : null;
 
     /// <summary>
-    /// Returns what this operator cannot carry out, as it is configured. A cluster that runs stays as it is, and is repaired as ever.
+    /// Rejects a feature that the operator is not configured to manage. A running cluster keeps its settings and is still repaired.
     /// </summary>
     private static Refused? NotManaged(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
     {
@@ -51,8 +53,8 @@ internal static class VersionChangeRules
     }
 
     /// <summary>
-    /// Who connects in one way only has to be given time to change it. Members move to the other way without a pause, one by one, but
-    /// clients are other people's.
+    /// Rejects a direct switch between plain text and required TLS. The operator can migrate members without downtime, but it does not
+    /// control clients, which need time to migrate.
     /// </summary>
     private static Refused? CutOff(EtcdPlanningContext context, TlsMode accepted, TlsMode desired)
     {
@@ -61,7 +63,7 @@ internal static class VersionChangeRules
             return null;
         }
 
-        // What is accepted may wait for its restarts for days, so the members are judged by what they run.
+        // The restarts for the accepted manifest can be postponed for days, so check the settings that the members actually run.
         var opposite = desired == TlsMode.Required ? TlsMode.Disabled : TlsMode.Required;
         if (!Listed(context).Select(member => ClientsOf(context, member)).DefaultIfEmpty(accepted).Contains(opposite))
         {
@@ -77,7 +79,7 @@ internal static class VersionChangeRules
         );
     }
 
-    /// <summary>Returns how clients connect to a member, or did before it was stopped.</summary>
+    /// <summary>Returns the member's client TLS mode. For a stopped member, returns the mode that it last ran with.</summary>
     private static TlsMode ClientsOf(EtcdPlanningContext context, MemberLive member)
     {
         if (member.StatefulSet is { } set)
@@ -95,15 +97,18 @@ internal static class VersionChangeRules
     private static TlsMode ClientsOf(EtcdSpec spec) => spec.Tls?.Clients ?? TlsMode.Disabled;
 
     /// <summary>
-    /// Judged again before every restart: a member that was half way when git changed its mind may have come back with what nobody
-    /// reckoned with any more.
+    /// Checks the accepted version again before every restart. A member that was restarting when the manifest changed may now run an
+    /// unexpected version.
     /// </summary>
     public static Blocked? VersionOutOfReach(EtcdPlanningContext context) =>
         context.Voters.Any(context.IsOutdated) && VersionRefusal(context, context.Accepted.Spec.Version) is { } refusal
             ? new(refusal)
             : null;
 
-    /// <summary>All members answer, so waiting would not help: one runs what is no release.</summary>
+    /// <summary>
+    /// Blocks a version change if a member reports a version that is not an etcd release. All members respond at this point, so waiting
+    /// would not help.
+    /// </summary>
     public static Blocked? VersionUnsaid(EtcdPlanningContext context)
     {
         if (WithoutVersion(context) is not { Length: > 0 } silent)
@@ -124,7 +129,7 @@ internal static class VersionChangeRules
             ? []
             : [.. Listed(context).Where(m => VersionOfData(context, m) is null)];
 
-    /// <summary>The voters; where the list cannot be read, every member that has objects.</summary>
+    /// <summary>Returns the voters, or every member that has objects if the member list is unavailable.</summary>
     public static ImmutableArray<MemberLive> Listed(EtcdPlanningContext context) =>
         context.Live.Membership is null ? context.Live.Members : context.Voters;
 
@@ -133,7 +138,9 @@ internal static class VersionChangeRules
             ? EtcdVersionRules.Check(known, desired) ?? DowngradeRules.NoWay(context, known, desired)
             : null;
 
-    /// <summary>What the members run, as far as it is known; before the first of a new life has started, what its data is of.</summary>
+    /// <summary>
+    /// Returns the known versions of the members. Before the seed of a new incarnation has started, returns the version of its snapshot.
+    /// </summary>
     public static EtcdVersion[] Versions(EtcdPlanningContext context) =>
         context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } from }
             ?
@@ -147,8 +154,9 @@ internal static class VersionChangeRules
             : [.. Listed(context).Select(m => VersionOfData(context, m)).OfType<EtcdVersion>()];
 
     /// <summary>
-    /// What the member runs; for one that we have restarted and that has not come back, what it ran before. Where the data of another is of
-    /// a newer minor it has been back: until then the cluster's version does not rise.
+    /// Returns the version that the member runs. For a restarted member that does not respond yet, returns its previous version. If another
+    /// member's data already has a newer minor version, returns the accepted version, because the cluster version rises only after every
+    /// member has run it.
     /// </summary>
     public static EtcdVersion? VersionOfData(EtcdPlanningContext context, MemberLive member)
     {
@@ -166,12 +174,15 @@ internal static class VersionChangeRules
         return hasBeenBack ? context.Accepted.Spec.Version : from;
     }
 
-    /// <summary>What the member ran last, by its own word or by the image that it is made from; null where neither says.</summary>
+    /// <summary>Returns the version that the member reports, or else the version of its image. Returns null if both are unknown.</summary>
     public static EtcdVersion? LastVersionOf(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.VersionOf(member)
         ?? (member.StatefulSet?.Image is { } image ? EtcdImage.VersionOf(image) ?? VersionByDocument(context, member, image) : null);
 
-    /// <summary>Returns the version that a document gives for an image whose tag names none. Null if no known document has it.</summary>
+    /// <summary>
+    /// Returns the version that a manifest specifies for an image whose tag contains no version. Returns null if no known manifest uses the
+    /// image.
+    /// </summary>
     private static EtcdVersion? VersionByDocument(EtcdPlanningContext context, MemberLive member, string image)
     {
         var accepted = context.Accepted.Spec;
@@ -180,7 +191,7 @@ internal static class VersionChangeRules
             return accepted.Image == image ? accepted.Version : null;
         }
 
-        // A tag may have been given to another version since, so the document that the member runs comes first.
+        // The tag may have been reassigned to another version, so prefer the manifest that the member runs.
         var ran = context.Desired.Ran(waiting);
         EtcdSpec[] documents = waiting.Indexes.Contains(member.Index) ? [ran, accepted] : [accepted, ran];
         return documents.FirstOrDefault(document => document.Image == image)?.Version;

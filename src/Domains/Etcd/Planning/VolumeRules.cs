@@ -9,13 +9,13 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Volumes become larger in place: first each claim, then the StatefulSet around its pod, since its template can never be changed. The
-/// members are restarted after that as for any other change, which some storage classes need to enlarge the file system. Smaller ones, and
-/// those of another class, come with new members.
+/// Expands volumes in place. The operator expands each PVC and then recreates the StatefulSet without deleting its pod, because the PVC
+/// template is immutable. A normal rolling restart follows, which some storage classes need to grow the file system. A smaller size or a
+/// different storage class requires replacing the members.
 /// </summary>
 internal static class VolumeRules
 {
-    /// <summary>It takes no member down, and may be what one that is down needs.</summary>
+    /// <summary>Expands a PVC that is too small. This stops no member, and a stopped member may need the space to start.</summary>
     public static Act? Grow(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent { Size: var wanted }
         && context.Live.Members.FirstOrDefault(m =>
@@ -29,8 +29,8 @@ internal static class VolumeRules
             : null;
 
     /// <summary>
-    /// Makes the StatefulSet anew around the pod where the member keeps its volume. Where it does not, a restart that was announced before
-    /// git asked for that is not carried out: the member is replaced.
+    /// Recreates the StatefulSet of a member that keeps its volume, without deleting the pod. If a member needs a different volume, cancels
+    /// its pending restart so that the member is replaced instead.
     /// </summary>
     public static Decision<EtcdStep>? OtherTemplate(EtcdPlanningContext context)
     {
@@ -60,7 +60,10 @@ internal static class VolumeRules
             : new Act(new EtcdStep.OrphanStatefulSet(member.Index, set.Uid));
     }
 
-    /// <summary>Everything else has been done by then, so that a class whose volumes do not grow holds up no other change.</summary>
+    /// <summary>
+    /// Waits for volume expansion or reports its failure. This rule runs late, so that a storage class without expansion support does not
+    /// block other changes.
+    /// </summary>
     public static Decision<EtcdStep>? Grown(EtcdPlanningContext context)
     {
         if (
@@ -79,13 +82,13 @@ internal static class VolumeRules
         return null;
     }
 
-    /// <summary>No restart gives the member the volume that is desired: another one takes its place.</summary>
+    /// <summary>Returns whether the member must be replaced because a restart cannot give it the desired volume.</summary>
     public static bool IsOfOtherStorage(EtcdPlanningContext context, MemberLive member) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent wanted
         && member.StatefulSet is { } set
         && !EtcdVolume.Keeps(member.Claim, set.Storage, wanted);
 
-    /// <summary>The member keeps its volume, and its StatefulSet asks for another one.</summary>
+    /// <summary>Returns whether the member keeps its volume but its StatefulSet has an outdated PVC template.</summary>
     private static bool HasOtherTemplate(EtcdPlanningContext context, MemberLive member) =>
         member.StatefulSet is { ClaimSize: not null } set
         && context.Accepted.Spec.Storage is EtcdStorage.Persistent wanted
@@ -101,7 +104,10 @@ internal static class VolumeRules
                 + "places of these. It is tried again automatically, less and less often"
         );
 
-    /// <summary>Null where the change can be made, or there is none.</summary>
+    /// <summary>
+    /// Rejects a storage change that would lose data or leave too little space. Returns null if the storage is unchanged or the change is
+    /// allowed.
+    /// </summary>
     public static Refused? Refusal(EtcdPlanningContext context, EtcdStorage was, EtcdStorage desired)
     {
         if (was == desired)
@@ -119,7 +125,7 @@ internal static class VolumeRules
         return large is null ? null : Refuse($"{change} has no room for what {context.Name(large.Index)} has stored, and for etcd's log");
     }
 
-    /// <summary>Whether no voter has a volume yet, so that a change to volumes can be taken back.</summary>
+    /// <summary>Returns whether no voter has a volume yet, so that a switch to persistent storage can still be reverted.</summary>
     private static bool AreAllEphemeral(EtcdPlanningContext context)
     {
         var voters = VersionChangeRules.Listed(context);

@@ -3,10 +3,10 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Which members wait for the accepted document, to be noted with everything that is written to the record.</summary>
+/// <summary>Tracks the members that do not run the accepted manifest yet. Every record write updates this list.</summary>
 internal static class WaitingRules
 {
-    /// <summary>Returns the record with those that wait once it is written.</summary>
+    /// <summary>Returns the next record with an updated list of waiting members.</summary>
     public static EtcdRecord Note(EtcdPlanningContext context, EtcdRecord next)
     {
         if (context.Live.Record is not { Accepted: { } before } record || next is not { ClusterId: not null, Accepted: { } accepted })
@@ -26,7 +26,7 @@ internal static class WaitingRules
             return next with { Waiting = null };
         }
 
-        // One that ran a document in between may go back by one: all members have run the one before.
+        // Keep the oldest manifest in use. A member on an intermediate manifest can safely revert to it, because all members have run it.
         var run = indexes.Any(index => RunsFormer(context, index)) ? record.Waiting!.Run : before;
         var waiting = new WaitingMembers(run, indexes);
         return waiting == record.Waiting ? next : next with { Waiting = waiting };
@@ -39,7 +39,7 @@ internal static class WaitingRules
             return OutdatedMember.Is(desired, member, context.Hashes);
         }
 
-        // Asleep, or deleted by hand: what it ran is known from the record alone.
+        // The StatefulSet was removed by hibernation or by a user, so only the record shows which manifest the member ran.
         var runs = RunsFormer(context, member.Index) ? context.Desired.Under(context.Record.Waiting!.Run, context.Live) : context.Accepted;
         return context.Hashes.Desired(runs, member.Index) != context.Hashes.Desired(desired, member.Index);
     }
@@ -50,7 +50,7 @@ internal static class WaitingRules
         && context.Member(index) switch
         {
             { StatefulSet.Terminating: false } member => context.IsOutdated(member),
-            // Its turn came before its StatefulSet was deleted, and the pod says what it got.
+            // The member may have been updated before its StatefulSet was deleted. The pod's hash shows which manifest it received.
             { Pod.DesiredHash: { } made } => made != context.Hashes.Desired(context.Accepted, index),
             _ => true,
         };
