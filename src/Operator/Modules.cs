@@ -7,16 +7,16 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator;
 
-/// <summary>Makes the modules of a program anew, with the defaults of their options.</summary>
+/// <summary>Creates new instances of the program's domain modules, with default options.</summary>
 internal delegate ImmutableArray<IDomainModule> ModuleFactory();
 
-/// <summary>The domains of this program. A further one joins here, and nowhere else.</summary>
+/// <summary>Lists the domain modules of this program. This is the only place where a new domain must be registered.</summary>
 internal static class Modules
 {
-    /// <summary>New modules, with the defaults of their options.</summary>
+    /// <summary>Creates new modules with default options.</summary>
     public static ImmutableArray<IDomainModule> Create() => [new EtcdModule(), new PrometheusModule(), new AlertmanagerModule()];
 
-    /// <summary>Every kind of document that some domain reads, enabled or not.</summary>
+    /// <summary>The manifest kinds of all domains, including disabled domains.</summary>
     public static ImmutableArray<DocumentKind> AllKinds { get; } = KindsOf(Create());
 
     public static ImmutableArray<DocumentKind> KindsOf(ImmutableArray<IDomainModule> modules) =>
@@ -26,11 +26,11 @@ internal static class Modules
     public static ImmutableArray<DocumentKind> EveryKindOf(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds.Concat(module.KindsOfOthers))];
 
-    /// <summary>The kinds of other operators in some API groups.</summary>
+    /// <summary>Returns the kinds of other operators that belong to the given API groups.</summary>
     public static IEnumerable<DocumentKind> KindsOfOthers(IEnumerable<IDomainModule> modules, IEnumerable<string> groups) =>
         modules.SelectMany(module => module.KindsOfOthers).Where(kind => groups.Contains(kind.ApiGroup));
 
-    /// <summary>API groups of other operators whose documents can be read.</summary>
+    /// <summary>Returns the API groups of other operators whose manifests the modules can read.</summary>
     public static ImmutableArray<string> GroupsOfOthers(IEnumerable<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.KindsOfOthers).Select(kind => kind.ApiGroup).Distinct()];
 }

@@ -4,10 +4,10 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Admission;
 
 /// <summary>
-/// A commit that changes many clusters, or leaves many out, may be a slip: a search and replace, a template's default, a folder that went.
-/// Then none of them follows it until a person says that it is meant. New clusters, and what the commit does not change, are no part of it.
+/// Requires an approval for a commit that changes or removes the manifests of many clusters. A large change may be a mistake, such as a
+/// broad search and replace, a changed template default or a deleted folder. New and unchanged clusters are neither counted nor blocked.
 /// </summary>
-/// <param name="limit">Clusters that one commit may change; 0: any number.</param>
+/// <param name="limit">The maximum number of clusters that one commit may change, or 0 for no limit.</param>
 internal sealed class BulkChangeLimit(int limit)
 {
     public static readonly Rule Rule = new(
@@ -15,10 +15,10 @@ internal sealed class BulkChangeLimit(int limit)
         "One commit changes more clusters than the operator's configuration lets pass without an approval."
     );
 
-    /// <summary>Why these changes may not be applied together; null where they may.</summary>
-    /// <param name="changed">Documents that say another spec than what is in force.</param>
-    /// <param name="left">Clusters that are managed and that no document defines any more.</param>
-    /// <param name="approvals">Digests that any document of the revision approves.</param>
+    /// <summary>Returns the reason why the changes may not be applied together, or null if they are allowed.</summary>
+    /// <param name="changed">The manifests whose spec differs from the active spec.</param>
+    /// <param name="left">The managed clusters that no longer have a manifest.</param>
+    /// <param name="approvals">The digests from the approval annotations of all manifests in the revision.</param>
     public BulkRefusal? Check(
         IReadOnlyCollection<ClusterDocument> changed,
         IReadOnlyCollection<ClusterKey> left,
@@ -65,7 +65,7 @@ internal sealed class BulkChangeLimit(int limit)
         );
 }
 
-/// <summary>Why changes may not be applied together, and what would let them.</summary>
+/// <summary>Explains why a bulk change was rejected and how to approve it.</summary>
 internal sealed record BulkRefusal(string Reason, string Remediation)
 {
     public override string ToString() => $"{Reason} {Remediation}";

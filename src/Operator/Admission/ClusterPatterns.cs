@@ -5,8 +5,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Admission;
 
 /// <summary>
-/// Clusters by their keys, as the configuration names them: <c>*</c> stands for any number of characters. As everywhere, the namespace
-/// <c>default</c> may be written or left out.
+/// Matches cluster keys against patterns from the configuration. The wildcard <c>*</c> matches any number of characters. A pattern may
+/// include or omit the namespace <c>default</c>.
 /// </summary>
 internal static class ClusterPatterns
 {

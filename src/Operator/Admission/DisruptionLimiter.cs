@@ -4,24 +4,29 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Admission;
 
 /// <summary>
-/// Limits how many clusters are in the middle of a disruptive change at once. A cluster has a slot from its first such step until it has
-/// nothing more to do or cannot continue. Those that have waited longest come first.
+/// Limits how many clusters undergo a disruptive change at the same time. A cluster holds a slot from its first disruptive step until it
+/// finishes or is blocked. Waiting clusters receive slots in order of arrival.
 /// </summary>
-/// <remarks>Repairs of degraded clusters have slots of their own, as many again, so that they never wait for changes.</remarks>
-/// <param name="changes">Notified when a slot is free again.</param>
+/// <remarks>Repairs of degraded clusters use a separate pool of the same size, so they never wait for planned changes.</remarks>
+/// <param name="changes">The signal to notify when a slot is released.</param>
 internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimeProvider time)
 {
-    /// <summary>A cluster that completes no step for that long loses its slot; it may acquire one again.</summary>
+    /// <summary>
+    /// How long a cluster keeps its slot without completing a step. After the timeout, the cluster may acquire a slot again.
+    /// </summary>
     public static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(15);
 
-    /// <summary>A cluster that has not asked for that long does not wait any more.</summary>
+    /// <summary>How long a waiting cluster remains in the queue without repeating its request.</summary>
     private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<ClusterKey, Slot> _holders = [];
     private readonly Dictionary<ClusterKey, Waiter> _waiting = [];
 
-    /// <summary>Returns whether the cluster is in the middle of a change. A repair is none: what waited before it still waits.</summary>
+    /// <summary>
+    /// Returns whether the cluster holds a slot for a planned change. A repair slot does not count, so a repair cannot unblock a waiting
+    /// change.
+    /// </summary>
     public bool IsChanging(ClusterKey cluster)
     {
         lock (_lock)
@@ -30,8 +35,8 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
         }
     }
 
-    /// <param name="urgent">Whether the cluster is degraded, so that the step repairs it.</param>
-    /// <returns>Null where the cluster has a slot now; else why it has to wait.</returns>
+    /// <param name="urgent">True if the step repairs a degraded cluster.</param>
+    /// <returns>Null if the cluster now holds a slot. Otherwise, the reason why it must wait.</returns>
     public string? TryAcquire(ClusterKey cluster, bool urgent)
     {
         lock (_lock)
@@ -64,7 +69,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
                     return null;
                 }
 
-                // It is repaired. What follows is a change like any other.
+                // The repair is complete, so the cluster must queue for a regular slot.
                 _holders.Remove(cluster);
             }
 
@@ -94,7 +99,9 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
         }
     }
 
-    /// <summary>Starts the slot's time anew, if the cluster has one: it has completed a step.</summary>
+    /// <summary>
+    /// Resets the timeout of the cluster's slot after a completed step. Has no effect if the cluster does not hold a slot.
+    /// </summary>
     public void Renew(ClusterKey cluster)
     {
         lock (_lock)

@@ -5,15 +5,17 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Admission;
 
-/// <summary>A recurring time in which clusters may be disrupted.</summary>
-/// <param name="NextOpening">Returns the first opening after a moment. Null if it never opens again.</param>
+/// <summary>A recurring period in which clusters may be disrupted.</summary>
+/// <param name="NextOpening">Returns the first opening after the given time, or null if the window never opens again.</param>
 internal sealed record MaintenanceWindow(Func<DateTimeOffset, DateTimeOffset?> NextOpening, TimeSpan Duration, TimeZoneInfo TimeZone)
 {
-    /// <summary>Keys of the clusters that it is about, <c>*</c> standing for any number of characters.</summary>
+    /// <summary>Key patterns of the clusters that the window applies to. The wildcard <c>*</c> matches any number of characters.</summary>
     public ImmutableArray<string> Clusters { get; init; } = ["*"];
 
-    /// <param name="cron">The five fields of a CronJob or a macro, as in documents. Six or seven fields are Quartz's spelling.</param>
-    /// <exception cref="FormatException">It is no cron expression, or names no time zone.</exception>
+    /// <param name="cron">
+    /// A five-field CronJob schedule or a macro, in the same format as in manifests. Six or seven fields are parsed as a Quartz expression.
+    /// </param>
+    /// <exception cref="FormatException">The cron expression or the time zone is invalid.</exception>
     public static MaintenanceWindow Parse(string cron, TimeSpan duration, string timeZone)
     {
         if (!TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out var zone))
@@ -40,7 +42,7 @@ internal sealed record MaintenanceWindow(Func<DateTimeOffset, DateTimeOffset?> N
 
     public bool IsOpen(DateTimeOffset now) => NextOpening(now - Duration) <= now;
 
-    /// <summary>Formats a moment as the clocks of the window's time zone show it.</summary>
+    /// <summary>Formats a timestamp in the window's time zone.</summary>
     public string Local(DateTimeOffset moment) =>
         string.Create(CultureInfo.InvariantCulture, $"{TimeZoneInfo.ConvertTime(moment, TimeZone):yyyy-MM-dd HH:mm} {TimeZone.Id}");
 }

@@ -4,15 +4,17 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Admission;
 
-/// <summary>When the clusters of one repository may be disrupted. Those that no window is about may be at any time.</summary>
+/// <summary>
+/// Decides when the clusters of a repository may be disrupted. A cluster that matches no window may be disrupted at any time.
+/// </summary>
 internal sealed class MaintenanceWindows(IEnumerable<MaintenanceWindow> windows, TimeProvider time)
 {
     private readonly ImmutableArray<MaintenanceWindow> _windows = [.. windows];
 
-    /// <summary>Patterns of the clusters that the windows are about.</summary>
+    /// <summary>The cluster key patterns of all windows.</summary>
     public IEnumerable<string> Patterns => _windows.SelectMany(window => window.Clusters);
 
-    /// <returns>Null while the cluster may be disrupted.</returns>
+    /// <returns>The reason to wait, or null if the cluster may be disrupted now.</returns>
     public Denied? State(ClusterKey cluster)
     {
         var now = time.GetUtcNow();

@@ -5,12 +5,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Admission;
 
 /// <summary>
-/// What holds back steps of any cluster, in order: stopped by hand, out of the maintenance window, enough others under way. What repairs a
-/// cluster waits for no window, and a change that has begun is finished.
+/// Decides whether a step may run. It checks the stop switch first, then the maintenance windows, and then the concurrency limit. Repairs
+/// and changes that have already started do not wait for a maintenance window.
 /// </summary>
-/// <param name="stopped">Why everything is stopped by hand; null while it is not.</param>
-/// <param name="windowsOf">The windows of the repository that has the cluster; null where none has.</param>
-/// <param name="changes">Notified when what was held back may go on.</param>
+/// <param name="stopped">Returns the reason for a manual stop, or null if the operator is not stopped.</param>
+/// <param name="windowsOf">Returns the windows of the repository that owns a cluster, or null if no repository owns it.</param>
+/// <param name="changes">The signal that is notified when a postponed step may be able to run.</param>
 internal sealed class OperatorAdmission(
     Func<Denied?> stopped,
     DisruptionLimiter limiter,

@@ -6,12 +6,12 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Admission;
 
 /// <summary>
-/// Stops everything without git: an annotation on the ConfigMap that is named as the Lease is. What is under way ends at the boundary of a
-/// step; observing, planning and reporting go on.
+/// Stops all changes without a Git commit. The switch is an annotation on the ConfigMap that has the same name as the Lease. A change in
+/// progress stops after its current step. The operator continues to observe, plan and report.
 /// </summary>
 internal sealed class StopSwitch
 {
-    /// <summary>Its value is the reason, for whoever finds it.</summary>
+    /// <summary>The annotation that stops the operator. Its value is a human-readable reason.</summary>
     public const string Annotation = "gitops-operator.dev/stop";
 
     private const int MaxReasonLength = 200;
@@ -19,10 +19,11 @@ internal sealed class StopSwitch
     private readonly WatchedConfigMap[] _maps = [];
 
     /// <param name="names">
-    /// The ConfigMaps' names, the operator's own first. A shard also obeys that of all shards, which stays when their number changes.
+    /// The names of the ConfigMaps, starting with the operator's own. A shard also watches the ConfigMap that all shards share, which is
+    /// unaffected by changes to the shard count.
     /// </param>
-    /// <param name="state">Is told why nothing is changed.</param>
-    /// <param name="changes">Notified when it may have been thrown or released.</param>
+    /// <param name="state">Receives the reason for the stop.</param>
+    /// <param name="changes">The signal to notify when the annotation may have been added or removed.</param>
     public StopSwitch(KubernetesCache cache, string @namespace, IEnumerable<string> names, OperatorState state, ChangeSignal changes)
     {
         var telling = new Lock();
@@ -39,10 +40,10 @@ internal sealed class StopSwitch
         }
     }
 
-    /// <summary>The operator's own ConfigMap, of which other annotations say other things.</summary>
+    /// <summary>The operator's own ConfigMap. It also carries other annotations, such as restart and reconcile requests.</summary>
     public WatchedConfigMap Map => _maps[0];
 
-    /// <summary>Null while it is not thrown.</summary>
+    /// <summary>The reason for the stop, or null if the operator is not stopped.</summary>
     public Denied? State
     {
         get
@@ -63,7 +64,7 @@ internal sealed class StopSwitch
         }
     }
 
-    /// <summary>What the operator says where the annotation has this value.</summary>
+    /// <summary>Returns the status message for a value of the stop annotation.</summary>
     public static string Shown(string reason)
     {
         var said = string.Concat(reason.Where(character => !char.IsControl(character)).Take(MaxReasonLength));

@@ -5,11 +5,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>
-/// Which repository each cluster belongs to, as it is at one moment. A cluster belongs to the repository that it was made from, also while
-/// that cannot be read; another one may have it when the first has said for certain that it does not define it any more.
+/// A snapshot of which repository owns each cluster. A cluster belongs to the repository from which it was created, even while that
+/// repository is unreadable. Another repository may take over the cluster only after the operator has confirmed that the owner no longer
+/// defines it.
 /// </summary>
-/// <param name="managed">By the name of its repository.</param>
-/// <param name="made">What is there.</param>
+/// <param name="managed">The name of the owning repository for each managed cluster.</param>
+/// <param name="made">The recorded origin of each cluster that exists in Kubernetes.</param>
 internal sealed class ClusterOwners(
     RepositoryScopes scopes,
     IReadOnlyDictionary<ClusterKey, string> managed,
@@ -17,8 +18,8 @@ internal sealed class ClusterOwners(
     ClusterReportStore known
 )
 {
-    /// <summary>Why the repository may not have the cluster, for its people; null where it may.</summary>
-    /// <param name="repository">By its name.</param>
+    /// <summary>Returns a user-facing reason why the repository may not own the cluster, or null if there is no conflict.</summary>
+    /// <param name="repository">The name of the repository.</param>
     public string? FindOwnershipConflict(ClusterKey cluster, string repository)
     {
         if (managed.TryGetValue(cluster, out var manager))
@@ -41,11 +42,11 @@ internal sealed class ClusterOwners(
         };
     }
 
-    /// <summary>Neither is there anything of the cluster, nor has a repository defined it.</summary>
+    /// <summary>Returns true if the cluster has no objects in Kubernetes and no repository manages it.</summary>
     public bool IsNew(ClusterKey cluster) => !managed.ContainsKey(cluster) && !made.ContainsKey(cluster);
 
-    /// <summary>Those that are not the repository's to define, each with why and what to do about it.</summary>
-    /// <param name="repository">By its name.</param>
+    /// <summary>Returns the clusters that the repository may not define, each with the reason and the fix.</summary>
+    /// <param name="repository">The name of the repository.</param>
     public IReadOnlyDictionary<ClusterKey, string> OfOthers(IEnumerable<ClusterKey> clusters, string repository) =>
         clusters
             .Select(cluster => (Cluster: cluster, WhyNot: FindOwnershipConflict(cluster, repository)))
@@ -53,10 +54,11 @@ internal sealed class ClusterOwners(
             .ToDictionary(asked => asked.Cluster, asked => asked.WhyNot!);
 
     /// <summary>
-    /// Returns true if the cluster's annotations must be updated. They name another URL or another entry's folder, or they do not name the
-    /// kustomization, Flux Kustomization or Application that now includes the manifest.
+    /// Returns true if the cluster's origin annotations are out of date. They are out of date if they name a different URL or the folder of
+    /// a different repository entry. They must also name the kustomization, Flux Kustomization or Application that now includes the
+    /// manifest.
     /// </summary>
-    /// <param name="repository">By its name.</param>
+    /// <param name="repository">The name of the repository.</param>
     public bool IsMadeElsewhere(ClusterDocument document, string repository, string url) =>
         made.TryGetValue(document.Key, out var origin)
         && (
@@ -65,7 +67,7 @@ internal sealed class ClusterOwners(
             || (document.Origin is not null && origin.Path != document.Entry.Path)
         );
 
-    /// <summary>Says who owns a cluster, and how it is handed over.</summary>
+    /// <summary>Returns a message that names the owner of a cluster and explains how to transfer ownership.</summary>
     public static string BelongsTo(ClusterKey cluster, string owner) =>
         $"{cluster} belongs to the repository '{owner}'; to hand it over, remove its document there, and this one is taken as soon as "
         + $"'{owner}' has been read without it";

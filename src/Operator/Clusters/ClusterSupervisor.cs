@@ -9,12 +9,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>
-/// The clusters under management, each with its own loop, so that one that is stuck or failing holds up no other. What they report goes
-/// into the state.
+/// Runs a separate reconcile loop for each managed cluster, so that a stuck or failing cluster does not delay other clusters. The reports
+/// from these loops are stored in the operator's state.
 /// </summary>
-/// <param name="scopes">Of all repositories that are followed.</param>
-/// <param name="shard">Of the clusters of others nothing is desired, and none of them is let go.</param>
-/// <param name="notify">Receives an event for each cluster that is let go and keeps running.</param>
+/// <param name="scopes">The scopes of all configured repositories.</param>
+/// <param name="shard">This operator's shard. The supervisor neither manages nor releases the clusters of other shards.</param>
+/// <param name="notify">Receives an event for each released cluster that keeps running.</param>
 internal sealed class ClusterSupervisor(
     IEnumerable<IClusterDomain> domains,
     RepositoryScopes scopes,
@@ -29,7 +29,7 @@ internal sealed class ClusterSupervisor(
     private readonly Lock _lock = new();
     private bool _ended;
 
-    /// <summary>Whose each cluster is now.</summary>
+    /// <summary>A snapshot of the current owner of each cluster.</summary>
     public ClusterOwners Owners
     {
         get
@@ -42,10 +42,10 @@ internal sealed class ClusterSupervisor(
         }
     }
 
-    /// <summary>Takes over what a repository says of one cluster.</summary>
-    /// <param name="repository">By its name.</param>
-    /// <param name="origin">What the cluster's objects are to say from now on of where they are made from; null where they say it.</param>
-    /// <returns>False where another repository has taken the cluster meanwhile.</returns>
+    /// <summary>Sets a repository's manifest as the desired state of a cluster.</summary>
+    /// <param name="repository">The name of the repository.</param>
+    /// <param name="origin">The new origin to record on the cluster's objects. Null if the recorded origin is already correct.</param>
+    /// <returns>False if another repository has claimed the cluster in the meantime.</returns>
     public bool Desire(string repository, ClusterDocument document, DocumentSource source, ClusterOrigin? origin = null)
     {
         lock (_lock)
@@ -77,7 +77,10 @@ internal sealed class ClusterSupervisor(
         }
     }
 
-    /// <summary>The clusters that a repository has, with the file in which each was last defined; null where it was in none yet.</summary>
+    /// <summary>
+    /// Returns the clusters that a repository manages, each with the file that last defined it. The file is null if no manifest has been
+    /// accepted yet.
+    /// </summary>
     public IReadOnlyDictionary<ClusterKey, string?> ListByRepository(string repository)
     {
         lock (_lock)
@@ -88,7 +91,10 @@ internal sealed class ClusterSupervisor(
         }
     }
 
-    /// <summary>Returns how a cluster's last manifest was included. Null if it was read directly, or not since the start.</summary>
+    /// <summary>
+    /// Returns how a cluster's last manifest was included. Returns null if the manifest was read directly or has not been read since
+    /// startup.
+    /// </summary>
     public ManifestOrigin? FindManifestOrigin(ClusterKey cluster)
     {
         lock (_lock)
@@ -97,7 +103,9 @@ internal sealed class ClusterSupervisor(
         }
     }
 
-    /// <summary>What runs of a repository's clusters, whether it defines them or not.</summary>
+    /// <summary>
+    /// Returns this shard's live clusters that were created from a repository, including clusters that the repository no longer defines.
+    /// </summary>
     public IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> RunningFrom(string repository) =>
         RunningInAllShardsFrom(repository).Where(running => _shard.Has(running.Key));
 
@@ -106,10 +114,10 @@ internal sealed class ClusterSupervisor(
             .Values.SelectMany(domain => domain.ManagedClusters)
             .Where(running => scopes.Find(running.Value, running.Key)?.Name == repository);
 
-    /// <summary>Another operator of the same id manages it.</summary>
+    /// <summary>Returns true if the cluster is assigned to another shard with the same operator ID.</summary>
     public bool IsOfAnotherShard(ClusterKey cluster) => !_shard.Has(cluster);
 
-    /// <summary>Whether taking the document over would change what is desired of a cluster that is there.</summary>
+    /// <summary>Returns whether accepting the manifest would change the desired state of an existing cluster.</summary>
     public bool IsChange(ClusterDocument document)
     {
         lock (_lock)
@@ -124,11 +132,11 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// The repository's document for this cluster is unusable: it stays as it was last accepted. What is only a part of clusters is no
-    /// domain's, and those clusters are told of it with their own documents.
+    /// Keeps a cluster at its last accepted spec because its current manifest cannot be used. Selected resources are skipped, because their
+    /// errors are passed along with the manifests of the clusters that select them.
     /// </summary>
-    /// <param name="repository">By its name.</param>
-    /// <param name="source">What is known beside the document, and why it cannot be used.</param>
+    /// <param name="repository">The name of the repository.</param>
+    /// <param name="source">The context of the manifest, including the reason why it cannot be used.</param>
     public void KeepAccepted(ClusterKey cluster, string repository, DocumentSource source)
     {
         lock (_lock)
@@ -138,7 +146,7 @@ internal sealed class ClusterSupervisor(
                 managed.IsAsked = managed.Control.KeepAccepted(source);
                 if (managed is { IsAsked: true, Control.IsCurrent: false })
                 {
-                    // Its report says nothing yet of the document that cannot be used.
+                    // The cluster's current report does not mention the unusable manifest yet.
                     known.MarkReportPending(cluster);
                 }
             }
@@ -146,14 +154,12 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Looks after the live clusters of a repository of which nothing could be read since the operator was started, as they were last
-    /// accepted. Clusters that were left alone before stay so.
+    /// Reconciles the live clusters of a repository that has been unreadable since startup, using their last accepted specs. Clusters that
+    /// were suspended or orphaned before the restart are not reconciled.
     /// </summary>
-    /// <param name="error">Why it cannot be read.</param>
-    /// <param name="leftAlone">
-    /// Clusters that were suspended or defined no more. Null if that is not known: then none is looked after.
-    /// </param>
-    /// <param name="source">What is known beside the documents.</param>
+    /// <param name="error">The reason why the repository cannot be read.</param>
+    /// <param name="leftAlone">The clusters that were suspended or orphaned. If this is unknown (null), no cluster is reconciled.</param>
+    /// <param name="source">The context that accompanies the repository's manifests.</param>
     public void KeepUnread(string repository, string error, IReadOnlySet<ClusterKey>? leftAlone, DocumentSource source)
     {
         var reason = $"the repository '{repository}' could not be read since this operator was started: {error}";
@@ -191,7 +197,9 @@ internal sealed class ClusterSupervisor(
         }
     }
 
-    /// <summary>Returns the live clusters of a repository of which nothing is changed: it suspends them, or defines them no more.</summary>
+    /// <summary>
+    /// Returns the live clusters of a repository that the operator does not change because they are suspended or orphaned.
+    /// </summary>
     public ImmutableArray<ClusterKey> LeftAlone(string repository)
     {
         lock (_lock)
@@ -211,8 +219,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Stops managing a repository's clusters that are not among <paramref name="named"/>: their loops end and nothing of theirs is
-    /// touched.
+    /// Stops managing the repository's clusters that are not in <paramref name="named"/>. Their reconcile loops stop, and their Kubernetes
+    /// objects are left unchanged.
     /// </summary>
     public async Task ReleaseOthersAsync(string repository, IReadOnlySet<ClusterKey> named)
     {
@@ -245,8 +253,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Looks which clusters were made from the repository and are in none of its documents any more. Before it has said for certain which
-    /// it defines, nothing proves that.
+    /// Updates the list of orphans, which are clusters that were created from the repository but no longer have a manifest. The update is
+    /// skipped until the operator knows for certain which clusters the repository defines.
     /// </summary>
     public void RefreshOrphans(string repository)
     {
@@ -260,8 +268,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Has the cluster's loop look now, also where it waits after failures; completes when it has. At once where it is not managed, or
-    /// nobody has said what it shall be.
+    /// Triggers an immediate reconcile pass, even if the cluster's loop is backing off after failures, and waits for that pass. Returns
+    /// immediately if the cluster is unmanaged or has no desired state yet.
     /// </summary>
     public Task LookAgainAsync(ClusterKey cluster)
     {
@@ -274,8 +282,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Every cluster of which it is known what it shall be has been observed, and none is being changed. One whose last pass has failed may
-    /// be in the middle of a change, and is tried again.
+    /// True if every cluster with a known desired state has been observed and no cluster is being changed. A cluster whose last reconcile
+    /// pass failed is not idle, because the pass may have interrupted a change and will be retried.
     /// </summary>
     public bool IsIdle
     {
@@ -292,8 +300,8 @@ internal sealed class ClusterSupervisor(
         report is { Phase: not ClusterPhase.Progressing } && report.Blocker?.Kind != ReconcileBlockers.PassFailed;
 
     /// <summary>
-    /// Ends every loop at the next boundary of a step; none is begun after that, whatever a pass still under way applies. What was last
-    /// reported stands: that a replica ends says nothing of its clusters.
+    /// Stops each reconcile loop after its current step. No new loop starts afterward, even if a repository poll is still applying
+    /// manifests. The last reports are kept, because a replica's shutdown does not change the state of its clusters.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -332,7 +340,9 @@ internal sealed class ClusterSupervisor(
         return managed;
     }
 
-    /// <summary>Starts work on a cluster in the name of its repository. It is ended with the cluster's loop.</summary>
+    /// <summary>
+    /// Starts a task for a cluster under its repository's service account. The task is canceled together with the cluster's loop.
+    /// </summary>
     private void Start(Managed managed, Func<CancellationToken, Task> work)
     {
         var account = scopes.ServiceAccountOf(managed.Repository);
@@ -343,7 +353,10 @@ internal sealed class ClusterSupervisor(
         );
     }
 
-    /// <summary>Only of what is managed: a loop that is about to end must not report a cluster again that was released.</summary>
+    /// <summary>
+    /// Stores a report only if the cluster is still managed. Otherwise, a loop that is shutting down could restore the report of a released
+    /// cluster.
+    /// </summary>
     private void Report(ClusterKey key, Managed? managed)
     {
         lock (_lock)
@@ -381,13 +394,13 @@ internal sealed class ClusterSupervisor(
 
         public Task Loop { get; set; } = Task.CompletedTask;
 
-        /// <summary>What was last written to its objects of where they are made from. Null if nothing was.</summary>
+        /// <summary>The origin that was last written to the cluster's objects, or null if no origin has been written.</summary>
         public ClusterOrigin? Origin { get; set; }
 
-        /// <summary>It is known what it shall be.</summary>
+        /// <summary>True if the cluster's desired state is known.</summary>
         public bool IsAsked { get; set; }
 
-        /// <summary>The document that was last taken over; null before one was.</summary>
+        /// <summary>The last accepted manifest, or null if no manifest has been accepted yet.</summary>
         public ClusterDocument? Last { get; set; }
     }
 }

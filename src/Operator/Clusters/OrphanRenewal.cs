@@ -5,8 +5,8 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>
-/// Renews the certificates of clusters that no document defines any more, since members and clients turn each other away once these have
-/// expired. Nothing else of such a cluster is changed.
+/// Renews the certificates of clusters that no longer have a manifest. Members and clients would reject each other's connections if the
+/// certificates expired. This class makes no other changes to orphaned clusters.
 /// </summary>
 internal sealed partial class OrphanRenewal(
     IEnumerable<IClusterDomain> domains,
@@ -16,10 +16,15 @@ internal sealed partial class OrphanRenewal(
     ILogger<OrphanRenewal> logger
 )
 {
-    /// <summary>The shortest certificates are valid for an hour, of which the last 20 minutes are left to renew them.</summary>
+    /// <summary>
+    /// The interval between renewal checks for one orphan. The shortest-lived certificates are valid for one hour and must be renewed in
+    /// the last 20 minutes.
+    /// </summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(5);
 
-    /// <summary>An orphan is cared for soon after its document has gone.</summary>
+    /// <summary>
+    /// The interval for detecting new orphans. It is short so that renewal checks start soon after a manifest is removed.
+    /// </summary>
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(10);
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -56,7 +61,7 @@ internal sealed partial class OrphanRenewal(
                 async () => known.Renewed(orphan, await domain.RenewAsync(orphan.Cluster, cancellationToken))
             );
         }
-#pragma warning disable CA1031 // Whatever it was, the other orphans are cared for, and this one is tried again.
+#pragma warning disable CA1031 // A failure must not block the other orphans. This orphan is retried later.
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {

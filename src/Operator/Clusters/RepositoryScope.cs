@@ -3,18 +3,20 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Clusters;
 
-/// <summary>What one entry of the configuration follows: a folder of a repository.</summary>
-/// <param name="Name">As the configuration has it.</param>
-/// <param name="Path">From the repository's root; empty for all of it.</param>
-/// <param name="FormerUrls">Where the repository was before.</param>
+/// <summary>Identifies the repository and folder that one entry in the configuration tracks.</summary>
+/// <param name="Name">The name of the entry in the configuration.</param>
+/// <param name="Path">The folder, relative to the repository's root. Empty for the whole repository.</param>
+/// <param name="FormerUrls">The previous URLs of the repository.</param>
 internal sealed record RepositoryScope(string Name, string Url, string Path, ImmutableArray<string> FormerUrls)
 {
-    /// <summary>The service account that manages its clusters, as <c>NAMESPACE/NAME</c>. Null for the operator's own.</summary>
+    /// <summary>
+    /// The service account that manages the repository's clusters, as <c>NAMESPACE/NAME</c>. Null means the operator's own account.
+    /// </summary>
     public string? ServiceAccount { get; init; }
 
-    /// <summary>What its documents may decide on.</summary>
+    /// <summary>The restrictions on the repository's manifests.</summary>
     public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
 
-    /// <summary>Whether a file, given from the repository's root, is within the folder.</summary>
+    /// <summary>Returns whether a file is inside the folder. The file's path is relative to the repository's root.</summary>
     public bool Contains(string file) => Path.Length == 0 || file == Path || file.StartsWith($"{Path}/", StringComparison.Ordinal);
 }

@@ -6,20 +6,23 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Clusters;
 
-/// <summary>All that is followed, to tell of a live cluster to which of it that belongs.</summary>
+/// <summary>Maps live clusters to the configured repository entries that own them.</summary>
 internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scopes)
 {
     private readonly ImmutableArray<RepositoryScope> _scopes = [.. scopes];
     private readonly ConcurrentDictionary<string, ImmutableArray<RepositoryScope>> _byUrl = [];
 
-    /// <summary>Returns the service account that manages a repository's clusters. Null for the operator's own.</summary>
+    /// <summary>Returns the service account that manages a repository's clusters. Null means the operator's own account.</summary>
     public string? ServiceAccountOf(string repository) => _scopes.FirstOrDefault(scope => scope.Name == repository)?.ServiceAccount;
 
     /// <summary>
-    /// The innermost folder that holds the cluster's document, else any of its repository, as where the configured folder is another one
-    /// now. Null where nothing of that repository is followed.
+    /// Returns the entry with the innermost folder that contains the cluster's manifest. If no folder matches, for example after
+    /// <c>path</c> was changed, returns the first entry for the same repository. Returns null if the repository is not configured.
     /// </summary>
-    /// <param name="cluster">An origin names no branch, so two branches are told apart by the namespaces that they allow.</param>
+    /// <param name="cluster">
+    /// The cluster's key. An origin does not record the branch, so entries for different branches are distinguished by their allowed
+    /// namespaces.
+    /// </param>
     public RepositoryScope? Find(ClusterOrigin origin, ClusterKey? cluster = null)
     {
         var ofRepository = _byUrl.GetOrAdd(origin.Repository, Following);

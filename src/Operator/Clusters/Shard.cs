@@ -7,29 +7,32 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>
-/// The part of all clusters that one of several operators manages. By rendezvous hashing: each cluster is of the shard that gets the
-/// highest number for it, so that another shard takes clusters from all, and none moves between those that were there.
+/// Identifies the subset of clusters that one of several operators manages. Clusters are assigned by rendezvous hashing, so each cluster
+/// belongs to the shard with the highest hash for its key. A new shard receives clusters from all existing shards, and no cluster moves
+/// between existing shards.
 /// </summary>
-/// <param name="Index">Counted from 0.</param>
-/// <param name="Of">How many there are.</param>
+/// <param name="Index">The zero-based index of the shard.</param>
+/// <param name="Of">The total number of shards.</param>
 public readonly record struct Shard(int Index, int Of)
 {
     private const string HolderEnding = " shards";
 
-    /// <summary>More than this would be slower than one, for what each of them watches.</summary>
+    /// <summary>
+    /// The maximum number of shards. With more shards, the cost of their watches would make them slower than a single operator.
+    /// </summary>
     public const int Most = 32;
 
-    /// <summary>All of them.</summary>
+    /// <summary>The single shard of an unsharded operator, which contains all clusters.</summary>
     public static readonly Shard Whole = new(0, 1);
 
     public bool IsWhole => Of == 1;
 
     /// <summary>
-    /// The holder name that all shards share on their common Lease. It keeps out operators with another number of shards.
+    /// The holder identity that all shards use on their common Lease. It locks out operators that have a different shard count.
     /// </summary>
     public string CommonHolder => string.Create(CultureInfo.InvariantCulture, $"{Of}{HolderEnding}");
 
-    /// <summary>The shards that hold a common Lease; one that is whole where it is held by a replica.</summary>
+    /// <summary>Returns the shards that hold a common Lease. If a single replica holds the Lease, returns only <c>Whole</c>.</summary>
     /// <param name="holder">The Lease's <c>holderIdentity</c>.</param>
     public static IEnumerable<Shard> HoldingLease(string? holder) =>
         holder?.EndsWith(HolderEnding, StringComparison.Ordinal) == true
@@ -37,7 +40,7 @@ public readonly record struct Shard(int Index, int Of)
             ? Enumerable.Range(0, of).Select(index => new Shard(index, of))
             : [Whole];
 
-    /// <summary>The name of the shard's own operator, by the id that all share.</summary>
+    /// <summary>Returns the instance name of this shard, derived from the operator ID that all shards share.</summary>
     public string InstanceOf(string operatorId) =>
         IsWhole ? operatorId : string.Create(CultureInfo.InvariantCulture, $"{operatorId}-shard-{Index}");
 
@@ -60,7 +63,7 @@ public readonly record struct Shard(int Index, int Of)
         return at == Index;
     }
 
-    /// <summary><c>INDEX/OF</c>, as the environment gives it.</summary>
+    /// <summary>Parses the <c>INDEX/OF</c> format of the <c>GITOPS_OPERATOR_SHARD</c> environment variable.</summary>
     public static bool TryParse(string? text, out Shard shard)
     {
         shard = default;

@@ -3,8 +3,8 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Clusters;
 
-/// <summary>A cluster's document as one revision has it.</summary>
-/// <param name="Source">Where it comes from, and what was known of the cluster then.</param>
+/// <summary>A cluster's manifest at a specific revision.</summary>
+/// <param name="Source">The origin of the manifest and the information that was known about the cluster at that revision.</param>
 internal sealed record SourcedDocument(ClusterDocument Document, DocumentSource Source)
 {
     public ClusterKey Cluster => Document.Key;

@@ -8,8 +8,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Clusters;
 
-/// <summary>Replaces a domain whose clusters cannot be observed, since a command may not read Secrets. Questions fail.</summary>
-/// <param name="why">As <see cref="DomainServices.SecretsDenied"/> has it.</param>
+/// <summary>
+/// Replaces a domain whose clusters cannot be observed because the command may not read Secrets. Every operation on a cluster throws.
+/// </summary>
+/// <param name="why">The reason from <see cref="DomainServices.SecretsDenied"/>.</param>
 internal sealed class UnreadDomain(string domain, string why) : IClusterDomain
 {
     public string Domain => domain;

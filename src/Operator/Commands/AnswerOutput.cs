@@ -4,10 +4,10 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Writes what <c>plan</c> and <c>diff</c> found out, in the form that was asked for.</summary>
+/// <summary>Writes the results of <c>plan</c> and <c>diff</c> in the requested output format.</summary>
 internal static class AnswerOutput
 {
-    /// <param name="color">Colours the text of one answer.</param>
+    /// <param name="color">Returns the colored text of one result.</param>
     public static string Write(ClusterAnswers all, string output, string separator, Func<CommandAnswer, string> color) =>
         output switch
         {
@@ -26,7 +26,10 @@ internal static class AnswerOutput
             _ => WithCaveat(string.Join(separator, all.Answers.Select(color)), all),
         };
 
-    /// <summary>Prints the warnings that precede all other output. JSON formats use standard error so that they stay parsable.</summary>
+    /// <summary>
+    /// Prints the warnings that precede all other output. With a JSON format, the warnings are written to standard error so that the JSON
+    /// remains valid.
+    /// </summary>
     public static async Task PrintWarningsAsync(ClusterAnswers all, string output)
     {
         foreach (var warning in all.Warnings.Select(MarkdownText.Printable))
@@ -42,7 +45,10 @@ internal static class AnswerOutput
         }
     }
 
-    /// <summary>Standard output may be all that somebody reads, such as in a comment that a CI job posts.</summary>
+    /// <summary>
+    /// Appends the skipped checks and the caveat to the text. Users may see only standard output, for example in a comment that a CI job
+    /// posts.
+    /// </summary>
     private static string WithCaveat(string text, ClusterAnswers all)
     {
         if (all is { NotChecked.IsEmpty: true, Caveat: null })

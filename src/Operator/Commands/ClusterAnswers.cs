@@ -7,28 +7,32 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>What <c>plan</c> or <c>diff</c> prints of clusters, and what it could not find out.</summary>
+/// <summary>The per-cluster results of <c>plan</c> or <c>diff</c>, together with the items that the command could not evaluate.</summary>
 internal sealed record ClusterAnswers(IReadOnlyCollection<CommandAnswer> Answers, ImmutableArray<Finding> Findings)
 {
-    /// <summary>The commits that the answers are about, a line for each repository.</summary>
+    /// <summary>The commits that the results are based on, with one line for each repository.</summary>
     public ImmutableArray<string> Commits { get; init; } = [];
 
-    /// <summary>Reasons to distrust all answers, such as an outdated checkout. They do not change the exit code.</summary>
+    /// <summary>Warnings that affect all results, such as an outdated checkout. They do not change the exit code.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
-    /// <summary>What was not read or compared, each with the reason.</summary>
+    /// <summary>The repositories and clusters that could not be read or compared, each with the reason.</summary>
     public ImmutableArray<string> Unknown { get; init; } = [];
 
-    /// <summary>Repositories and clusters that are not as the newest commit says yet, each with the reason.</summary>
+    /// <summary>The repositories and clusters that do not match the newest commit yet, each with the reason.</summary>
     public ImmutableArray<string> Waiting { get; init; } = [];
 
-    /// <summary>Documents with a fault that clusters go on without.</summary>
+    /// <summary>The manifests that were rejected or excluded from clusters because of an error.</summary>
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
-    /// <summary>Checks that the operator makes and the command could not, each with the reason. They do not change the code.</summary>
+    /// <summary>
+    /// The checks that the operator performs but the command had to skip, each with the reason. They do not change the exit code.
+    /// </summary>
     public ImmutableArray<string> NotChecked { get; init; } = [];
 
-    /// <summary>The last line of the output if the answers alone would read as if all were in order. Null otherwise.</summary>
+    /// <summary>
+    /// A closing line that summarizes the problems that the per-cluster results do not show. Null if no such problem exists.
+    /// </summary>
     public string? Caveat
     {
         get
@@ -60,7 +64,7 @@ internal sealed record ClusterAnswers(IReadOnlyCollection<CommandAnswer> Answers
             Waiting.IsEmpty ? ExitCode.Success : ExitCode.Progressing,
         ]);
 
-    /// <summary>Prints to standard error what the answers themselves do not say.</summary>
+    /// <summary>Prints the commits, skipped checks and problems to standard error.</summary>
     public async Task PrintAsync()
     {
         string[] lines = [.. Commits, .. NotChecked, .. Unknown, .. Waiting, .. LeftOut, .. Findings.Select(finding => finding.ToString())];

@@ -5,7 +5,7 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>From arguments to an exit code.</summary>
+/// <summary>Parses the command-line arguments, runs the command and returns its exit code.</summary>
 internal static class CommandLine
 {
     public static async Task<int> RunAsync(
@@ -17,7 +17,7 @@ internal static class CommandLine
         invocation ??= new();
         var root = RootCommandFactory.Create(modules);
 
-        // What a shell asks for is no command line of ours yet.
+        // A shell completion request contains an incomplete command line, so handle it before parsing.
         if (arguments is [Completion.Command, ..])
         {
             return await Completion.WriteAsync(root, [.. arguments.Skip(1)], invocation.Output, CancellationToken.None);

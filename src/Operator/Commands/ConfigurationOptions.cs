@@ -3,7 +3,7 @@ using GitOpsOperator.Operator.Configuration;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>The flags by which a command finds its configuration.</summary>
+/// <summary>Defines the flags that locate and override a command's configuration.</summary>
 internal sealed class ConfigurationOptions(ModuleFactory modules)
 {
     private readonly Option<string> _config = new("--config", "-c")
@@ -21,7 +21,10 @@ internal sealed class ConfigurationOptions(ModuleFactory modules)
         Description = "Folder for mirrors of repositories. Also: GITOPS_OPERATOR_STATE_DIRECTORY",
     };
 
-    /// <summary>How the cluster is reached. Null where nothing is said; the environment's word is for who reads it.</summary>
+    /// <summary>
+    /// Creates the <c>--kubeconfig</c> option. Its value is null if the flag is omitted, and the caller is responsible for reading the
+    /// environment variable.
+    /// </summary>
     public static Option<string?> Kubeconfig() =>
         new("--kubeconfig")
         {
@@ -41,7 +44,7 @@ internal sealed class ConfigurationOptions(ModuleFactory modules)
 
     public string PathIn(ParseResult parsed) => parsed.GetRequiredValue(_config);
 
-    /// <param name="isOutside">As <see cref="ConfigurationReader"/> has it.</param>
+    /// <param name="isOutside">See the parameter of the same name in <see cref="ConfigurationReader"/>.</param>
     public OperatorConfiguration Read(ParseResult parsed, bool isOutside = false) =>
         ConfigurationReader.Read(
             PathIn(parsed),
@@ -51,16 +54,18 @@ internal sealed class ConfigurationOptions(ModuleFactory modules)
             isOutside
         );
 
-    /// <summary>For commands that can do without: where nobody names a file and there is none, all is as by default.</summary>
+    /// <summary>
+    /// Reads an optional configuration file. Uses the defaults if no file is specified and the default file does not exist.
+    /// </summary>
     /// <inheritdoc cref="Read"/>
     public OperatorConfiguration ReadIfThere(ParseResult parsed, bool isOutside) =>
         IsThere(parsed) ? Read(parsed, isOutside) : ReadOver(parsed, "", []);
 
-    /// <summary>
-    /// For commands that can do without a file: reads what one says, where there is one, over settings that hold otherwise.
-    /// </summary>
-    /// <param name="settings">As <see cref="ConfigurationReader.ReadOver"/> has it, and so is <paramref name="differing"/>.</param>
-    /// <param name="isWhole">Nothing else says what is missing, so that this is an error.</param>
+    /// <summary>Reads an optional configuration file and uses fallback settings for the options that the file omits.</summary>
+    /// <param name="settings">
+    /// The fallback settings. See <see cref="ConfigurationReader.ReadOver"/> for this parameter and for <paramref name="differing"/>.
+    /// </param>
+    /// <param name="isWhole">True to validate the merged configuration, so that a missing required option is an error.</param>
     public OperatorConfiguration ReadOver(ParseResult parsed, string settings, ICollection<string> differing, bool isWhole = true) =>
         ConfigurationReader.ReadOver(
             IsThere(parsed) ? PathIn(parsed) : null,
@@ -72,13 +77,13 @@ internal sealed class ConfigurationOptions(ModuleFactory modules)
             isWhole
         );
 
-    /// <summary>Whether somebody names a file.</summary>
+    /// <summary>Returns whether a flag or an environment variable specifies a configuration file.</summary>
     public bool IsNamed(ParseResult parsed) => parsed.GetResult(_config) is { Implicit: false } || IsInEnvironment;
 
-    /// <summary>Whether somebody names a file, or there is one at the usual place.</summary>
+    /// <summary>Returns whether a configuration file is specified or exists at the default path.</summary>
     public bool IsThere(ParseResult parsed) => IsNamed(parsed) || File.Exists(PathIn(parsed));
 
-    /// <summary>Whether there is a file with a section.</summary>
+    /// <summary>Returns whether a configuration file exists and contains the given section.</summary>
     public bool HasConfiguredSection(ParseResult parsed, string section) =>
         IsThere(parsed) && SettingsTree.Has(SettingsTree.Read(File.ReadAllText(PathIn(parsed))), section);
 

@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>diff</c>: what of the live clusters differs from git, and who changed it.</summary>
+/// <summary>Implements <c>diff</c>, which shows how the live clusters differ from Git and who changed them.</summary>
 internal static class DiffCommand
 {
     public static Command Create(ModuleFactory modules)

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Documents that an operator leaves alone, since their domain is switched off in its configuration.</summary>
+/// <summary>Finds manifests that the operator ignores because their domain is disabled in the configuration.</summary>
 internal static class DisabledDomains
 {
     public static readonly Rule Rule = new(

@@ -8,12 +8,11 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// The rule by which every command chooses its exit code, as docs/cli.md has it: success only if everything that the command was asked
-/// about was read, compared and is in order.
+/// Chooses the exit code for all commands. A command succeeds only if it read and compared every requested item and found no problems.
 /// </summary>
 internal static class ExitRule
 {
-    /// <summary>What a command ends with if several codes apply: the first of these.</summary>
+    /// <summary>The exit codes in order of precedence. If several codes apply, the command returns the first.</summary>
     private static readonly ImmutableArray<ExitCode> ByWeight =
     [
         ExitCode.Error,
@@ -42,7 +41,10 @@ internal static class ExitRule
             _ => ExitCode.Success,
         };
 
-    /// <summary>Returns whether a cluster is as git says. One that may not be changed is not known to be.</summary>
+    /// <summary>
+    /// Returns the exit code for a cluster's report. A cluster that the operator may not change counts as blocked, because it is not known
+    /// to match Git.
+    /// </summary>
     public static ExitCode CodeFor(ClusterReport report) =>
         report.Phase switch
         {

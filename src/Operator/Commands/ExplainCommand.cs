@@ -9,7 +9,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>explain</c>: why a cluster is where it is.</summary>
+/// <summary>Implements <c>explain</c>, which shows why a cluster is in its current state.</summary>
 internal static class ExplainCommand
 {
     public static Command Create(ModuleFactory modules)
@@ -138,8 +138,11 @@ internal static class ExplainCommand
         return explanation.IsUsable ? ExitCode.Success : ExitCode.Blocked;
     }
 
-    /// <summary>What the running operator says; null where it does not, and this program can look itself.</summary>
-    /// <param name="canLook">A configuration says where the documents are.</param>
+    /// <summary>
+    /// Returns the running operator's explanation. Returns null if the operator cannot provide one and the command can observe the cluster
+    /// directly.
+    /// </summary>
+    /// <param name="canLook">True if a configuration file specifies where to find the manifests.</param>
     private static async Task<string?> AskAsync(
         OperatorShards running,
         ClusterKey cluster,
@@ -158,7 +161,7 @@ internal static class ExplainCommand
                 return $"{StatusText.Format(status, report, colors)}\n{WithoutFindings($"{explanation}", report.Findings ?? [])}";
             }
 
-            // Says which clusters the operator knows.
+            // Select throws an error that lists the clusters that the operator knows.
             return canLook ? null : new ClusterSelection(cluster, null).Select(status).Single().Cluster;
         }
         catch (CommandException unanswered) when (canLook)
@@ -168,7 +171,7 @@ internal static class ExplainCommand
         }
     }
 
-    /// <summary>Leaves out the warnings of an explanation that the status above it has as findings.</summary>
+    /// <summary>Removes the warnings from an explanation that the preceding status already lists as findings.</summary>
     internal static string WithoutFindings(string explanation, IEnumerable<string> findings)
     {
         var shown = findings.Select(finding => $"! {finding}".TrimEnd('.')).ToHashSet();

@@ -9,13 +9,13 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>What the operator would certainly have against a commit of a working folder, and which of its checks are left open.</summary>
-/// <param name="scopes">Of all repositories that are followed.</param>
+/// <summary>Predicts whether the operator would reject a commit of a local folder, and lists the checks that cannot run locally.</summary>
+/// <param name="scopes">The scopes of all configured repositories.</param>
 /// <param name="running">The origins of the live clusters.</param>
 internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictionary<ClusterKey, ClusterOrigin> running)
 {
-    /// <summary>Returns an error for each document whose cluster another repository still defines.</summary>
-    /// <param name="known">What the running operator says of clusters. Empty if it does not answer.</param>
+    /// <summary>Returns an error for each manifest whose cluster is still defined by another repository.</summary>
+    /// <param name="known">The running operator's cluster reports. Empty if the operator does not respond.</param>
     public ImmutableArray<Finding> FindOfOthers(FolderDocuments folder, IEnumerable<ClusterReportDto> known)
     {
         if (folder.Place is not { IsGuessed: false } place)
@@ -29,14 +29,14 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
             .. from entry in folder.Documents
             let owner = FindOwner(entry.Cluster)
             where owner is not null && defined.Contains((entry.Cluster.ToString(), owner))
-            // The same commit may remove the document of an owner that follows this repository, too.
+            // Skip owners that track the same Git repository, because the same commit may remove their manifest.
             where !place.Repositories.Any(repository => repository.Name == owner)
             select RepositoryRules.OfAnother(entry.Document, ClusterOwners.BelongsTo(entry.Cluster, owner)),
         ];
     }
 
-    /// <summary>Returns the checks of the operator that may matter and were not made, each with the reason.</summary>
-    /// <param name="limit">Clusters that one commit may change; 0: any number.</param>
+    /// <summary>Returns the relevant operator checks that the command skipped, each with the reason.</summary>
+    /// <param name="limit">The maximum number of clusters that one commit may change, or 0 for no limit.</param>
     public IEnumerable<string> ListNotChecked(FolderDocuments folder, int limit)
     {
         if (limit > 0 && (folder.Documents.Length > limit || !folder.Gone.IsEmpty))

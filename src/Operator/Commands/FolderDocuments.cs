@@ -9,8 +9,8 @@ using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>The documents of a working folder, as the operator would read them once they are committed.</summary>
-/// <param name="Gone">Clusters whose documents the folder no longer has.</param>
+/// <summary>The manifests in a local folder, as the operator would read them after a commit.</summary>
+/// <param name="Gone">The clusters whose manifests were removed from the folder.</param>
 internal sealed record FolderDocuments(
     ImmutableArray<SourcedDocument> Documents,
     ImmutableArray<Finding> Findings,
@@ -22,17 +22,17 @@ internal sealed record FolderDocuments(
         "A document is in a folder of the repository that the operator does not read (repositories[].path in its configuration)."
     );
 
-    /// <summary>The place of the folder in a repository. Null if that repository is not followed.</summary>
+    /// <summary>The folder's location in a configured repository, or null if the folder is not in a configured repository.</summary>
     public FolderPlace? Place { get; init; }
 
     /// <summary>The files that the operator would read.</summary>
     public ImmutableArray<SourceFile> Files { get; init; } = [];
 
-    /// <summary>Names the clusters that the folder defines, whoever manages them.</summary>
+    /// <summary>Returns the clusters that the folder defines, regardless of which operator manages them.</summary>
     public static ImmutableArray<ClusterKey> ClustersIn(LocalDocuments read, ImmutableArray<IDomainModule> modules) =>
         [.. read.Interpret(new(Modules.KindsOf(modules))).Documents.Select(document => document.Key)];
 
-    /// <param name="known">What the running operator says of clusters. Empty if it does not answer.</param>
+    /// <param name="known">The running operator's cluster reports. Empty if the operator does not respond.</param>
     public static FolderDocuments Interpret(
         LocalFolder folder,
         OperatorConfiguration configuration,
@@ -47,7 +47,7 @@ internal sealed record FolderDocuments(
         var place = FolderPlace.Find(folder.Path, configuration.Repositories, defined, known);
         if (place is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
         {
-            // Clusters that run from a plain reading may have other names in a build.
+            // Clusters that were created from plain files may have different names in a Kustomize build.
             var plain = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain).Read().Interpret(new(kinds)).Documents;
             place = FolderPlace.Find(folder.Path, configuration.Repositories, plain, known);
         }
@@ -68,8 +68,8 @@ internal sealed record FolderDocuments(
         DriftMode ModeOf(ClusterDocument document) => place?.FindRepository(document.Entry.Path)?.Mode ?? source.Mode;
     }
 
-    /// <summary>Leaves out what no operator would read, with a warning for each document.</summary>
-    /// <param name="place">Null if that is not known, so that all of it counts.</param>
+    /// <summary>Removes the files that the operator would not read, and returns a warning for each manifest in those files.</summary>
+    /// <param name="place">The folder's location in the repository. If it is unknown (null), all files are kept.</param>
     public static (LocalDocuments Followed, ImmutableArray<Finding> Outside) Divide(
         LocalDocuments read,
         FolderPlace? place,

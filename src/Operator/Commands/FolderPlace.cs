@@ -6,31 +6,34 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>The place of a working folder, or of one file, in the repository that it will be committed to.</summary>
+/// <summary>The location of a local folder or file within the repository that it will be committed to.</summary>
 internal sealed class FolderPlace
 {
     private readonly string _path;
     private readonly bool _isFile;
     private readonly ImmutableArray<RepositoryConfiguration> _repositories;
 
-    /// <param name="path">From the repository's root. Empty for the root itself.</param>
-    /// <param name="repositories">The entries of the configuration that follow the repository.</param>
+    /// <param name="path">The path relative to the repository's root. Empty for the root itself.</param>
+    /// <param name="repositories">The configuration entries that track the repository.</param>
     private FolderPlace(string path, bool isFile, ImmutableArray<RepositoryConfiguration> repositories) =>
         (_path, _isFile, _repositories) = (path, isFile, repositories);
 
-    /// <summary>The entries of the configuration that follow the repository.</summary>
+    /// <summary>The configuration entries that track the repository.</summary>
     public ImmutableArray<RepositoryConfiguration> Repositories => _repositories;
 
-    /// <summary>Whether the repository was not recognised by its URL, but taken from a running cluster of the folder.</summary>
+    /// <summary>True if no repository URL matched, so the repository was inferred from a running cluster that the folder defines.</summary>
     public bool IsGuessed { get; private init; }
 
-    /// <summary>What operators read of the repository, for messages.</summary>
+    /// <summary>The repository folders that the operator reads, formatted for messages.</summary>
     public string Followed => string.Join(" and ", _repositories.Select(repository => $"{repository.Path}/").Distinct());
 
-    /// <summary>Finds the place by git's copy of the repository, else by clusters that the folder defines and that run.</summary>
-    /// <param name="documents">The documents in the folder.</param>
-    /// <param name="known">What the running operator says of clusters. Empty if it was not asked.</param>
-    /// <returns>Null if the folder belongs to no repository that is followed.</returns>
+    /// <summary>
+    /// Finds the folder's location from its Git checkout. If that fails, infers the location from a running cluster that the folder
+    /// defines.
+    /// </summary>
+    /// <param name="documents">The manifests in the folder.</param>
+    /// <param name="known">The running operator's cluster reports. Empty if the operator was not queried.</param>
+    /// <returns>The location, or null if the folder is not in a configured repository.</returns>
     public static FolderPlace? Find(
         string folder,
         IEnumerable<RepositoryConfiguration> configured,
@@ -63,17 +66,17 @@ internal sealed class FolderPlace
         return new(path, File.Exists(folder), repositories) { IsGuessed = isGuessed };
     }
 
-    /// <summary>Returns whether an operator reads a file of the folder.</summary>
+    /// <summary>Returns whether the operator would read the given file in the folder.</summary>
     public bool IsFollowed(string file) => FindRepository(file) is not null;
 
-    /// <summary>Returns the entry of the configuration that has an operator read a file of the folder. Null if none has.</summary>
+    /// <summary>Returns the configuration entry whose path contains the given file, or null if no entry contains it.</summary>
     public RepositoryConfiguration? FindRepository(string file) =>
         _repositories.FirstOrDefault(repository => repository.Scope.Contains(PathInRepository(file)));
 
     /// <summary>Converts a path that is relative to the folder into a path from the repository's root.</summary>
     public string PathInRepository(string file) => _isFile ? _path : TreePath.Join(_path, file) ?? file;
 
-    /// <summary>Returns whether the document that defines a live cluster belongs into the folder.</summary>
+    /// <summary>Returns whether a live cluster's manifest is expected to be in this folder.</summary>
     public bool Has(ClusterReportDto cluster) =>
         cluster.Path is { } file
         && (_path.Length == 0 || file == _path || file.StartsWith($"{_path}/", StringComparison.Ordinal))

@@ -13,10 +13,10 @@ using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>plan PATH</c>: what committing a working folder would mean.</summary>
+/// <summary>Implements <c>plan PATH</c>, which shows the effect of committing a local folder.</summary>
 internal static class FolderPlan
 {
-    /// <summary>Plans the documents of a folder, each by the settings of the operator that manages its cluster.</summary>
+    /// <summary>Plans each manifest in a folder, using the settings of the operator that manages its cluster.</summary>
     public static async Task<ClusterAnswers> RunAsync(
         PlanningOptions options,
         ParseResult parsed,
@@ -61,7 +61,7 @@ internal static class FolderPlan
             isEmpty = false;
             var scopes = new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope));
 
-            // Only the folder is looked at.
+            // Plan only the local folder, without the configured repositories.
             configuration.Repositories = [];
             using var loggers = OperatorLogging.ForReading();
             await using var look = await LiveClusterSession.BeginAsync(configuration, loggers, cancellationToken);
@@ -95,7 +95,10 @@ internal static class FolderPlan
         };
     }
 
-    /// <summary>With <c>render: auto</c>, only the running operator knows whether it has kept the plain reading.</summary>
+    /// <summary>
+    /// Switches repositories with <c>render: auto</c> to plain mode if the running operator reads them that way. Only the operator knows
+    /// which mode it selected.
+    /// </summary>
     private static void AdoptPlainReadings(OperatorConfiguration configuration, IEnumerable<OperatorStatusDto> statuses)
     {
         var plain = statuses

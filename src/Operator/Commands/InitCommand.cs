@@ -9,7 +9,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>init</c> and <c>schema</c>: what people begin a document with.</summary>
+/// <summary>Implements <c>init</c> and <c>schema</c>, which print a starter manifest and its JSON Schema.</summary>
 internal static partial class InitCommand
 {
     public static Command Create(ModuleFactory modules)
@@ -81,7 +81,7 @@ internal static partial class InitCommand
         return command;
     }
 
-    /// <exception cref="CommandException">No cluster can have that name, or namespace.</exception>
+    /// <exception cref="CommandException">The cluster's name or namespace is invalid.</exception>
     private static void ThrowIfRefused(string text, ImmutableArray<IDomainModule> modules)
     {
         var file = new SourceFile("document.yaml", "", Encoding.UTF8.GetBytes(text));

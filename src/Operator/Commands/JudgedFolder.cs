@@ -4,12 +4,14 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>The documents of a folder, and the configured repositories by whose <c>allow</c> and limits they were judged.</summary>
-/// <param name="Repositories">Their names. Empty if none is configured.</param>
-/// <param name="IsGuessed">Whether the repository was taken from several only because it fits best.</param>
+/// <summary>
+/// The validated manifests of a folder, together with the repositories whose <c>allow</c> section and limits were applied.
+/// </summary>
+/// <param name="Repositories">The names of the repositories. Empty if no repository is configured.</param>
+/// <param name="IsGuessed">True if the repository was chosen only because it is the best fit among several repositories.</param>
 internal sealed record JudgedFolder(DesiredState State, ImmutableArray<string> Repositories, bool IsGuessed)
 {
-    /// <param name="place">Null if the folder is no copy of a configured repository.</param>
+    /// <param name="place">The folder's location, or null if the folder is not in a checkout of a configured repository.</param>
     public static JudgedFolder Create(
         LocalDocuments read,
         ImmutableArray<DocumentKind> kinds,
@@ -28,7 +30,7 @@ internal sealed record JudgedFolder(DesiredState State, ImmutableArray<string> R
         return new(state, fitting is null ? [] : [fitting.Name], IsGuessed: configuration.Repositories.Count > 1);
     }
 
-    /// <summary>Returns the line that names the repositories. Null if there is none.</summary>
+    /// <summary>Returns an output line that names the repositories, or null if the list is empty.</summary>
     public string? Describe() =>
         Repositories switch
         {

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>One line an event: when, how grave, by which part of the program, and what.</summary>
+/// <summary>Formats each log event as one line with the time, level, category and message.</summary>
 internal sealed class LineFormatter(TimeProvider time) : ConsoleFormatter(FormatterName)
 {
     public const string FormatterName = "line";
@@ -24,7 +24,7 @@ internal sealed class LineFormatter(TimeProvider time) : ConsoleFormatter(Format
         );
     }
 
-    /// <summary>As .NET's own console has them.</summary>
+    /// <summary>Returns the abbreviation that the .NET console logger uses for a log level.</summary>
     private static string Word(LogLevel level) =>
         level switch
         {

@@ -12,10 +12,12 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>One look at live clusters from where a command runs. Nothing is changed, and nothing is left on this machine.</summary>
+/// <summary>
+/// A read-only session in which a command observes live clusters directly. Its temporary files are deleted when the session is disposed.
+/// </summary>
 internal sealed class LiveClusterSession : IAsyncDisposable
 {
-    /// <summary>What is said where the repositories can be read, and there is nothing to look at.</summary>
+    /// <summary>The message for repositories that are readable but define no clusters.</summary>
     public const string NothingDefined = "No document of the configured repositories defines a cluster";
 
     private readonly ScratchFolder _scratch;
@@ -25,14 +27,17 @@ internal sealed class LiveClusterSession : IAsyncDisposable
 
     public IServiceProvider Services => _services;
 
-    /// <summary>The commits that were read, a line for each repository.</summary>
+    /// <summary>The commits that were read, with one line for each repository.</summary>
     public ImmutableArray<string> Commits { get; private set; } = [];
 
     public FrozenDictionary<string, IClusterDomain> Domains =>
         field ??= _services.GetServices<IClusterDomain>().ToFrozenDictionary(domain => domain.Domain);
 
-    /// <summary>Returns once it is known what Kubernetes has.</summary>
-    /// <param name="configuration">Gets a state directory of its own: the mirrors of a running operator are that one's.</param>
+    /// <summary>Starts a session and waits until the live state has been loaded from Kubernetes.</summary>
+    /// <param name="configuration">
+    /// The configuration to use. Its state directory is replaced with a temporary directory, so that a running operator's mirrors are not
+    /// modified.
+    /// </param>
     public static async Task<LiveClusterSession> BeginAsync(
         OperatorConfiguration configuration,
         ILoggerFactory loggers,
@@ -55,7 +60,7 @@ internal sealed class LiveClusterSession : IAsyncDisposable
         }
     }
 
-    /// <summary>Reads what the configured repositories say now.</summary>
+    /// <summary>Fetches the configured repositories and returns their current manifests.</summary>
     public async Task<RevisionDocuments> ReadRepositoriesAsync(CancellationToken cancellationToken)
     {
         var all = new List<RevisionDocuments>();
@@ -82,7 +87,10 @@ internal sealed class LiveClusterSession : IAsyncDisposable
         _scratch.Dispose();
     }
 
-    /// <returns>Null where the account may list Secrets wherever clusters are looked for, or the API server does not tell.</returns>
+    /// <returns>
+    /// The reason why the user may not list Secrets. Null if the user may list them in all watched namespaces, or if the API server rejects
+    /// the access review.
+    /// </returns>
     private static async Task<string?> FindDeniedSecretsAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
     {
         using var client = new Kubernetes(KubernetesAccess.Configuration(configuration.Kubeconfig, configuration.Context));

@@ -7,7 +7,9 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>diff --config</c>: compares the configured repositories with the live clusters from where the command runs.</summary>
+/// <summary>
+/// Implements <c>diff --config</c>, which compares the configured repositories with the live clusters without using the operator's results.
+/// </summary>
 internal static class LiveDiff
 {
     public static async Task<ClusterAnswers> CompareAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
@@ -23,7 +25,7 @@ internal static class LiveDiff
         {
             try
             {
-                // Drift is measured against what was accepted. Only the plan tells whether the newest document is.
+                // Drift is measured against the accepted manifest. Only the plan shows whether the newest manifest has been accepted.
                 var domain = look.Domains[document.Key.Domain];
                 var plan = (await domain.PlanAsync(document, source, cancellationToken)).Forecast;
                 var drifts = await domain.DriftsAsync(document, source, cancellationToken);
@@ -62,7 +64,10 @@ internal static class LiveDiff
     public static string DescribeRefusal(Blocker refusal) =>
         $"what git says is refused [{refusal.Rule}]: {refusal.Reason}. {refusal.Remediation}";
 
-    /// <summary>Returns whether git's document is carried out. A plan also has steps for drift, or for a member that is down.</summary>
+    /// <summary>
+    /// Returns whether the manifest in Git has been fully applied. A plan with steps does not rule this out, because steps also correct
+    /// drift and repair failed members.
+    /// </summary>
     internal static bool IsFollowed(PlanForecast plan, bool isSpecChanged, bool hasDrift)
     {
         if (plan.Verdict == PlanVerdict.NothingToDo)
@@ -75,10 +80,10 @@ internal static class LiveDiff
             return false;
         }
 
-        // A document is accepted before its restarts, which may wait for a window or be stuck.
+        // A manifest is accepted before its restarts run, and those restarts may be stuck or waiting for a maintenance window.
         return hasDrift || (plan.Summary.Restart == 0 && plan.Stop is null);
     }
 
-    /// <summary>Returns the reason with its remediation where a person may decide by an approval. Null for other blockers.</summary>
+    /// <summary>Returns the reason and remediation of a blocker that an approval can resolve. Returns null for other blockers.</summary>
     public static string? DescribeWaysOut(Blocker? stop) => stop?.OffersApproval() == true ? $"{stop.Reason}. {stop.Remediation}" : null;
 }

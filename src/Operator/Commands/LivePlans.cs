@@ -15,11 +15,11 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Plans documents on live clusters from where the command runs.</summary>
-/// <param name="loss">What is lost first. Null for a plan of the documents alone.</param>
+/// <summary>Plans manifests against live clusters that the command observes directly.</summary>
+/// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
 internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
 {
-    /// <summary>Plans what the configured repositories say now.</summary>
+    /// <summary>Plans the current manifests of the configured repositories.</summary>
     public static async Task<ClusterAnswers> PlanRepositoriesAsync(
         OperatorConfiguration configuration,
         OperatorShards running,
@@ -39,8 +39,8 @@ internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
         };
     }
 
-    /// <param name="stopped">Clusters of which the running operator says that nothing is done, and why.</param>
-    /// <returns>The plans, and why others could not be made.</returns>
+    /// <param name="stopped">The running operator's reports for clusters that cannot make progress.</param>
+    /// <returns>The plans, and a reason for each cluster that could not be planned.</returns>
     public async Task<(ImmutableArray<CommandAnswer> Answers, ImmutableArray<string> Unknown)> PlanAsync(
         ImmutableArray<SourcedDocument> documents,
         IReadOnlyDictionary<ClusterKey, ClusterReport> stopped,
@@ -88,7 +88,7 @@ internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
             }
             : source;
 
-    /// <summary>Names the file that was planned, also where the same is in force from a commit.</summary>
+    /// <summary>Sets the plan's source to the local file, even if an identical manifest from a commit is already active.</summary>
     private static PlanView Named(PlanView view, ClusterDocument document, DocumentSource source) =>
         PlanView.Create(view.Forecast with { Source = $"{document.Entry.Path}:{document.Entry.Line}", Commit = source.Commit }, source);
 
@@ -104,8 +104,8 @@ internal sealed class LivePlans(LiveClusterSession look, Loss? loss)
         since is { } then ? blocker with { Reason = $"{blocker.Reason} (since {DriftTime.Shown(then)})" } : blocker;
 
     /// <summary>
-    /// Clusters that the running operator cannot bring further: it has seen for longer than one look why. What only holds a change back for
-    /// a time, such as a maintenance window, leaves the plan as it is.
+    /// Returns the clusters that the running operator reports as blocked or refused. The operator can detect blockers that a single
+    /// observation would miss. Temporary blockers, such as a maintenance window, are excluded because they do not change the plan.
     /// </summary>
     private static async Task<IReadOnlyDictionary<ClusterKey, ClusterReport>> FindStoppedAsync(
         OperatorShards running,

@@ -6,13 +6,13 @@ using GitOpsOperator.Sync.Git;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// Documents of a working folder, as a person edits them. They are read as the operator reads them once they are committed, so that what
-/// passes here is what it sees.
+/// The manifest files in a local folder, including uncommitted changes. They are read with the operator's own logic, so local results match
+/// the operator's results after a commit.
 /// </summary>
-/// <param name="Findings">What is no file of documents, such as a link.</param>
+/// <param name="Findings">Errors and warnings for entries that are not manifest files, such as symbolic links.</param>
 internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings)
 {
-    /// <summary>Returns what the documents define, with everything that is wrong with them and with their files.</summary>
+    /// <summary>Returns the desired state that the manifests define, including all findings for the manifests and their files.</summary>
     public DesiredState Interpret(DocumentReader reader)
     {
         var state = reader.Read(Files);
@@ -20,9 +20,9 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
     }
 
     /// <summary>
-    /// As <see cref="Interpret(DocumentReader)"/>, within what an operator lets the repository decide on that follows each document.
+    /// Works like <see cref="Interpret(DocumentReader)"/>, but applies the restrictions of the repository entry that tracks each file.
     /// </summary>
-    /// <param name="place">Null if it is not known where the folder belongs: the repository that fits best is taken then.</param>
+    /// <param name="place">The folder's location in the repository. If it is unknown (null), the best-fitting repository is used.</param>
     public DesiredState Interpret(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration, FolderPlace? place)
     {
         if (place is null)
@@ -43,8 +43,8 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
         };
     }
 
-    /// <summary>Interprets all files within the <c>allow</c> and the limits of one repository.</summary>
-    /// <param name="repository">Null if none is configured.</param>
+    /// <summary>Interprets all files with the <c>allow</c> section and the limits of one repository.</summary>
+    /// <param name="repository">The repository, or null if no repository is configured.</param>
     private DesiredState InterpretAs(
         ImmutableArray<DocumentKind> kinds,
         OperatorConfiguration configuration,
@@ -61,7 +61,10 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
         return WithoutLargeFiles(limits).Interpret(new(kinds, reading, configuration.PolicyOf(repository)));
     }
 
-    /// <summary>Interprets all files as a repository that may be the wrong one. Its limits apply only if there is no other.</summary>
+    /// <summary>
+    /// Interprets all files with the policy of a guessed repository. The guess may be wrong, so the repository's limits apply only if it is
+    /// the only configured repository.
+    /// </summary>
     public DesiredState InterpretAsBestFit(
         ImmutableArray<DocumentKind> kinds,
         OperatorConfiguration configuration,
@@ -71,7 +74,9 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
             ? Interpret(new(kinds, policy: configuration.PolicyOf(fitting)))
             : InterpretAs(kinds, configuration, fitting);
 
-    /// <summary>Returns the repository whose <c>allow</c> refuses least of the documents. Null if none is configured.</summary>
+    /// <summary>
+    /// Returns the repository whose <c>allow</c> section produces the fewest errors, or null if no repository is configured.
+    /// </summary>
     public RepositoryConfiguration? FindBestFit(ImmutableArray<DocumentKind> kinds, OperatorConfiguration configuration)
     {
         return configuration.Repositories is [var only] ? only : configuration.Repositories.MinBy(CountErrors);

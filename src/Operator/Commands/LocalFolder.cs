@@ -21,16 +21,16 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
     private WorkingFolder Folder => field ??= new(path, _copy?.Root, new(_kinds, TimeProvider.System));
 
-    /// <summary>Reads the path as if the operator followed it.</summary>
-    /// <exception cref="IOException">The path does not exist, or cannot be read.</exception>
+    /// <summary>Reads the path as if the operator tracked it.</summary>
+    /// <exception cref="IOException">The path does not exist or cannot be read.</exception>
     public LocalDocuments Read() => ReadOwn(RenderMode.Kustomize);
 
     /// <summary>
-    /// Reads the path with the settings of the operator's configuration. If a followed folder includes files of this folder, as an overlay
-    /// includes its base, the result contains the manifests that the operator builds from them.
+    /// Reads the path with the settings from the operator's configuration. A tracked folder may include files from this folder, in the way
+    /// that an overlay includes its base. In that case, the result contains the manifests that the operator builds from those files.
     /// </summary>
-    /// <param name="place">Null if the folder belongs to no configured repository.</param>
-    /// <exception cref="IOException">The path does not exist, or cannot be read.</exception>
+    /// <param name="place">The folder's location, or null if the folder is not in a configured repository.</param>
+    /// <exception cref="IOException">The path does not exist or cannot be read.</exception>
     public LocalDocuments Read(OperatorConfiguration configuration, FolderPlace? place)
     {
         var followed =
@@ -74,7 +74,10 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             : throw new FileNotFoundException($"{path}: there is no such file or folder");
     }
 
-    /// <summary>A pre-commit hook passes each changed file, including patches. A patch is only meaningful as part of its build.</summary>
+    /// <summary>
+    /// Reads a single file, but skips a Kustomize patch with a warning. A pre-commit hook passes every changed file, and a patch can be
+    /// validated only as part of its build.
+    /// </summary>
     private LocalDocuments ReadFile(RenderMode chosen)
     {
         var filter = new ManifestFilter(_kinds);
@@ -89,7 +92,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         return new([], [new(FindingSeverity.Warning, new(path, 1, 1), "", message, RenderRules.PatchSkipped.Id)]);
     }
 
-    /// <returns>Null if the repository entry renders nothing from this folder.</returns>
+    /// <returns>The rendered folder, or null if the repository entry uses no files from this folder.</returns>
     private FollowedFolder? ReadFollowed(RepositoryConfiguration repository)
     {
         var own = _copy!.PathOf(path);
@@ -155,7 +158,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             _ => throw new InvalidOperationException($"Unknown result of a reading: {files.GetType().Name}"),
         };
 
-    /// <param name="Folder">The followed path, from the repository's root.</param>
+    /// <param name="Folder">The tracked path, relative to the repository's root.</param>
     /// <param name="IsFailed">True if the build failed, so it is unknown which other files it uses.</param>
     private sealed record FollowedFolder(string Folder, LocalDocuments Documents, ImmutableHashSet<string> Inputs, bool IsFailed)
     {

@@ -5,11 +5,13 @@ namespace GitOpsOperator.Operator.Commands;
 
 internal static class OperatorLogging
 {
-    /// <summary>For a command that looks and prints: only what went wrong, on standard error.</summary>
+    /// <summary>Creates loggers for a read-only command. They write only warnings and errors, to standard error.</summary>
     public static ILoggerFactory ForReading() =>
         LoggerFactory.Create(logging => Configure(logging, LogLevel.Warning, toStandardError: true));
 
-    /// <summary>One line an event, on standard error for commands whose output is their result.</summary>
+    /// <summary>
+    /// Configures logging with one line per event. Commands that print their result to standard output log to standard error.
+    /// </summary>
     public static void Configure(ILoggingBuilder logging, LogLevel least, bool toStandardError, LogFormat format = LogFormat.Text)
     {
         logging.ClearProviders();

@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>plan</c>: what would be done, and why not, without doing it.</summary>
+/// <summary>Implements <c>plan</c>, which shows the pending steps and blockers without making changes.</summary>
 internal static class PlanCommand
 {
     private static readonly Dictionary<string, Loss> Losses = new()
@@ -138,7 +138,9 @@ internal static class PlanCommand
         return command;
     }
 
-    /// <summary>Plans what git says now. The running operator has these plans, unless a configuration or a loss asks for others.</summary>
+    /// <summary>
+    /// Plans the newest commit. Uses the running operator's plans, unless a configuration file or <c>--what-if</c> requires local planning.
+    /// </summary>
     private static async Task<ClusterAnswers> PlanNewestAsync(
         PlanningOptions options,
         ParseResult parsed,

@@ -9,8 +9,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// The flags of <c>plan</c>, <c>diff</c> and <c>explain</c>, and the settings that follow from them: what a configuration file says holds,
-/// the running operator is asked for the rest, and where none answers the command says what it assumes.
+/// Defines the shared flags of <c>plan</c>, <c>diff</c> and <c>explain</c>, and resolves their settings. A configuration file takes
+/// precedence, and the running operator supplies the remaining settings. If the operator does not respond, the command prints the values
+/// that it assumes.
 /// </summary>
 internal sealed class PlanningOptions(ModuleFactory modules)
 {
@@ -23,11 +24,16 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         _operator.AddPlaceTo(command);
     }
 
-    /// <summary>Whether a configuration file is named, or stands where an operator has its own.</summary>
+    /// <summary>Returns whether a configuration file is specified or exists at the operator's default path.</summary>
     public bool HasFile(ParseResult parsed) => _configuration.IsThere(parsed);
 
-    /// <summary>The operator that the flags name, else that of the configuration file, else the one that deploy/ installs.</summary>
-    /// <param name="id">The id of an operator in the usual namespace, for where nothing names one; null for <c>default</c>.</param>
+    /// <summary>
+    /// Returns the operator to query. The flags take precedence over the configuration file, and the default is the operator that
+    /// <c>deploy/</c> installs.
+    /// </summary>
+    /// <param name="id">
+    /// An operator ID in the default namespace, for when the user did not specify an operator. Null means <c>default</c>.
+    /// </param>
     public OperatorShards Find(ParseResult parsed, string? id = null)
     {
         if (!HasFile(parsed))
@@ -44,8 +50,8 @@ internal sealed class PlanningOptions(ModuleFactory modules)
     }
 
     /// <summary>
-    /// The operators that look after clusters, each with those that are its own. A cluster that is not there yet is of the one that the
-    /// flags or the configuration name, or of the usual one.
+    /// Groups clusters by the operator that manages them. A new cluster is assigned to the operator from the flags or the configuration
+    /// file, or otherwise to the default operator.
     /// </summary>
     public async Task<IReadOnlyList<(OperatorShards Operator, IReadOnlySet<ClusterKey> Clusters)>> FindAsync(
         ParseResult parsed,
@@ -64,7 +70,7 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         var groups = clusters.GroupBy(cluster => owners.GetValueOrDefault(cluster)).ToList();
         if (groups.Count(group => group.Key is not null) == 1)
         {
-            // New clusters beside those of one operator become its own, too.
+            // If all existing clusters belong to one operator, assign the new clusters to that operator too.
             return [(Find(parsed, owners.Values.First()), clusters.ToHashSet())];
         }
 
@@ -73,10 +79,10 @@ internal sealed class PlanningOptions(ModuleFactory modules)
             : [.. groups.Select(group => (Find(parsed, group.Key), (IReadOnlySet<ClusterKey>)group.ToHashSet()))];
     }
 
-    /// <summary>Reads the settings to plan with. What the user should know of them is printed as an error.</summary>
+    /// <summary>Reads the settings for planning. Prints conflicting settings and assumed values to standard error.</summary>
     public async Task<OperatorConfiguration> ReadAsync(ParseResult parsed, OperatorShards running, CancellationToken cancellationToken)
     {
-        // A name that cannot be one is an error, and no reason to assume anything.
+        // Validate the operator's name first, so that an invalid name fails the command instead of falling back to assumed settings.
         _ = running.Id;
         string missing;
         try
@@ -111,11 +117,11 @@ internal sealed class PlanningOptions(ModuleFactory modules)
         return configuration;
     }
 
-    /// <summary>Reads the settings to check documents with, where no operator is to be asked.</summary>
+    /// <summary>Reads the settings for validating manifests without contacting the operator.</summary>
     public OperatorConfiguration ReadWithoutOperator(ParseResult parsed) =>
         _configuration.ReadOver(parsed, AsYaml(FindAssumed(parsed)), differing: []);
 
-    /// <param name="missing">Why the running operator does not say its settings.</param>
+    /// <param name="missing">The reason why the running operator's settings are unavailable.</param>
     private async Task<OperatorConfiguration> ReadAssumingAsync(ParseResult parsed, OperatorShards running, string missing)
     {
         var assumed = FindAssumed(parsed);
@@ -125,12 +131,13 @@ internal sealed class PlanningOptions(ModuleFactory modules)
             await Console.Error.WriteLineAsync($"{missing.TrimEnd('.')}. Assumed instead: {string.Join(", ", options)}");
         }
 
-        // Its objects bear the id.
+        // The operator ID is needed because it labels the managed objects.
         return _configuration.ReadOver(parsed, $"operatorId: \"{running.Id}\"\n{AsYaml(assumed)}", differing: []);
     }
 
     /// <summary>
-    /// Returns the sections that neither a file nor an operator says anything of. An operator's own file, at its usual place, is complete.
+    /// Returns the domain sections whose values must be assumed because the configuration file omits them. A file at the operator's default
+    /// path is treated as complete.
     /// </summary>
     private List<DomainOptions> FindAssumed(ParseResult parsed)
     {

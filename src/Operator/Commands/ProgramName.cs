@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// How people have called the program: by its name, or as a plugin of kubectl, which runs what is called <c>kubectl-NAME</c>.
+/// Detects whether the program was started under its own name or as a kubectl plugin. kubectl runs plugins from executables named
+/// <c>kubectl-NAME</c>.
 /// </summary>
 internal static partial class ProgramName
 {
@@ -12,17 +13,20 @@ internal static partial class ProgramName
     private const string PluginFile = "kubectl-gitops";
     private const string Plugin = "kubectl gitops";
 
-    /// <summary>A link's name is in the arguments that the system has, and a renamed file's in the path of the process.</summary>
+    /// <summary>
+    /// The name under which the program was started. A symbolic link's name appears in the process arguments, and a renamed executable's
+    /// name appears in the process path.
+    /// </summary>
     public static string Current { get; } =
         CalledAs().Append(Environment.ProcessPath).Any(path => Path.GetFileNameWithoutExtension(path) == PluginFile) ? Plugin : Own;
 
-    /// <summary>The text with commands as the reader has to type them.</summary>
+    /// <summary>Replaces the program's name in the text with the name that the user must type.</summary>
     public static string In(string text, string name) => name == Own ? text : Command().Replace(text, name);
 
     private static IEnumerable<string?> CalledAs() =>
         File.Exists("/proc/self/cmdline") ? File.ReadAllText("/proc/self/cmdline").Split('\0').Take(1) : [];
 
-    /// <summary>Not where it is a part of a path, an image or another name.</summary>
+    /// <summary>Matches the program's name, except where it is part of a path, an image reference or a longer name.</summary>
     [GeneratedRegex(@"(?<![\w/.-])gitops-operator(?=[ \n]|$)")]
     private static partial Regex Command();
 }

@@ -3,7 +3,9 @@ using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>--render</c>: overrides the repository's <c>render</c> setting for the folder that a command reads.</summary>
+/// <summary>
+/// The <c>--render</c> option, which overrides the repository's <c>render</c> setting for the folder that a command reads.
+/// </summary>
 internal sealed class RenderOption : Option<string?>
 {
     public RenderOption()

@@ -6,7 +6,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// What commands print for machines: an object with <c>version</c>, <c>findings</c> and what the command is about. A field that is new does
+/// Writes a command's JSON output, which is an object with <c>version</c>, <c>findings</c> and command-specific fields. Adding a field does
 /// not change the version.
 /// </summary>
 internal static class ResultJson

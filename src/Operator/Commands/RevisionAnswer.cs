@@ -10,11 +10,11 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>What <c>plan --revision</c> has found out.</summary>
-/// <param name="Ignored">Warnings of changed documents that the operator leaves alone.</param>
+/// <summary>The result of <c>plan --revision</c>.</summary>
+/// <param name="Ignored">Warnings for changed manifests that the operator ignores.</param>
 internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ignored)
 {
-    /// <summary>As long as any of the large forges takes, so that any of them can be given the text.</summary>
+    /// <summary>The maximum length of the Markdown output. Text of this length fits in a comment on every major Git provider.</summary>
     private const int MaxTextLength = 65_536 - PlanComment.MaxMarkerLength;
 
     public ExitCode Code =>
@@ -26,7 +26,7 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
 
     private ImmutableArray<Finding> Findings => Review.Findings.AddRange(Ignored);
 
-    /// <summary>Prints the result, and to standard error what keeps it from being whole.</summary>
+    /// <summary>Prints the result to standard output and any errors to standard error.</summary>
     public void Print(string output, TerminalColors colors)
     {
         if (output == "markdown")
@@ -90,7 +90,7 @@ internal sealed record RevisionAnswer(Review Review, ImmutableArray<Finding> Ign
         return cluster.Plan is { } plan ? PlanJson.Write(plan) : WriteFields(cluster);
     }
 
-    /// <summary>How the documents of a cluster differ, where no plan was asked for.</summary>
+    /// <summary>Writes a cluster's changed manifest fields as JSON, for use when no plan was requested.</summary>
     private static string WriteFields(ClusterReview cluster) =>
         JsonSerializer.Serialize(
             new

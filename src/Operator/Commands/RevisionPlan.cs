@@ -16,7 +16,9 @@ using GitOpsOperator.Sync.Git.Network;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>plan --revision</c>: what merging a branch would mean, in the words of the comment on a pull request.</summary>
+/// <summary>
+/// Implements <c>plan --revision</c>, which shows the effect of merging a branch in the same way as a pull request comment.
+/// </summary>
 internal static class RevisionPlan
 {
     public static async Task<RevisionAnswer> RunAsync(
@@ -69,7 +71,7 @@ internal static class RevisionPlan
         }
     }
 
-    /// <summary>Returns the repository that <c>--repository</c> names, or else the only one.</summary>
+    /// <summary>Returns the repository that <c>--repository</c> names. Without that flag, returns the only configured repository.</summary>
     public static RepositoryConfiguration Choose(OperatorConfiguration configuration, string? name) =>
         (name, configuration.Repositories) switch
         {
@@ -83,7 +85,7 @@ internal static class RevisionPlan
                 ]),
         };
 
-    /// <summary>Fetches the followed branch and the proposed revision, and returns the proposed commit.</summary>
+    /// <summary>Fetches the tracked branch and the proposed revision, and returns the proposed commit.</summary>
     private static async Task<string> FetchAsync(GitMirror mirror, string revision, CancellationToken cancellationToken)
     {
         if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failed)
@@ -95,7 +97,7 @@ internal static class RevisionPlan
         return head ?? throw new IOException(error!.Message);
     }
 
-    /// <summary>Changed documents that the operator leaves alone, since their domain is switched off.</summary>
+    /// <summary>Returns warnings for changed manifests that the operator ignores because their domain is disabled.</summary>
     private static ImmutableArray<Finding> FindIgnored(GitMirror mirror, Proposal proposal, OperatorConfiguration configuration)
     {
         if (mirror.ReadFiles(proposal.Head) is not RevisionFiles.Read head)

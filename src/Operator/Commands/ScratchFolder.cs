@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>A folder of its own for one command, gone afterwards.</summary>
+/// <summary>A temporary directory for one command. Disposing it deletes the directory.</summary>
 internal sealed class ScratchFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("gitops-operator-").FullName;

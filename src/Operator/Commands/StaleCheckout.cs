@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>
-/// Detects a checkout that lacks the commit that the operator follows. A plan of such a folder appears to undo the missing commits,
+/// Detects a checkout that does not contain the operator's current commit. A plan of that checkout appears to undo the missing commits,
 /// although merging the branch would keep them.
 /// </summary>
 internal static class StaleCheckout
@@ -14,8 +14,8 @@ internal static class StaleCheckout
     private const string Consequence =
         "The plan may show steps that undo newer commits. Pull or rebase first, or use plan --revision to plan the merge.";
 
-    /// <param name="place">Null if the folder belongs to no configured repository.</param>
-    /// <param name="statuses">The status of each shard. Empty if the operator does not answer.</param>
+    /// <param name="place">The folder's location, or null if the folder is not in a configured repository.</param>
+    /// <param name="statuses">The status of each shard. Empty if the operator does not respond.</param>
     public static IEnumerable<string> FindWarnings(
         string path,
         IEnumerable<SourceFile> files,

@@ -13,7 +13,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>sync</c>: one pass over the repositories, carried out until every cluster has come to rest.</summary>
+/// <summary>Implements <c>sync</c>, which polls the repositories once and reconciles until every cluster is idle.</summary>
 internal static class SyncCommand
 {
     public static Command Create(ModuleFactory modules)
@@ -58,7 +58,7 @@ internal static class SyncCommand
         }
         finally
         {
-            // Before the lease is released.
+            // Stop the reconcile loops before the Lease is released.
             await services.GetRequiredService<ClusterSupervisor>().DisposeAsync();
         }
     }
@@ -141,7 +141,7 @@ internal static class SyncCommand
             return ExitCode.Error;
         }
 
-        // A cluster that its document suspends, and one without a document, are left alone as git says.
+        // Suspended and orphaned clusters do not affect the exit code, because Git specifies that they are not reconciled.
         return ExitRule.Worst([
             .. state.Repositories.All.Select(repository =>
                 repository.Report.Error is null ? ExitRule.CodeFor(repository.Report.Findings) : ExitCode.Error
@@ -171,7 +171,7 @@ internal static class SyncCommand
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // What is not idle by then is in the reports and in the exit code.
+            // The reports and the exit code show which clusters are still busy after the timeout.
         }
     }
 }

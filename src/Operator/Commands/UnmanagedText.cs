@@ -3,7 +3,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Says what becomes of a cluster whose document goes, in place of a plan.</summary>
+/// <summary>Formats the message that replaces the plan for a cluster whose manifest was removed.</summary>
 internal static class UnmanagedText
 {
     private const string Outcome = "no longer in git: keeps running, and is no longer managed";

@@ -6,10 +6,10 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>What is wrong with a command line, on one line.</summary>
+/// <summary>Describes an invalid command line in a one-line message.</summary>
 internal static partial class UsageError
 {
-    /// <returns>Null where nothing is.</returns>
+    /// <returns>The error message, or null if the command line is valid.</returns>
     public static string? Find(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
@@ -26,7 +26,10 @@ internal static partial class UsageError
         return $"{name}: {message}{(message.EndsWith('?') ? "" : ".")} See {name} --help";
     }
 
-    /// <summary>One that is taken for an argument, since nobody knows it. What stands after <c>--</c> is one.</summary>
+    /// <summary>
+    /// Returns an unknown option that the parser treated as a positional argument. The check is skipped if the command line contains
+    /// <c>--</c>, which marks real arguments.
+    /// </summary>
     private static string? MisspeltOption(ParseResult parsed) =>
         parsed
             .CommandResult.Children.OfType<ArgumentResult>()

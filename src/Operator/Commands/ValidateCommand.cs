@@ -8,7 +8,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary><c>validate PATH</c>: reads documents from a folder or file and prints every finding. Needs no cluster.</summary>
+/// <summary>
+/// Implements <c>validate PATH</c>, which prints all errors and warnings for the manifests in a folder or file. It does not need a
+/// Kubernetes cluster.
+/// </summary>
 internal static class ValidateCommand
 {
     public static Command Create(ModuleFactory modules)
@@ -116,7 +119,7 @@ internal static class ValidateCommand
             configuration.Repositories = [RevisionPlan.Choose(configuration, repository)];
         }
 
-        // The operator's environment may enable a domain of which the file says nothing.
+        // The operator's environment may enable a domain that the configuration file does not mention.
         var written = SettingsTree.Read(configuration.FileText);
         var kinds = Modules.KindsOf([
             .. modules.Where(module => module.IsEnabled || !SettingsTree.Has(written, $"{module.Options?.Section}", "enabled")),
@@ -128,7 +131,7 @@ internal static class ValidateCommand
             throw new ConfigurationException([$"--repository {repository}: it reads {place!.Followed}, and {path} has no document there"]);
         }
 
-        // Another entry of the configuration may read what the named one does not.
+        // Omit these warnings with --repository, because another configuration entry may read the files.
         outside = repository is null ? outside : [];
         var judged = JudgedFolder.Create(read, [.. kinds, .. Modules.KindsOfOthers(modules, alsoRead)], configuration, place);
         var state = judged.State;

@@ -3,11 +3,11 @@ using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>A copy of a repository on this machine, as somebody edits it.</summary>
-/// <param name="root">The folder with <c>.git</c>.</param>
+/// <summary>A local Git checkout.</summary>
+/// <param name="root">The directory that contains <c>.git</c>.</param>
 internal sealed class WorkingCopy(string root)
 {
-    /// <summary>Finds the copy that a folder or file is in. Null if it is in none.</summary>
+    /// <summary>Returns the checkout that contains a folder or file, or null if the path is not in a checkout.</summary>
     public static WorkingCopy? Find(string path)
     {
         for (var folder = new DirectoryInfo(WorkingFolder.ResolveLinks(path)); folder is not null; folder = folder.Parent)
@@ -22,11 +22,11 @@ internal sealed class WorkingCopy(string root)
         return null;
     }
 
-    /// <summary>Returns whether the copy is of a repository: that is one of its remotes, or the copy itself is followed.</summary>
+    /// <summary>Returns whether a repository URL matches one of the checkout's remotes or the checkout's own path.</summary>
     public bool IsOf(string url) =>
         ReadRemotes().Append(root).Any(remote => RepositoryUrl.IdentityOf(remote) == RepositoryUrl.IdentityOf(url));
 
-    /// <summary>Returns the path of a folder or file from the root. Empty for the root itself.</summary>
+    /// <summary>Returns the path of a folder or file relative to the checkout's root. The path of the root itself is empty.</summary>
     public string PathOf(string path)
     {
         var relative = Path.GetRelativePath(root, WorkingFolder.ResolveLinks(path));
@@ -46,7 +46,10 @@ internal sealed class WorkingCopy(string root)
             select parts[1]
             : [];
 
-    /// <summary>git's configuration of the copy. A further work tree names the folder below which the first one has it.</summary>
+    /// <summary>
+    /// The path of the checkout's Git configuration file. A linked worktree shares the main worktree's file, which is found through
+    /// <c>commondir</c>.
+    /// </summary>
     private string Configuration
     {
         get

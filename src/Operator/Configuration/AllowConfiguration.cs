@@ -5,46 +5,53 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>What the documents of a repository may decide on; a document outside is a finding and changes nothing.</summary>
+/// <summary>Restricts the manifests of a repository. A manifest that violates a restriction fails validation and is not applied.</summary>
 public sealed class AllowConfiguration
 {
-    /// <summary>Namespaces, <c>*</c> standing for any number of characters: <c>team-a</c>, <c>team-a-*</c>.</summary>
+    /// <summary>
+    /// Namespaces that manifests may use, such as <c>team-a</c> or <c>team-a-*</c>. The wildcard <c>*</c> matches any number of characters.
+    /// </summary>
     public IList<string> Namespaces { get; set; } = ["*"];
 
-    /// <summary>Kinds by name, such as <c>EtcdCluster</c>.</summary>
+    /// <summary>Kinds that manifests may use, such as <c>EtcdCluster</c>.</summary>
     public IList<string> Kinds { get; set; } = ["*"];
 
     /// <summary>
-    /// Registries, or paths in them, that images may come from: <c>registry.example.com:5000</c>, <c>gcr.io/etcd-development</c>.
+    /// Registries or registry paths from which images may be pulled, such as <c>registry.example.com:5000</c> or
+    /// <c>gcr.io/etcd-development</c>.
     /// </summary>
     public IList<string> Images { get; set; } = ["*"];
 
     /// <summary>
-    /// Whether documents may ask for volumes to be deleted (<c>deleteVolumes: true</c>); if not, such a document is a finding.
+    /// Whether manifests may request the deletion of volumes with <c>deleteVolumes: true</c>. If this is false, a manifest that requests it
+    /// fails validation.
     /// </summary>
     public bool VolumeDeletion { get; set; } = true;
 
     /// <summary>
-    /// What pods may have that gives power over their nodes, by the names in docs/security.md, such as <c>hostPath</c>; <c>*</c> for all. A
-    /// document that asks for another is a finding.
+    /// Node-level privileges that pods may have, such as <c>hostPath</c>. Use <c>*</c> to allow all privileges. A manifest that requests an
+    /// unlisted privilege fails validation. For the valid names, see docs/security.md.
     /// </summary>
     public IList<string> Privileges { get; set; } = [];
 
     /// <summary>
-    /// Service accounts that pods may run as, <c>*</c> standing for any number of characters. Pods that name none have <c>default</c>.
+    /// Service accounts that pods may run as. The wildcard <c>*</c> matches any number of characters. A pod that does not specify a service
+    /// account uses <c>default</c>.
     /// </summary>
     public IList<string> ServiceAccounts { get; set; } = ["*"];
 
     /// <summary>
-    /// Servers that <c>importFrom</c> of an EtcdCluster may name, and the addresses of their members, as <c>HOST</c> or <c>HOST:PORT</c>,
-    /// <c>*</c> standing for any number of characters. The operator calls them, for pull requests, too. Left out: any once the document is
-    /// merged, and none before.
+    /// Addresses that an EtcdCluster may import from with <c>importFrom</c>, as <c>HOST</c> or <c>HOST:PORT</c>. The list must also cover
+    /// the members of the source cluster. The wildcard <c>*</c> matches any number of characters. The operator connects to these addresses,
+    /// even to plan a pull request. If omitted, merged manifests may use any address, and the operator does not connect to an import source
+    /// for a pull request.
     /// </summary>
     [ThereWhenEmpty]
     public Collection<string>? ImportFrom { get; set; }
 
     /// <summary>
-    /// Types of Services by which clusters may be reached from outside of Kubernetes: <c>NodePort</c>, <c>LoadBalancer</c>. Left out: all.
+    /// Service types that may expose clusters outside Kubernetes. Valid values are <c>NodePort</c> and <c>LoadBalancer</c>. If omitted,
+    /// both types are allowed.
     /// </summary>
     [ThereWhenEmpty]
     public Collection<string>? OpenServices { get; set; }

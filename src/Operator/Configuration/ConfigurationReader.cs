@@ -10,21 +10,23 @@ using YamlDotNet.Serialization.ObjectFactories;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// A configuration is a YAML file, over which environment variables (<c>GITOPS_OPERATOR_ID</c>, <c>GITOPS_OPERATOR_KUBECONFIG</c>,
-/// <c>GITOPS_OPERATOR_STATE_DIRECTORY</c>, <c>GITOPS_OPERATOR_ADDRESS</c>, <c>GITOPS_OPERATOR_SHARD</c>) are laid, over which flags are
-/// laid.
+/// Reads the configuration from a YAML file. Environment variables override the file, and command-line flags override both. The variables
+/// are <c>GITOPS_OPERATOR_ID</c>, <c>GITOPS_OPERATOR_KUBECONFIG</c>, <c>GITOPS_OPERATOR_STATE_DIRECTORY</c>, <c>GITOPS_OPERATOR_ADDRESS</c>
+/// and <c>GITOPS_OPERATOR_SHARD</c>.
 /// </summary>
 public static class ConfigurationReader
 {
     private const int MaxFile = 256 * 1024;
 
     /// <param name="override">Applies the command's flags.</param>
-    /// <exception cref="ConfigurationException">With everything that is wrong.</exception>
+    /// <exception cref="ConfigurationException">The configuration is invalid. The exception lists all errors.</exception>
     public static OperatorConfiguration Read(string path, Func<string, string?> environment, Action<OperatorConfiguration> @override) =>
         Read(path, environment, @override, Modules.Create);
 
-    /// <param name="modules">The domains, of which each may have a section.</param>
-    /// <param name="isOutside">Files of the operator's pod may be missing: somebody looks at its configuration from elsewhere.</param>
+    /// <param name="modules">Creates the domain modules. Each module may have its own section in the file.</param>
+    /// <param name="isOutside">
+    /// True if the caller runs outside the operator's pod. Files that are mounted into that pod may then be missing.
+    /// </param>
     internal static OperatorConfiguration Read(
         string path,
         Func<string, string?> environment,
@@ -38,8 +40,8 @@ public static class ConfigurationReader
         return Finish(configuration, path, environment, @override, isIgnored: error => isOutside && MissingFile.IsOfPod(error));
     }
 
-    /// <summary>Reads a configuration for a command that connects to nothing, so the files that it names do not have to exist.</summary>
-    /// <exception cref="ConfigurationException">The configuration has other errors.</exception>
+    /// <summary>Reads the configuration for an offline command. The files that the configuration refers to do not have to exist.</summary>
+    /// <exception cref="ConfigurationException">The configuration has an error other than a missing file.</exception>
     internal static OperatorConfiguration ReadWithoutCredentials(string path, Func<string, string?> environment, ModuleFactory modules)
     {
         var configuration = Parse(path, modules);
@@ -48,12 +50,13 @@ public static class ConfigurationReader
     }
 
     /// <summary>
-    /// As <see cref="Read(string, Func{string, string?}, Action{OperatorConfiguration})"/>, where the file need not say everything.
+    /// Works like <see cref="Read(string, Func{string, string?}, Action{OperatorConfiguration})"/>, but uses fallback settings for the
+    /// options that the file omits.
     /// </summary>
-    /// <param name="path">Null where there is no file.</param>
-    /// <param name="settings">What holds where the file says nothing, as YAML of the same form. Unknown options are ignored.</param>
-    /// <param name="differing">Gets the options of which the file says something else, by their paths.</param>
-    /// <param name="isWhole">What is missing now is an error.</param>
+    /// <param name="path">The configuration file, or null if there is no file.</param>
+    /// <param name="settings">The fallback settings, as YAML in the format of the file. Unknown options are ignored.</param>
+    /// <param name="differing">Receives the paths of the options whose values differ between the file and the fallback settings.</param>
+    /// <param name="isWhole">True to validate the merged configuration, so that a missing required option is an error.</param>
     internal static OperatorConfiguration ReadOver(
         string? path,
         string settings,
@@ -66,7 +69,7 @@ public static class ConfigurationReader
     {
         if (path is not null)
         {
-            // By itself first, so that errors name its lines.
+            // Parse the file before merging it, so that errors report the line numbers of the file.
             CheckLists(Parse(path, modules), path);
         }
 
@@ -98,7 +101,7 @@ public static class ConfigurationReader
         }
     }
 
-    /// <summary>Lays environment and flags over what was read, and checks the whole.</summary>
+    /// <summary>Applies environment variables and flags, and then validates the resulting configuration.</summary>
     private static OperatorConfiguration Finish(
         OperatorConfiguration configuration,
         string path,
@@ -119,7 +122,7 @@ public static class ConfigurationReader
         return errors.Count == 0 ? configuration : throw new ConfigurationException(errors);
     }
 
-    /// <summary>Lays what the environment says over a configuration.</summary>
+    /// <summary>Applies the environment variables to a configuration.</summary>
     internal static void Override(OperatorConfiguration configuration, Func<string, string?> environment)
     {
         configuration.OperatorId = Read("GITOPS_OPERATOR_ID") ?? configuration.OperatorId;
@@ -165,7 +168,7 @@ public static class ConfigurationReader
         }
     }
 
-    /// <param name="isStrict">An option that is not known is an error.</param>
+    /// <param name="isStrict">True to reject unknown options.</param>
     private static IDeserializer ReaderOf(ModuleFactory modules, bool isStrict)
     {
         var builder = new DeserializerBuilder()
@@ -182,7 +185,7 @@ public static class ConfigurationReader
         ITypeInspector Sections(ITypeInspector inner) => new EmptyValues(new DomainSections(inner, modules));
     }
 
-    /// <summary>Makes the root with the program's modules, and everything else as ever.</summary>
+    /// <summary>Creates the root configuration with the program's modules. All other types are created by the default factory.</summary>
     private sealed class ConfigurationFactory(ModuleFactory modules) : ObjectFactoryBase
     {
         private readonly DefaultObjectFactory _others = new();

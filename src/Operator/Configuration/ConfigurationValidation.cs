@@ -7,12 +7,15 @@ using GitOpsOperator.Sync.Git.Status;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Finds every error of a configuration, so that a person fixes them at once.</summary>
+/// <summary>Collects all errors in a configuration, so that the user can fix them in one edit.</summary>
 internal static partial class ConfigurationValidation
 {
     private static readonly TimeSpan SettleFloor = TimeSpan.FromSeconds(5);
 
-    /// <summary>Less than the time that a healthy API server may take for an answer would stop everything now and then.</summary>
+    /// <summary>
+    /// The minimum for <c>timing.staleness</c>. A limit below the response time of a healthy API server would pause all clusters
+    /// intermittently.
+    /// </summary>
     private static readonly TimeSpan StalenessFloor = TimeSpan.FromSeconds(3);
 
     public static IEnumerable<string> Errors(OperatorConfiguration configuration)

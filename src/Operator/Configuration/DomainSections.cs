@@ -4,7 +4,9 @@ using YamlDotNet.Serialization.TypeInspectors;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Lets the root of the configuration have a key for each domain's section, which is read into the domain's own options.</summary>
+/// <summary>
+/// Adds a top-level configuration key for each domain. The section under that key is deserialized into the domain's options.
+/// </summary>
 internal sealed class DomainSections(ITypeInspector inner, ModuleFactory modules) : TypeInspectorSkeleton
 {
     public override string GetEnumName(Type enumType, string name) => inner.GetEnumName(enumType, name);
@@ -23,7 +25,9 @@ internal sealed class DomainSections(ITypeInspector inner, ModuleFactory modules
             : own;
     }
 
-    /// <param name="defaults">Of a module that nobody uses: what is read goes into the configuration's own.</param>
+    /// <param name="defaults">
+    /// The options of an unused module instance, which supply the defaults. Parsed values are written to the configuration's own module.
+    /// </param>
     private sealed class Section(DomainOptions defaults) : IPropertyDescriptor
     {
         public string Name => defaults.Section;
@@ -50,7 +54,8 @@ internal sealed class DomainSections(ITypeInspector inner, ModuleFactory modules
         public IObjectDescriptor Read(object target) => new ObjectDescriptor(OptionsIn(target), Type, Type);
 
         /// <summary>
-        /// The options' object stays the same, so that the domain which made it sees what was read. An empty section says nothing.
+        /// Copies the parsed values into the existing options object, because the domain holds a reference to that object. An empty section
+        /// keeps the defaults.
         /// </summary>
         public void Write(object target, object? value)
         {

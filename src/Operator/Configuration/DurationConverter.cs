@@ -5,7 +5,7 @@ using YamlDotNet.Serialization;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>A <see cref="Duration"/> in the configuration.</summary>
+/// <summary>Reads and writes configuration values in the <see cref="Duration"/> format.</summary>
 internal sealed class DurationConverter : IYamlTypeConverter
 {
     public bool Accepts(Type type) => type == typeof(TimeSpan) || type == typeof(TimeSpan?);

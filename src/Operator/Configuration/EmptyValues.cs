@@ -7,8 +7,8 @@ using YamlDotNet.Serialization.TypeInspectors;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// A name without a value says nothing, so its default holds. YAML has null there, which would become 0 where it is a number: no limit at
-/// all. In a list it is an error.
+/// Keeps the default of an option that is written without a value. YAML parses the missing value as null, which a numeric option would
+/// otherwise convert to 0, meaning "unlimited". An empty list entry is an error.
 /// </summary>
 internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
 {
@@ -23,7 +23,7 @@ internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
     public override IEnumerable<IPropertyDescriptor> GetProperties(Type type, object? container) =>
         inner.GetProperties(type, container).Select(property => new KeepsDefault(property));
 
-    /// <summary>Entries of lists that are empty, by where they are.</summary>
+    /// <summary>Returns an error for each empty list entry, including the path of the entry.</summary>
     public static IEnumerable<string> InLists(object options, string where = "")
     {
         foreach (var property in options.GetType().GetProperties().Where(property => property.CanWrite))
@@ -61,7 +61,7 @@ internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
     {
         public string Name => inner.Name;
 
-        /// <summary>One that can be null, so that null arrives as such.</summary>
+        /// <summary>The nullable form of the property's type, so that the deserializer preserves null.</summary>
         public Type Type =>
             inner.Type.IsValueType && Nullable.GetUnderlyingType(inner.Type) is null
                 ? typeof(Nullable<>).MakeGenericType(inner.Type)
@@ -113,8 +113,8 @@ internal sealed class EmptyValues(ITypeInspector inner) : TypeInspectorSkeleton
 }
 
 /// <summary>
-/// Marks a protective section that is absent by default. If it is written and left empty it still counts as present, so that its missing
-/// settings are an error.
+/// Marks a security setting that is absent by default. If the key is written without a value, the setting still counts as present.
+/// Validation then reports any missing required options instead of disabling the protection.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class ThereWhenEmptyAttribute : Attribute;

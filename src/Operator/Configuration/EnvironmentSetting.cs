@@ -1,6 +1,9 @@
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Settings from environment variables. An empty variable sets nothing, as pipelines write one where they have no value.</summary>
+/// <summary>
+/// Reads settings from environment variables. An empty variable counts as unset, because CI pipelines define empty variables for missing
+/// values.
+/// </summary>
 internal static class EnvironmentSetting
 {
     public static string? Read(string name) => NonEmpty(Environment.GetEnvironmentVariable(name));

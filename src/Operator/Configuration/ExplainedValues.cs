@@ -7,8 +7,8 @@ using YamlDotNet.Serialization.NamingConventions;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Says of a value that its option cannot hold what it can.</summary>
-/// <param name="inner">Reads single values.</param>
+/// <summary>Replaces a conversion error with a message that describes the values that the option accepts.</summary>
+/// <param name="inner">The deserializer for scalar values.</param>
 internal sealed class ExplainedValues(INodeDeserializer inner) : INodeDeserializer
 {
     public bool Deserialize(
@@ -35,7 +35,10 @@ internal sealed class ExplainedValues(INodeDeserializer inner) : INodeDeserializ
         }
     }
 
-    /// <summary>Comes first, and reads nothing: it looks whether the option takes what has this form.</summary>
+    /// <summary>
+    /// Rejects a list or mapping if the option expects a different YAML node type. This check runs before the other deserializers and does
+    /// not consume input.
+    /// </summary>
     internal sealed class Forms : INodeDeserializer
     {
         public bool Deserialize(

@@ -3,43 +3,48 @@ using System.Net;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// The operator's own endpoints: <c>/metrics</c> and a page for people, and <c>/healthz</c> and <c>/readyz</c> on a port of their own. They
-/// show no secret and change nothing.
+/// Configures the operator's HTTP endpoints. One port serves <c>/metrics</c> and the web UI, and a separate port serves <c>/healthz</c> and
+/// <c>/readyz</c>. These endpoints are read-only and do not expose secrets.
 /// </summary>
 public sealed class HttpConfiguration
 {
     /// <summary>
-    /// Address and port, as <c>127.0.0.1:8080</c> or <c>[::]:8080</c>; with <c>*:8080</c> or <c>:8080</c> every address of the machine.
-    /// Empty: no endpoint.
+    /// Address and port to listen on, such as <c>127.0.0.1:8080</c> or <c>[::]:8080</c>. Use <c>*:8080</c> or <c>:8080</c> to listen on all
+    /// addresses. If empty, the HTTP endpoints are disabled.
     /// </summary>
     public string Listen { get; set; } = "";
 
     /// <summary>
-    /// Port of <c>/healthz</c> and <c>/readyz</c>, at the address of <see cref="Listen"/>, so that nobody who keeps the other port busy
-    /// keeps the probes from being answered. 0: the next after that of <see cref="Listen"/>, as 8081 after 8080.
+    /// Port for <c>/healthz</c> and <c>/readyz</c>, on the address in <see cref="Listen"/>. The separate port keeps the probes responsive
+    /// when the main port is overloaded. If 0, the operator uses the port in <see cref="Listen"/> plus one, such as 8081 for 8080.
     /// </summary>
     public int HealthPort { get; set; }
 
-    /// <summary>Whether the page is served: clusters, plans of pull requests and repositories, to whoever reaches the port.</summary>
+    /// <summary>
+    /// Whether to serve the web UI, which shows clusters, repositories and the plans of pull requests. Unless you set <c>viewers</c>, any
+    /// client that can reach the port can read the web UI.
+    /// </summary>
     public bool Page { get; set; } = true;
 
-    /// <summary>Who may read the page. Empty: whoever reaches the port, and all of it. Metrics need no token.</summary>
+    /// <summary>
+    /// Viewers that may read the web UI. If empty, any client that can reach the port has full read access. Metrics never require a token.
+    /// </summary>
     public IList<ViewerConfiguration> Viewers { get; set; } = [];
 
     /// <summary>
-    /// The URL at which people reach the page, as <c>https://gitops.example.com/</c>. Comments on pull requests link to it. Empty: no
-    /// links.
+    /// External URL of the web UI, such as <c>https://gitops.example.com/</c>. Pull request comments link to this URL. If empty, comments
+    /// do not link to the web UI.
     /// </summary>
     public string PageUrl { get; set; } = "";
 
     /// <summary>
-    /// The address at which other replicas reach this one: a standby shows the page of the active one, and forwards webhooks to it. Empty:
-    /// the address it listens on, unless that is every address. deploy/ gives the pod's by the environment variable
-    /// <c>GITOPS_OPERATOR_ADDRESS</c>.
+    /// IP address at which other replicas can reach this replica. A standby replica uses the active replica's address to proxy the web UI
+    /// and to forward webhooks. If empty, the listen address is used, unless it is a wildcard address. The manifests in <c>deploy/</c> set
+    /// this option to the pod's IP address through <c>GITOPS_OPERATOR_ADDRESS</c>.
     /// </summary>
     public string Address { get; set; } = "";
 
-    /// <summary>Null where there is to be none, or where <see cref="Listen"/> cannot be read.</summary>
+    /// <summary>The endpoint for metrics and the web UI. Null if <see cref="Listen"/> is empty or invalid.</summary>
     internal IPEndPoint? Endpoint =>
         IPEndPoint.TryParse(
             (Listen is ['*', .. var port] ? port : Listen) is [':', >= '0' and <= '9', ..] everywhere ? "[::]" + everywhere : Listen,
@@ -48,7 +53,10 @@ public sealed class HttpConfiguration
             ? endpoint
             : null;
 
-    /// <summary>Null where there is to be none, or where it would be no port of its own. After any free port comes any other.</summary>
+    /// <summary>
+    /// The endpoint for the probes. Null if HTTP is disabled, or if the port is invalid or equals the main port. If the main port is 0 (any
+    /// free port), the probe port also defaults to 0.
+    /// </summary>
     internal IPEndPoint? HealthEndpoint
     {
         get
@@ -64,8 +72,8 @@ public sealed class HttpConfiguration
         }
     }
 
-    /// <param name="bound">Where it listens, with its real port.</param>
-    /// <returns>Null where others cannot be told an address.</returns>
+    /// <param name="bound">The address that the server is bound to, with the actual port.</param>
+    /// <returns>The URL of the web UI for other replicas, or null if this replica has no specific IP address to advertise.</returns>
     internal Uri? PageAt(Uri bound)
     {
         var host = Address.Length > 0 ? Address : bound.Host.Trim('[', ']');

@@ -4,12 +4,12 @@ using k8s;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// The user's own kubeconfig files, as kubectl finds them: those that <c>KUBECONFIG</c> lists, else <c>~/.kube/config</c>. Files that do
-/// not exist are passed over.
+/// Locates the user's kubeconfig files in the same way as kubectl. It uses the files listed in <c>KUBECONFIG</c>, or <c>~/.kube/config</c>
+/// if that variable is unset. Missing files are skipped.
 /// </summary>
 internal static class KubeconfigFiles
 {
-    /// <summary>All places that are looked at, in the order in which they count.</summary>
+    /// <summary>All candidate paths, in order of precedence.</summary>
     public static ImmutableArray<string> Places =>
         EnvironmentSetting.Read("KUBECONFIG")?.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } listed
             ? [.. listed]

@@ -5,31 +5,38 @@ using k8s;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Leader election: of several replicas only the one that holds a Lease is active.</summary>
+/// <summary>Configures leader election. If the operator has several replicas, only the replica that holds the Lease is active.</summary>
 public sealed class LeaderElectionConfiguration
 {
     private static readonly TimeSpan UsualRetryPeriod = TimeSpan.FromSeconds(2);
 
     private TimeSpan? _retryPeriod;
 
-    /// <summary>Default: in a pod yes, elsewhere no.</summary>
+    /// <summary>Whether to use leader election. By default, it is enabled only when the operator runs in a pod.</summary>
     public bool? Enabled { get; set; }
 
-    /// <summary>Namespace of the Lease; empty: that of the pod, or <c>default</c>.</summary>
+    /// <summary>Namespace of the Lease. If empty, the operator uses the namespace of its pod, or <c>default</c> outside a pod.</summary>
     public string Namespace { get; set; } = "";
 
-    /// <summary>Name of the Lease; empty: <c>gitops-operator-ID</c>, so that two operators with different ids never contend.</summary>
+    /// <summary>
+    /// Name of the Lease. If empty, the name is <c>gitops-operator-ID</c>, so operators with different IDs never compete for the same
+    /// Lease.
+    /// </summary>
     public string Name { get; set; } = "";
 
-    /// <summary>Another replica takes over when the Lease was not renewed for this long.</summary>
+    /// <summary>How long the Lease remains valid without a renewal. After this time, another replica takes over.</summary>
     public TimeSpan LeaseDuration { get; set; } = TimeSpan.FromSeconds(15);
 
     /// <summary>
-    /// A replica that could not renew for this long does nothing more; at least 3 s less than <see cref="LeaseDuration"/>.
+    /// How long the active replica may keep making changes without renewing the Lease. Must be at least 3 seconds shorter than
+    /// <see cref="LeaseDuration"/>.
     /// </summary>
     public TimeSpan RenewDeadline { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Time between two polls of the Lease by a standby; where it is not given, at most half of <c>renewDeadline</c>.</summary>
+    /// <summary>
+    /// How often a standby replica polls the Lease. Must be at most half of <c>renewDeadline</c>. The default is lowered automatically to
+    /// meet this limit.
+    /// </summary>
     public TimeSpan RetryPeriod
     {
         get => _retryPeriod ?? (LongestRetryPeriod < UsualRetryPeriod ? LongestRetryPeriod : UsualRetryPeriod);
@@ -39,16 +46,17 @@ public sealed class LeaderElectionConfiguration
     internal TimeSpan LongestRetryPeriod => RenewDeadline / 2;
 
     /// <summary>
-    /// Namespace and name of what replicas of one operator share: the Lease, and the ConfigMap by which they are stopped.
+    /// Returns the namespace and name of the Lease that an operator's replicas share. The ConfigMap with the stop annotation has the same
+    /// namespace and name.
     /// </summary>
-    /// <param name="shard">The part of the clusters that these replicas manage. Null for what all shards hold together.</param>
+    /// <param name="shard">The shard that the replicas manage. Null selects the objects that all shards share.</param>
     internal (string Namespace, string Name) SharedObject(string operatorId, string kubeconfig, Shard? shard = null) =>
         (
             Namespace.Length > 0 ? Namespace : FindPodNamespace(kubeconfig) ?? "default",
             (shard ?? Shard.Whole).InstanceOf(Name.Length > 0 ? Name : $"gitops-operator-{operatorId}")
         );
 
-    /// <returns>Null where this process acts without being elected.</returns>
+    /// <returns>The Lease settings, or null if leader election is disabled.</returns>
     internal LeaseTerms? Terms(string operatorId, string kubeconfig, Shard? shard = null)
     {
         if (!(Enabled ?? IsInPod(kubeconfig)))
@@ -70,11 +78,13 @@ public sealed class LeaderElectionConfiguration
         };
     }
 
-    /// <summary>Returns the namespace of the program's pod. Null if it runs in none of the cluster that it looks at.</summary>
+    /// <summary>
+    /// Returns the namespace of this process's pod, or null if the process does not run in the target Kubernetes cluster.
+    /// </summary>
     internal static string? FindPodNamespace(string kubeconfig) =>
         IsInPod(kubeconfig) ? KubernetesClientConfiguration.InClusterConfig().Namespace : null;
 
-    /// <summary>Whether the program runs in a pod of the cluster that it looks at, and no kubeconfig names another one.</summary>
+    /// <summary>Returns true if this process runs in a pod and no kubeconfig file overrides the in-cluster configuration.</summary>
     internal static bool IsInPod(string kubeconfig) =>
         kubeconfig.Length == 0 && KubernetesClientConfiguration.IsInCluster() && KubeconfigFiles.Existing.IsEmpty;
 }

@@ -1,25 +1,27 @@
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>How much is done at once, and what all repositories together may cost.</summary>
+/// <summary>Limits concurrent changes and the total disk space and memory that repositories may use.</summary>
 public sealed class LimitsConfiguration
 {
-    /// <summary>Clusters that are in the middle of a disruptive change at the same time, of all repositories.</summary>
+    /// <summary>Maximum number of clusters that may undergo a disruptive change at the same time, across all repositories.</summary>
     public int ClustersDisruptedAtOnce { get; set; } = 5;
 
     /// <summary>
-    /// Clusters that one commit may change without an approval in git; when it changes more, none of them follows. 0: any number.
+    /// Maximum number of clusters that one commit may change without an approval in Git. If a commit exceeds the limit, all of its changes
+    /// to existing clusters wait for the approval. Use 0 for no limit.
     /// </summary>
     public int ClustersChangedAtOnce { get; set; } = 20;
 
     /// <summary>
-    /// Disk for the copies of all repositories together, shared out among them (docs/security.md). 0: the <c>sizeLimit</c> of the volume
-    /// that holds <c>stateDirectory</c>, or else the size of its file system.
+    /// Total disk space in bytes for the local repository mirrors. The operator divides this space among the repositories. If 0, the
+    /// operator uses the <c>sizeLimit</c> of the volume that holds <c>stateDirectory</c>. Without a <c>sizeLimit</c>, it uses the size of
+    /// the file system.
     /// </summary>
     public long DiskBytes { get; set; }
 
     /// <summary>
-    /// Memory of the operator and its processes of <c>git</c> together, shared out among the repositories (docs/security.md). 0: the limit
-    /// of its container, or else the memory of the machine.
+    /// Total memory in bytes for the operator and its <c>git</c> processes. The operator divides this memory among the repositories. If 0,
+    /// the operator uses the container's memory limit. Without a container limit, it uses the machine's memory size.
     /// </summary>
     public long MemoryBytes { get; set; }
 }

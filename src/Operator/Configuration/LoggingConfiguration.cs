@@ -1,13 +1,13 @@
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>What the operator writes to standard output.</summary>
+/// <summary>Configures the log that the operator writes to standard output.</summary>
 public sealed class LoggingConfiguration
 {
-    /// <summary><c>text</c>: a line an event, for people; <c>json</c>: an object a line, for programs.</summary>
+    /// <summary>Log format. <c>text</c> writes one human-readable line per event. <c>json</c> writes one JSON object per line.</summary>
     public LogFormat Format { get; set; } = LogFormat.Text;
 }
 
-/// <summary>The form of the log.</summary>
+/// <summary>The output format of the log.</summary>
 public enum LogFormat
 {
     Text,

@@ -2,26 +2,30 @@ using GitOpsOperator.Operator.Admission;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>A time in which members and replicas may be restarted, moved or removed. What has begun in it is finished.</summary>
+/// <summary>
+/// Defines a recurring period in which the operator may restart, move or remove members and replicas. A change that starts during the
+/// window runs to completion, even after the window closes.
+/// </summary>
 public sealed class MaintenanceWindowConfiguration
 {
     private static readonly TimeSpan Shortest = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Longest = TimeSpan.FromDays(7);
 
     /// <summary>
-    /// When it opens: the five fields of a CronJob, such as <c>0 22 * * MON-FRI</c>. Six or seven fields are read as by Quartz.
+    /// When the window opens, as a five-field CronJob schedule such as <c>0 22 * * MON-FRI</c>. A schedule with six or seven fields is
+    /// parsed as a Quartz cron expression.
     /// </summary>
     public string Cron { get; set; } = "";
 
-    /// <summary>How long it stays open.</summary>
+    /// <summary>How long the window remains open, from 5 minutes to 7 days.</summary>
     public TimeSpan Duration { get; set; } = TimeSpan.FromHours(1);
 
-    /// <summary>A name of the IANA database.</summary>
+    /// <summary>Time zone of the schedule, as an IANA name such as <c>Europe/Berlin</c>.</summary>
     public string TimeZone { get; set; } = "UTC";
 
     /// <summary>
-    /// Keys of the clusters that it is about, <c>*</c> standing for any number of characters: <c>etcd/team-a/*</c>. Default: all of the
-    /// repository.
+    /// Keys of the clusters that the window applies to, such as <c>etcd/team-a/*</c>. The wildcard <c>*</c> matches any number of
+    /// characters. By default, the window applies to all clusters of the repository.
     /// </summary>
     public IList<string> Clusters { get; set; } = ["*"];
 

@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>A file that the configuration names and that is not there.</summary>
+/// <summary>Creates and recognizes the validation error for a configured file that does not exist.</summary>
 internal static class MissingFile
 {
-    /// <summary>Folder in which Kubernetes mounts Secrets. What lies there can be read in the operator's pod alone.</summary>
+    /// <summary>The directory in which Kubernetes mounts Secrets. Its files are readable only inside the operator's pod.</summary>
     private const string Mounts = "/var/run/secrets/";
 
     private const string Problem = " does not exist";
@@ -14,6 +14,6 @@ internal static class MissingFile
     public static bool Matches(string error) =>
         error.EndsWith(Problem, StringComparison.Ordinal) || error.Contains($"{Problem};", StringComparison.Ordinal);
 
-    /// <summary>Returns whether an error is about a file of the operator's pod.</summary>
+    /// <summary>Returns whether an error refers to a file that is mounted into the operator's pod.</summary>
     public static bool IsOfPod(string error) => error.Contains($": {Mounts}", StringComparison.Ordinal);
 }

@@ -9,7 +9,8 @@ using YamlDotNet.Serialization;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// All that an operator is configured outside git. Read once at the start; what it names as files is read again at each use.
+/// The configuration file holds the operator settings that are not stored in Git. The operator reads the configuration once at startup.
+/// Files that it refers to, such as tokens, are read again on each use.
 /// </summary>
 public sealed class OperatorConfiguration
 {
@@ -19,10 +20,12 @@ public sealed class OperatorConfiguration
 
     internal OperatorConfiguration(ImmutableArray<IDomainModule> modules) => Modules = modules;
 
-    /// <summary>Names this operator to the objects it owns and its status branch, <c>gitops-status/ID</c>.</summary>
+    /// <summary>
+    /// ID of this operator. The ID labels the objects that the operator owns and names its status branch, <c>gitops-status/ID</c>.
+    /// </summary>
     public string OperatorId { get; set; } = "default";
 
-    /// <summary>Which part of the clusters it manages. Default: all.</summary>
+    /// <summary>The share of the clusters that this operator manages. By default, it manages all clusters.</summary>
     public ShardConfiguration Shard
     {
         get;
@@ -30,22 +33,24 @@ public sealed class OperatorConfiguration
     } = new();
 
     /// <summary>
-    /// A kubeconfig file. Empty: what <c>KUBECONFIG</c> lists, or <c>~/.kube/config</c>, or else the service account of the pod.
+    /// Path to a kubeconfig file. If empty, the operator tries the files in <c>KUBECONFIG</c>, or <c>~/.kube/config</c> if that variable is
+    /// unset. If no file exists, it uses the pod's service account.
     /// </summary>
     public string Kubeconfig { get; set; } = "";
 
-    /// <summary>Folder for the mirrors of repositories. Losing it costs one clone.</summary>
+    /// <summary>Directory for the local repository mirrors. If the directory is lost, the operator clones the repositories again.</summary>
     public string StateDirectory { get; set; } = "/var/lib/gitops-operator";
 
     /// <summary>
-    /// File to which each pass over a cluster is appended, with what was decided, as lines of JSON, up to 64 MiB: for a report of an error.
-    /// It holds no secret. Empty: none.
+    /// Path to a file that records each reconcile pass and its decision, for use in bug reports. The operator appends JSON lines to the
+    /// file, up to 64 MiB. The file does not contain secrets. If empty, recording is disabled.
     /// </summary>
     public string Recording { get; set; } = "";
 
     /// <summary>
-    /// The namespaces that this operator sees; a document in another is a finding. Each is listed and watched by itself, and nothing is
-    /// asked at the scope of the cluster, so that Roles in them are enough (<c>deploy/namespaced</c>). Empty: all namespaces.
+    /// Namespaces that the operator is restricted to. A manifest in any other namespace fails validation. The operator lists and watches
+    /// each namespace separately and makes no cluster-scoped requests, so it needs only a Role in each namespace (see
+    /// <c>deploy/namespaced</c>). If empty, the operator watches all namespaces.
     /// </summary>
     public IList<string> Namespaces
     {
@@ -73,47 +78,48 @@ public sealed class OperatorConfiguration
         set => field = value ?? new();
     } = new();
 
-    /// <summary>The file that this was read from; null where there was none.</summary>
+    /// <summary>The path of the configuration file, or null if no file was read.</summary>
     [YamlIgnore]
     internal string? File { get; set; }
 
-    /// <summary>The content of <see cref="File"/>. That may be a pipe, which can be read only once.</summary>
+    /// <summary>The content of <see cref="File"/>. It is cached because the file may be a pipe, which can be read only once.</summary>
     [YamlIgnore]
     internal string FileText { get; set; } = "";
 
-    /// <summary>Context of the kubeconfig; null for its current one. A command's flag alone says it.</summary>
+    /// <summary>The kubeconfig context, or null for the current context. Only a command-line flag can set it.</summary>
     [YamlIgnore]
     internal string? Context { get; set; }
 
     /// <summary>
-    /// Namespace of the operator's pods; null where it runs in none, and for commands: these may run in a pod of anybody's.
+    /// The namespace of the operator's pods, or null if the operator does not run in a pod. It is also null for CLI commands, which may run
+    /// in an unrelated pod.
     /// </summary>
     [YamlIgnore]
     internal string? PodNamespace { get; set; }
 
     /// <summary>
-    /// Namespace from which clusters are reached. Empty for any: each shard may have one of its own, and the first asks the clusters of
-    /// all. Null where it is not known.
+    /// The namespace from which the operator connects to clusters, or null if it is unknown. An empty string means any namespace. Sharded
+    /// operators need this because each shard may run in its own namespace, and the first shard queries the clusters of all shards.
     /// </summary>
     [YamlIgnore]
     internal string? OperatorNamespace => Shard.Of > 1 ? "" : PodNamespace;
 
     /// <summary>
-    /// Why a command may read no Secret, as a sentence without a full stop; null where it may. Clusters that need none are looked at all
-    /// the same.
+    /// The reason why a command may not read Secrets, as a sentence without a final period. Null if the command may read them. Clusters
+    /// that do not need Secrets are still observed.
     /// </summary>
     [YamlIgnore]
     internal string? SecretsDenied { get; set; }
 
-    /// <summary>The domains, each with its section of this file.</summary>
+    /// <summary>The domain modules. Each module holds the options from its section of the configuration file.</summary>
     [YamlIgnore]
     public ImmutableArray<IDomainModule> Modules { get; }
 
-    /// <summary>The kinds of documents that the enabled domains manage; others are left alone.</summary>
+    /// <summary>The manifest kinds that the enabled domains manage. The operator ignores other kinds.</summary>
     [YamlIgnore]
     public ImmutableArray<DocumentKind> Kinds => [.. Modules.Where(module => module.IsEnabled).SelectMany(module => module.Kinds)];
 
-    /// <summary>The kinds of documents that are read of a repository.</summary>
+    /// <summary>Returns the manifest kinds that the operator reads from a repository.</summary>
     internal ImmutableArray<DocumentKind> KindsOf(RepositoryConfiguration repository) =>
         [.. Kinds, .. Operator.Modules.KindsOfOthers(Modules.Where(module => module.IsEnabled), repository.AlsoRead)];
 
@@ -126,7 +132,10 @@ public sealed class OperatorConfiguration
         TimeProvider time
     ) => GitMirror.Open(directory, remote, network, new(Operator.Modules.EveryKindOf(Modules), time), repository.Render);
 
-    /// <summary>What the documents of a repository may decide on: what it is allowed, within what the operator sees.</summary>
+    /// <summary>
+    /// Returns the policy for a repository's manifests. It combines the repository's <c>allow</c> section with the namespaces that the
+    /// operator watches.
+    /// </summary>
     internal DocumentPolicy PolicyOf(RepositoryConfiguration repository) =>
         repository.Allow.Policy with
         {
@@ -134,22 +143,30 @@ public sealed class OperatorConfiguration
         };
 
     /// <summary>
-    /// Names this operator among those that share its clusters: to its Lease, its status branch, and whoever asks it. Their objects bear
-    /// <see cref="OperatorId"/> alone, so that a cluster can go from one to another.
+    /// The ID of this shard, which is used in the Lease name, the status branch and HTTP responses. Managed objects are labeled only with
+    /// <see cref="OperatorId"/>, so that a cluster can move between shards.
     /// </summary>
     internal string InstanceId => Shard.Shard.InstanceOf(OperatorId);
 
-    /// <summary>Namespace and name of the Lease that the replicas of this operator share, and of what is named after it.</summary>
+    /// <summary>
+    /// The namespace and name of the Lease that this operator's replicas share. Related objects derive their names from it.
+    /// </summary>
     internal (string Namespace, string Name) SharedObject => LeaderElection.SharedObject(OperatorId, Kubeconfig, Shard.Shard);
 
-    /// <summary>How this operator reviews pull requests; null where it does not. Of several shards the first one speaks for all.</summary>
+    /// <summary>
+    /// Returns the pull request settings for a repository, or null if this operator does not review its pull requests. The first shard
+    /// reviews pull requests on behalf of all shards.
+    /// </summary>
     internal PullRequestConfiguration? ReviewsOf(RepositoryConfiguration repository) => Shard.Index == 0 ? repository.PullRequests : null;
 
-    /// <summary>Returns the id that tells this operator's branch, comments and commit statuses apart from those of others.</summary>
+    /// <summary>
+    /// Returns the ID that distinguishes this operator's status branch, comments and commit statuses when several operators follow a
+    /// repository.
+    /// </summary>
     internal string StatusIdOf(RepositoryConfiguration repository) =>
         repository.StatusBranch.Length > 0 ? repository.StatusBranch[(repository.StatusBranch.IndexOf('/') + 1)..] : InstanceId;
 
-    /// <summary>A folder of the state directory that is the repository's own.</summary>
+    /// <summary>Returns the path of a repository's subdirectory in the state directory.</summary>
     internal string FolderOf(RepositoryConfiguration repository, string folder) =>
         Path.Combine(StateDirectory, "repositories", repository.Name, folder);
 }

@@ -6,10 +6,10 @@ using YamlDotNet.Serialization.TypeInspectors;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Says of a name that is no option which one was meant.</summary>
+/// <summary>Rejects an unknown option and suggests the option that the user probably meant.</summary>
 internal sealed class OptionSuggestingInspector(ITypeInspector inner) : TypeInspectorSkeleton, ITypeInspector
 {
-    /// <summary>What other tools call the same.</summary>
+    /// <summary>Maps the option names that other tools use to this operator's equivalents.</summary>
     private static readonly FrozenDictionary<string, string> OfOthers = new Dictionary<string, string>
     {
         ["branch"] = "ref",

@@ -7,8 +7,8 @@ using YamlDotNet.Serialization.TypeInspectors;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// The part of a configuration that plans depend on, in the form of the configuration file. The running operator serves it, so that a
-/// command on another machine plans with the same settings. It names no file with credentials.
+/// Exports the settings that affect plans, in the format of the configuration file. The running operator serves these settings so that a
+/// command on another machine produces the same plans. The paths of credential files are omitted.
 /// </summary>
 internal static class PlanSettings
 {
@@ -32,8 +32,8 @@ internal static class PlanSettings
     ];
 
     /// <summary>Writes the settings as YAML.</summary>
-    /// <param name="shows">Whether whoever asks may see a repository, by its name.</param>
-    /// <param name="namespaces">Those in which whoever asks sees clusters. Null for whoever sees all repositories.</param>
+    /// <param name="shows">Returns whether the viewer may see the repository with the given name.</param>
+    /// <param name="namespaces">The namespaces in which the viewer can see clusters. Null if the viewer can see all repositories.</param>
     public static string Write(OperatorConfiguration configuration, Predicate<string> shows, IReadOnlySet<string>? namespaces = null)
     {
         var repositories = configuration.Repositories.Where(repository => shows(repository.Name)).ToList();
@@ -61,13 +61,15 @@ internal static class PlanSettings
             .Serialize(shown);
     }
 
-    /// <summary>Returns whether a repository is given a namespace by name, and not only by being allowed all.</summary>
+    /// <summary>
+    /// Returns whether a repository's <c>allow.namespaces</c> matches a namespace with a pattern more specific than <c>*</c>.
+    /// </summary>
     private static bool IsNamedBy(RepositoryConfiguration repository, string @namespace) =>
         repository.Allow.Namespaces.Any(pattern =>
             pattern.Trim('*').Length > 0 && FileSystemName.MatchesSimpleExpression(pattern, @namespace, ignoreCase: false)
         );
 
-    /// <summary>Leaves out what is not for others.</summary>
+    /// <summary>Omits the options that must not be exported.</summary>
     private sealed class Selection(ITypeInspector inner, HashSet<string> ofOperator) : TypeInspectorSkeleton
     {
         public override string GetEnumName(Type enumType, string name) => inner.GetEnumName(enumType, name);

@@ -1,58 +1,65 @@
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>How one repository's pull requests are reviewed.</summary>
+/// <summary>Configures how the operator reviews the pull requests of a repository.</summary>
 public sealed class PullRequestConfiguration
 {
     /// <summary>
-    /// Which forge it is: <c>github</c>, also for GitHub Enterprise; <c>gitlab</c>; <c>gitea</c>, also for Forgejo.
+    /// The Git provider. Valid values are <c>github</c> (including GitHub Enterprise), <c>gitlab</c> and <c>gitea</c> (including Forgejo).
     /// </summary>
     public string Forge { get; set; } = "github";
 
-    /// <summary>Root of the forge's API. Empty: what the repository's URL implies, such as <c>https://api.github.com/</c>.</summary>
+    /// <summary>
+    /// Base URL of the Git provider's API, such as <c>https://api.github.com/</c>. If empty, it is derived from the repository's URL.
+    /// </summary>
     public string Api { get; set; } = "";
 
-    /// <summary><c>OWNER/NAME</c>, on GitLab with all groups: <c>GROUP/SUBGROUP/NAME</c>. Empty: what the URL implies.</summary>
+    /// <summary>
+    /// Name of the repository at the Git provider, as <c>OWNER/NAME</c>. On GitLab, include all groups, as in <c>GROUP/SUBGROUP/NAME</c>.
+    /// If empty, the name is derived from the repository's URL.
+    /// </summary>
     public string Repository { get; set; } = "";
 
     /// <summary>
-    /// File with a token that may read pull requests and write comments and commit statuses, read again at each use. Empty: the
-    /// repository's own.
+    /// Path to a file that contains an API token. The token needs permission to read pull requests and to write comments and commit
+    /// statuses. The file is read again on each use. If empty, the repository's <c>tokenFile</c> is used.
     /// </summary>
     public string TokenFile { get; set; } = "";
 
-    /// <summary>The GitHub App to speak as; absent: by the token.</summary>
+    /// <summary>The GitHub App to authenticate as. If omitted, the operator authenticates with the token.</summary>
     public ForgeAppConfiguration? App { get; set; }
 
-    /// <summary>Login under which comments are made. Empty: the forge is asked.</summary>
+    /// <summary>
+    /// Login of the account that posts the operator's comments. If empty, the operator queries the Git provider for the login.
+    /// </summary>
     public string Login { get; set; } = "";
 
     /// <summary>
-    /// Whose pull requests are planned on live state. Empty: those of everybody who may push a branch to the repository. A fork's never
-    /// are.
+    /// Authors whose pull requests are planned against the live clusters. If empty, every user who can push a branch to the repository is
+    /// trusted. Pull requests from forks are never planned against the live clusters.
     /// </summary>
     public IList<string> TrustedAuthors { get; set; } = [];
 
     /// <summary>
-    /// Time between two polls of the open pull requests. One that finds nothing new does not count against GitHub's limit.
+    /// How often the operator polls for open pull requests. A poll that finds no changes does not count against GitHub's rate limit.
     /// </summary>
     public TimeSpan Interval { get; set; } = TimeSpan.FromSeconds(30);
 }
 
-/// <summary>One installation of a GitHub App with the permissions pull requests: write, commit statuses: write.</summary>
+/// <summary>Identifies an installation of a GitHub App. The App needs write permission for pull requests and commit statuses.</summary>
 public sealed class ForgeAppConfiguration
 {
-    /// <summary>The App's id, or its client id.</summary>
+    /// <summary>The App ID or the App's client ID.</summary>
     public string Id { get; set; } = "";
 
-    /// <summary>Number of the installation, as in the address of its settings.</summary>
+    /// <summary>The installation ID, which appears in the URL of the installation's settings page.</summary>
     public long Installation { get; set; }
 
-    /// <summary>The App's private key, PEM.</summary>
+    /// <summary>Path to the App's private key, in PEM format.</summary>
     public string PrivateKeyFile { get; set; } = "";
 
     /// <summary>
-    /// Whether the repository is read, and its status pushed, as the App too, instead of by a <c>tokenFile</c>. It needs an https
-    /// <c>url</c> and the permission contents: write, or read without <c>writeBack</c>.
+    /// Whether the operator also uses the App to fetch the repository and push the status branch, instead of a <c>tokenFile</c>. This
+    /// requires an HTTPS <c>url</c>. The App needs write permission for contents, or read permission if <c>writeBack</c> is false.
     /// </summary>
     public bool UseForGit { get; set; }
 }

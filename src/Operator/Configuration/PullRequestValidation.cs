@@ -2,7 +2,7 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Finds every error in what is said of a repository's pull requests.</summary>
+/// <summary>Validates the <c>pullRequests</c> section of a repository.</summary>
 internal static class PullRequestValidation
 {
     public static IEnumerable<string> Errors(RepositoryConfiguration repository, PullRequestConfiguration pulls, string where) =>
@@ -19,7 +19,7 @@ internal static class PullRequestValidation
         {
             yield return $"{where}.forge: '{pulls.Forge}' is not known; known: {string.Join(", ", kinds.Select(known => known.Name))}";
 
-            // What else is said of it is compared with the first, so that all that is wrong is said at once.
+            // Validate the remaining options against the first provider, so that one run reports all errors.
             kind = kinds[0];
         }
 
@@ -75,11 +75,14 @@ internal static class PullRequestValidation
         }
     }
 
-    /// <summary>Short name of the branch that is followed; null where it is no branch.</summary>
+    /// <summary>Returns the short name of the tracked branch, or null if the ref is not a branch.</summary>
     public static string? BranchOf(RepositoryConfiguration repository) =>
         repository.Ref.StartsWith("refs/heads/", StringComparison.Ordinal) ? repository.Ref["refs/heads/".Length..] : null;
 
-    /// <summary>Null where neither the configuration nor the URL says which repository of which forge it is.</summary>
+    /// <summary>
+    /// Returns the options for the Git provider's client. Returns null if neither the configuration nor the URL identifies the provider and
+    /// the repository.
+    /// </summary>
     public static ForgeOptions? Options(RepositoryConfiguration repository, PullRequestConfiguration pulls) =>
         KindOf(pulls, ForgeFactory.Kinds) is { } kind ? Options(repository, pulls, kind) : null;
 

@@ -8,14 +8,15 @@ using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>One repository with desired state.</summary>
+/// <summary>Configures a Git repository that contains manifests.</summary>
 public sealed class RepositoryConfiguration
 {
-    /// <summary>Short name, for logs and the mirror's folder.</summary>
+    /// <summary>Short name of the repository. It appears in logs and names the directory of the local mirror.</summary>
     public string Name { get; set; } = "";
 
     /// <summary>
-    /// <c>https://</c>, <c>ssh://USER@HOST/PATH</c> or <c>USER@HOST:PATH</c>, <c>http://</c> or a path. Credentials do not belong here.
+    /// URL of the repository. Supported forms are <c>https://</c>, <c>http://</c>, <c>ssh://USER@HOST/PATH</c>, <c>USER@HOST:PATH</c> and a
+    /// local path. Do not put credentials in the URL.
     /// </summary>
     public string Url
     {
@@ -24,8 +25,9 @@ public sealed class RepositoryConfiguration
     } = "";
 
     /// <summary>
-    /// Where the repository was before, or another one whose clusters this one takes over: live clusters belong to the repository that they
-    /// were made from. Not needed between https and ssh where host and path stay and the port is the usual one, nor on the public forges.
+    /// Previous URLs of this repository, or URLs of other repositories whose clusters it takes over. A live cluster belongs to the
+    /// repository from which it was created. You do not need an entry to switch between HTTPS and SSH on a public Git provider such as
+    /// github.com. The same applies to other servers if the host and path are unchanged and the port is the default.
     /// </summary>
     public IList<string> FormerUrls
     {
@@ -33,10 +35,12 @@ public sealed class RepositoryConfiguration
         set => field = value ?? [];
     } = [];
 
-    /// <summary>Branch, tag or commit.</summary>
+    /// <summary>The branch, tag or commit to track.</summary>
     public string Ref { get; set; } = "refs/heads/main";
 
-    /// <summary>Folder below the repository's root that is read; empty: all of it.</summary>
+    /// <summary>
+    /// Folder that contains the manifests, relative to the repository's root. If empty, the operator reads the whole repository.
+    /// </summary>
     public string Path
     {
         get;
@@ -44,20 +48,22 @@ public sealed class RepositoryConfiguration
     } = "";
 
     /// <summary>
-    /// How the folder is read: <c>kustomize</c> builds Kustomize folders and follows Flux and Argo CD, and <c>plain</c> reads every YAML
-    /// file as it is. <c>auto</c> means <c>kustomize</c>, unless that would change clusters that already run from a plain reading.
+    /// How the operator reads the folder. <c>kustomize</c> builds Kustomize folders and follows Flux Kustomizations and Argo CD
+    /// Applications. <c>plain</c> reads every YAML file unmodified. <c>auto</c> selects <c>kustomize</c>, unless that would change running
+    /// clusters that were created from plain files.
     /// </summary>
     public RenderMode Render { get; set; } = RenderMode.Auto;
 
     /// <summary>
-    /// The name or server URL of this Kubernetes cluster in Argo CD. Only Applications with this destination are followed.
-    /// Empty: the cluster that runs Argo CD (<c>in-cluster</c>).
+    /// The name or server URL of this Kubernetes cluster in Argo CD. The operator follows only Applications with this destination. If
+    /// empty, the destination is the cluster that runs Argo CD (<c>in-cluster</c>).
     /// </summary>
     public string ArgoDestination { get; set; } = "";
 
     /// <summary>
-    /// API groups of other operators whose documents are read as well, such as <c>operator.etcd.io</c>, and their clusters made by this
-    /// one: docs/migrating.md. Nobody else may apply these documents. Default: they are left alone.
+    /// API groups of other operators whose manifests this operator also reads, such as <c>operator.etcd.io</c>. This operator then creates
+    /// the clusters that these manifests define, so no other tool may apply the manifests. By default, manifests of other operators are
+    /// ignored.
     /// </summary>
     public IList<string> AlsoRead
     {
@@ -65,59 +71,70 @@ public sealed class RepositoryConfiguration
         set => field = value ?? [];
     } = [];
 
-    /// <summary>Sent with the token. Some servers expect a certain name: docs/install.md.</summary>
+    /// <summary>
+    /// Username that is sent with the token. Some Git providers require a specific name, such as <c>x-token-auth</c> for a Bitbucket Cloud
+    /// access token.
+    /// </summary>
     public string Username { get; set; } = "git";
 
-    /// <summary>File with the token, read again at each use, so that it may be rotated. Empty: no authentication.</summary>
+    /// <summary>
+    /// Path to a file that contains the access token. The file is read again on each use, so you can rotate the token without a restart. If
+    /// empty, no token is sent.
+    /// </summary>
     public string TokenFile { get; set; } = "";
 
-    /// <summary>For ssh: file with the private key, without a passphrase; read again at each use.</summary>
+    /// <summary>Path to the SSH private key. The key must not have a passphrase. The file is read again on each use.</summary>
     public string SshKeyFile { get; set; } = "";
 
     /// <summary>
-    /// For ssh: file with the host keys of the server, as <c>ssh-keyscan</c> writes them. A server with another key is refused.
+    /// Path to a file with the server's SSH host keys, in the output format of <c>ssh-keyscan</c>. The operator rejects a server that
+    /// presents a different key.
     /// </summary>
     public string KnownHostsFile { get; set; } = "";
 
     /// <summary>
-    /// For https: file with the PEM certificates of the authorities that are trusted, instead of the system's; by its forge, beside
-    /// them. Empty: the system's.
+    /// Path to a PEM file with the CA certificates to trust for HTTPS. For Git connections, these CAs replace the system CAs. For the Git
+    /// provider's API, they are trusted in addition to the system CAs. If empty, only the system CAs are trusted.
     /// </summary>
     public string CaFile { get; set; } = "";
 
     /// <summary>
-    /// For https: the proxy on the way to the repository and to its forge, as <c>http://HOST:PORT</c>; <c>none</c>: directly. Empty: what
-    /// the environment variables <c>HTTPS_PROXY</c>, <c>ALL_PROXY</c> and <c>NO_PROXY</c> say.
+    /// Proxy for HTTPS connections to the repository and the Git provider's API, as <c>http://HOST:PORT</c>. Use <c>none</c> to connect
+    /// directly. If empty, the environment variables <c>HTTPS_PROXY</c>, <c>ALL_PROXY</c> and <c>NO_PROXY</c> apply.
     /// </summary>
     public string Proxy { get; set; } = "";
 
     /// <summary>
-    /// Whether the branch may be rewritten: a commit is followed that does not descend from the one accepted last, and may take back what
-    /// was rolled out.
+    /// Whether the operator accepts rewritten history, such as a force push. If true, it applies a commit that does not descend from the
+    /// last accepted commit. This can revert changes that were already rolled out.
     /// </summary>
     public bool AllowRewrite { get; set; }
 
-    /// <summary>What the repository may cost. Beyond a limit nothing of it changes, and the error names the limit.</summary>
+    /// <summary>
+    /// Resource limits for the repository. If the repository exceeds a limit, the operator stops applying its changes and reports an error
+    /// that names the limit.
+    /// </summary>
     public RepositoryLimits Limits { get; set; } = new();
 
-    /// <summary>Time between two polls of the remote.</summary>
+    /// <summary>How often the operator polls the repository.</summary>
     public TimeSpan Interval { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// For how long a git server may send nothing before the call is ended. While something arrives, a call may take 20 times that.
+    /// How long the Git server may be unresponsive before the operator cancels the request. A request that keeps receiving data may run for
+    /// up to 20 times this value.
     /// </summary>
     public TimeSpan Timeout { get; set; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>What is done about drift where a document does not say: <c>correct</c> or <c>report</c>.</summary>
+    /// <summary>How the operator handles drift, either <c>correct</c> or <c>report</c>. A manifest can override this setting.</summary>
     public DriftMode Mode { get; set; } = DriftMode.Correct;
 
     /// <summary>
-    /// Service account, as <c>NAMESPACE/NAME</c>, in whose name the repository's clusters are managed: its documents can do no more than
-    /// the account may (docs/security.md). Empty: the operator's own.
+    /// Service account that the operator impersonates to manage the repository's clusters, as <c>NAMESPACE/NAME</c>. The account's
+    /// permissions then limit the changes that the repository's manifests can make. If empty, the operator uses its own service account.
     /// </summary>
     public string Impersonate { get; set; } = "";
 
-    /// <summary>What the repository's documents may decide on.</summary>
+    /// <summary>Restrictions on the repository's manifests.</summary>
     public AllowConfiguration Allow
     {
         get;
@@ -125,7 +142,8 @@ public sealed class RepositoryConfiguration
     } = new();
 
     /// <summary>
-    /// When members and replicas may be restarted, moved or removed; none: at any time. What heals a cluster waits for no window.
+    /// Periods in which the operator may restart, move or remove members and replicas. If empty, these changes are allowed at any time.
+    /// Repairs never wait for a maintenance window.
     /// </summary>
     public IList<MaintenanceWindowConfiguration> MaintenanceWindows
     {
@@ -134,8 +152,8 @@ public sealed class RepositoryConfiguration
     } = [];
 
     /// <summary>
-    /// The order in which existing clusters follow a commit that changes them. None: all at once. A wave begins when the one before has
-    /// converged and been healthy for its soak time. Repairs wait for no wave.
+    /// The order in which a commit is rolled out to existing clusters. A wave starts after the previous wave has converged and has been
+    /// healthy for its soak time. Repairs never wait for a wave. If empty, all clusters are updated together.
     /// </summary>
     public IList<WaveConfiguration> Waves
     {
@@ -143,34 +161,40 @@ public sealed class RepositoryConfiguration
         set => field = value ?? [];
     } = [];
 
-    /// <summary>The number of clusters that have to fail after a change before waves stop all others from beginning it.</summary>
+    /// <summary>
+    /// Number of failed clusters that stops a rollout in waves. When this many clusters fail after a change, the remaining clusters do not
+    /// start that change.
+    /// </summary>
     public int StopAfterFailures { get; set; } = 1;
 
-    /// <summary>Whether status is committed to the status branch.</summary>
+    /// <summary>Whether the operator commits the status of the clusters to the status branch.</summary>
     public bool WriteBack { get; set; } = true;
 
     /// <summary>
-    /// Another name of the status branch, where operators of several Kubernetes clusters follow one repository:
-    /// <c>gitops-status/staging</c>. Comments and commit statuses bear what stands after the slash as well. Empty:
-    /// <c>gitops-status/ID</c> with the operator's id.
+    /// Custom name for the status branch, such as <c>gitops-status/staging</c>. Set it if operators in several Kubernetes clusters follow
+    /// the same repository. The part after the slash also identifies the operator in pull request comments and commit statuses. If empty,
+    /// the name is <c>gitops-status/ID</c>, where ID is the <c>operatorId</c>.
     /// </summary>
     public string StatusBranch { get; set; } = "";
 
-    /// <summary>Who the commits of the status branch are by, and the key that signs them.</summary>
+    /// <summary>The author and signing key for commits on the status branch.</summary>
     public StatusAuthor StatusAuthor
     {
         get;
         set => field = value ?? new();
     } = new();
 
-    /// <summary>The keys with which a commit has to be signed to be followed. Absent: no signature is needed.</summary>
+    /// <summary>
+    /// Trusted keys for commit signatures. The operator applies a commit only if one of these keys signed it. If omitted, commits do not
+    /// need a signature.
+    /// </summary>
     [ThereWhenEmpty]
     public VerifyConfiguration? Verify { get; set; }
 
-    /// <summary>Lets the repository's forge have it polled at once; absent: nobody can.</summary>
+    /// <summary>A webhook through which the Git provider triggers an immediate poll. If omitted, the webhook is disabled.</summary>
     public WebhookConfiguration? Webhook { get; set; }
 
-    /// <summary>The forge on which pull requests are commented. Absent: no comments.</summary>
+    /// <summary>Settings for comments on pull requests. If omitted, the operator does not comment on pull requests.</summary>
     public PullRequestConfiguration? PullRequests { get; set; }
 
     internal RepositoryScope Scope =>
@@ -180,7 +204,10 @@ public sealed class RepositoryConfiguration
 
     internal IEnumerable<MaintenanceWindow> Windows => MaintenanceWindows.Select(window => window.Window);
 
-    /// <summary>Returns <see cref="Remote"/> for calls: with the tokens of the app, where that is used for git.</summary>
+    /// <summary>
+    /// Returns <see cref="Remote"/> with the GitHub App as its token source if <c>useForGit</c> is set. Otherwise, returns the options
+    /// unchanged.
+    /// </summary>
     internal RepositoryOptions OpenRemote(TimeProvider time) =>
         PullRequests is { App.UseForGit: true } pulls && PullRequestValidation.Options(this, pulls) is { } forge
             ? Remote with
@@ -189,7 +216,7 @@ public sealed class RepositoryConfiguration
             }
             : Remote;
 
-    /// <summary>How the remote is reached, and what of it is read.</summary>
+    /// <summary>The options for connecting to the repository and selecting the content to read.</summary>
     internal RepositoryOptions Remote =>
         new()
         {
@@ -204,7 +231,7 @@ public sealed class RepositoryConfiguration
             KnownHostsFile = KnownHostsFile.Length > 0 ? KnownHostsFile : null,
             CaFile = CaFile.Length > 0 ? CaFile : null,
 
-            // With neither of them the first stays, empty, and is refused.
+            // If both key files are unset, KeysFile is an empty string, which validation rejects.
             KeysFile = Verify is { Keys.Length: 0, OpenPgpKeys.Length: > 0 } ? null : Verify?.Keys,
             OpenPgpKeysFile = Verify is { OpenPgpKeys: { Length: > 0 } keys } ? keys : null,
             Proxy = Proxy,

@@ -4,7 +4,7 @@ using GitOpsOperator.Sync.Git.Status;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Finds every error in the configuration of one repository.</summary>
+/// <summary>Validates the configuration of one repository.</summary>
 internal static class RepositoryValidation
 {
     public static IEnumerable<string> Errors(RepositoryConfiguration repository, string where, ImmutableArray<IDomainModule> modules)

@@ -4,7 +4,8 @@ using YamlDotNet.RepresentationModel;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// Lays a configuration file over the settings of a running operator: what the file says holds, and what it leaves out is as there.
+/// Merges a configuration file with the settings of a running operator. Values in the file take precedence, and the operator supplies the
+/// values that the file omits.
 /// </summary>
 internal static class SettingsTree
 {
@@ -13,7 +14,7 @@ internal static class SettingsTree
     private const string Url = "url";
     private const string FormerUrls = "formerUrls";
 
-    /// <summary>Reads a file's text; an empty one has no keys.</summary>
+    /// <summary>Parses YAML text. Empty text produces an empty mapping.</summary>
     public static YamlMappingNode Read(string text) => YamlTree.Read(text) as YamlMappingNode ?? [];
 
     public static string Write(YamlMappingNode root)
@@ -29,7 +30,7 @@ internal static class SettingsTree
     public static bool Has(YamlMappingNode root, string section, string option) =>
         Child(root, section) is YamlMappingNode options && Child(options, option) is YamlScalarNode { Value.Length: > 0 };
 
-    /// <param name="differing">Gets the options, by their paths, of which the file says something else than the operator.</param>
+    /// <param name="differing">Receives the paths of the options whose values differ between the file and the operator.</param>
     public static YamlMappingNode Lay(YamlMappingNode file, YamlMappingNode running, ICollection<string> differing)
     {
         var merged = Lay(file, running, "", differing);
@@ -56,7 +57,7 @@ internal static class SettingsTree
                 continue;
             }
 
-            // Empty: it says nothing, so that the other's value holds.
+            // An empty value counts as omitted, so the operator's value is kept.
             if (value is YamlScalarNode { Value: null or "" } && Child(running, $"{key}") is not null)
             {
                 continue;
@@ -72,7 +73,7 @@ internal static class SettingsTree
         return merged;
     }
 
-    /// <summary>A repository of the file, with what the operator is told of the same one.</summary>
+    /// <summary>Merges a repository entry from the file with the operator's entry for the same repository.</summary>
     private static YamlMappingNode WithKnown(YamlMappingNode repository, List<YamlMappingNode> known, ICollection<string> differing)
     {
         if (FindSame(repository, known) is not { } same)
@@ -93,7 +94,7 @@ internal static class SettingsTree
         {
             differing.Add($"{Repositories}.{Child(merged, Name)}.{Url}");
 
-            // Live clusters say that they are made from the repository as the operator reaches it.
+            // Live clusters record the operator's URL as their origin, so that URL must still match.
             IEnumerable<YamlNode> former = [same.Children[Url], .. FormerUrlsOf(same), .. FormerUrlsOf(repository)];
             merged.Children[FormerUrls] = new YamlSequenceNode(former.Distinct());
         }
@@ -102,8 +103,8 @@ internal static class SettingsTree
     }
 
     /// <summary>
-    /// Returns the operator's entry for a repository of the file. Two entries are of one repository if their URLs say so. A name alone says
-    /// nothing: another repository may have the same.
+    /// Returns the operator's entry for a repository in the file. Entries are matched by URL, because different repositories may have the
+    /// same name. An entry without a URL is matched by name.
     /// </summary>
     private static YamlMappingNode? FindSame(YamlMappingNode repository, List<YamlMappingNode> known)
     {
@@ -123,7 +124,7 @@ internal static class SettingsTree
             ?? known.Find(other => Says(other, repository, Name) && IsMirror(IdentityOf(other), IdentityOf(repository)));
     }
 
-    /// <summary>Returns whether two URLs have the same path on different hosts, where one host may have it in a folder.</summary>
+    /// <summary>Returns whether two URLs have the same path on different hosts. One of the paths may have an additional prefix.</summary>
     private static bool IsMirror(string one, string other)
     {
         var (host, path) = Split(one);
@@ -144,7 +145,7 @@ internal static class SettingsTree
     private static string IdentityOf(YamlMappingNode repository) =>
         Child(repository, Url) is YamlScalarNode { Value: { } url } ? RepositoryUrl.IdentityOf(url) : "/";
 
-    /// <summary>Those of all URLs that the repository has, or had.</summary>
+    /// <summary>Returns the identities of a repository's current and former URLs.</summary>
     private static IEnumerable<string> IdentitiesOf(YamlMappingNode repository) =>
         FormerUrlsOf(repository)
             .OfType<YamlScalarNode>()

@@ -2,13 +2,13 @@ using GitOpsOperator.Operator.Clusters;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Which part of the clusters this operator manages, where several share the work (docs/sharding.md).</summary>
+/// <summary>Configures sharding, which divides the clusters among several operators.</summary>
 public sealed class ShardConfiguration
 {
-    /// <summary>Which of them this one is, counted from 0.</summary>
+    /// <summary>Zero-based index of this operator's shard.</summary>
     public int Index { get; set; }
 
-    /// <summary>How many operators with the same <c>operatorId</c> there are.</summary>
+    /// <summary>Total number of shards. All shards use the same <c>operatorId</c>.</summary>
     public int Of { get; set; } = 1;
 
     internal Shard Shard => new(Index, Of);

@@ -1,20 +1,20 @@
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// Which signatures count. Of the followed ref the newest commit is checked, before anything of it is read; while it is not signed by one
-/// of these keys nothing changes (docs/repositories.md).
+/// Configures the verification of commit signatures. The operator verifies the newest commit of the tracked ref before it reads any files.
+/// It does not apply new changes until that commit is signed by a trusted key.
 /// </summary>
 public sealed class VerifyConfiguration
 {
     /// <summary>
-    /// File with the SSH keys that may sign, as <c>ssh-keygen</c> takes them (<c>ALLOWED SIGNERS</c> in its manual), by its absolute path.
-    /// Read again at each new commit.
+    /// Absolute path to a file with the trusted SSH keys. The format is described under <c>ALLOWED SIGNERS</c> in the <c>ssh-keygen</c>
+    /// manual. The file is read again for each new commit.
     /// </summary>
     public string Keys { get; set; } = "";
 
     /// <summary>
-    /// File with OpenPGP keys that may sign as well, as <c>gpg --export --armor</c> writes them, by its absolute path: those of people, or
-    /// the one that a forge signs merges with.
+    /// Absolute path to a file with the trusted OpenPGP keys, in the output format of <c>gpg --export --armor</c>. The file can include
+    /// personal keys and the key that the Git provider uses to sign merge commits.
     /// </summary>
     public string OpenPgpKeys { get; set; } = "";
 }

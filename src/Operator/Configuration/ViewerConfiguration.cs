@@ -3,17 +3,18 @@ using GitOpsOperator.Operator.Outputs.Viewers;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Who may read the page, and what of it (docs/security.md).</summary>
+/// <summary>Grants the holder of a token read access to the web UI.</summary>
 public sealed class ViewerConfiguration
 {
     /// <summary>
-    /// File with the token, which browsers ask for as a password, read again at each request. With several lines each of them fits, for as
-    /// long as it is being exchanged.
+    /// Path to a file that contains the viewer's token. In a browser, enter the token as the password. The file is read again on each
+    /// request. Each line is accepted as a token, so you can list the old and new tokens during a rotation.
     /// </summary>
     public string TokenFile { get; set; } = "";
 
     /// <summary>
-    /// Names of the repositories of which clusters, pull requests and errors are shown. Left out: all. Empty: none.
+    /// Names of the repositories whose clusters, pull requests and errors the viewer can see. If omitted, the viewer can see all
+    /// repositories. An empty list hides all repositories.
     /// </summary>
     [ThereWhenEmpty]
     public Collection<string>? Repositories { get; set; }

@@ -5,7 +5,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// A group of clusters that are updated together. A cluster belongs to the first wave that matches it; clusters without a wave come last.
+/// Defines a group of clusters that are updated together. A cluster belongs to the first wave that matches it. Clusters that match no wave
+/// are updated last.
 /// </summary>
 public sealed class WaveConfiguration
 {
@@ -14,20 +15,22 @@ public sealed class WaveConfiguration
     /// <summary>The name shown in status and plans, such as <c>canary</c>.</summary>
     public string Name { get; set; } = "";
 
-    /// <summary>Selects clusters by the labels of their documents, as Kubernetes does. Absent: any labels.</summary>
+    /// <summary>
+    /// A Kubernetes label selector that is matched against the labels of each cluster's manifest. If omitted, labels are ignored.
+    /// </summary>
     [ThereWhenEmpty]
     public LabelSelectorConfiguration? Selector { get; set; }
 
     /// <summary>
-    /// Selects clusters by their keys, <c>*</c> standing for any number of characters: <c>etcd/staging/*</c>. With a selector, both have to
-    /// match. Default: all.
+    /// Keys of the clusters in the wave, such as <c>etcd/staging/*</c>. The wildcard <c>*</c> matches any number of characters. If
+    /// <c>selector</c> is also set, a cluster must match both options. By default, all keys match.
     /// </summary>
     public IList<string> Clusters { get; set; } = ["*"];
 
-    /// <summary>For how long every one of them has to be converged and healthy before the next wave begins.</summary>
+    /// <summary>How long all clusters in the wave must be converged and healthy before the next wave starts.</summary>
     public TimeSpan Soak { get; set; }
 
-    /// <summary>How many of them may be in the middle of the change at the same time; 0: any number.</summary>
+    /// <summary>Maximum number of clusters in the wave that may be updated at the same time. Use 0 for no limit.</summary>
     public int AtOnce { get; set; }
 
     internal Wave Wave => new(Name, Selector?.Selector, [.. Clusters], Soak, AtOnce);
@@ -62,13 +65,13 @@ public sealed class WaveConfiguration
     }
 }
 
-/// <summary>A selector upon labels, as Kubernetes has it everywhere.</summary>
+/// <summary>A standard Kubernetes label selector.</summary>
 public sealed class LabelSelectorConfiguration
 {
-    /// <summary>Labels with the values that they have to have.</summary>
+    /// <summary>Labels and values that a manifest must have.</summary>
     public IDictionary<string, string> MatchLabels { get; set; } = new Dictionary<string, string>();
 
-    /// <summary>Further conditions, all of which have to hold.</summary>
+    /// <summary>Additional label requirements. A manifest must meet every requirement.</summary>
     public IList<LabelConditionConfiguration> MatchExpressions { get; set; } = [];
 
     internal LabelSelector Selector => new(new(JsonSerializer.SerializeToElement(this, JsonSerializerOptions.Web)));
@@ -90,7 +93,7 @@ public sealed class LabelSelectorConfiguration
     }
 }
 
-/// <summary>What one label has to be like.</summary>
+/// <summary>A requirement for one label.</summary>
 public sealed class LabelConditionConfiguration
 {
     private static readonly string[] WithValues = ["In", "NotIn"];
@@ -99,10 +102,10 @@ public sealed class LabelConditionConfiguration
     /// <summary>Name of the label.</summary>
     public string Key { get; set; } = "";
 
-    /// <summary><c>In</c>, <c>NotIn</c>, <c>Exists</c> or <c>DoesNotExist</c>.</summary>
+    /// <summary>The comparison to apply. Valid values are <c>In</c>, <c>NotIn</c>, <c>Exists</c> and <c>DoesNotExist</c>.</summary>
     public string Operator { get; set; } = "";
 
-    /// <summary>For <c>In</c> and <c>NotIn</c>.</summary>
+    /// <summary>Values to compare the label with. Required for <c>In</c> and <c>NotIn</c>, and not allowed otherwise.</summary>
     public IList<string> Values { get; set; } = [];
 
     internal IEnumerable<string> Errors(string where)

@@ -3,24 +3,24 @@ using GitOpsOperator.Operator.Webhooks;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// Lets a forge report a push, at <c>/webhooks/NAME</c> of <c>http.listen</c>, so that the repository is polled at once. Polling continues
-/// as configured (docs/repositories.md).
+/// Configures a push webhook, which triggers an immediate poll of the repository. The operator serves the webhook at <c>/webhooks/NAME</c>
+/// on the <c>http.listen</c> address, where NAME is the repository's name. Regular polling continues.
 /// </summary>
 public sealed class WebhookConfiguration
 {
     /// <summary>
-    /// Who calls: <c>github</c>, <c>gitlab</c>, <c>bitbucket</c>, or <c>gitea</c>, which is also Forgejo. Empty: whose pull requests are
-    /// commented, or else <c>github</c>.
+    /// The Git provider that sends the webhook. Valid values are <c>github</c>, <c>gitlab</c>, <c>bitbucket</c> and <c>gitea</c> (including
+    /// Forgejo). If empty, the operator uses <c>pullRequests.forge</c>, which defaults to <c>github</c>.
     /// </summary>
     public string Forge { get; set; } = "";
 
     /// <summary>
-    /// File with the secret that the forge has as well, read again at each call. With several lines each of them fits, for as long as it is
-    /// being exchanged. While the file is empty nobody can call.
+    /// Path to a file that contains the webhook secret shared with the Git provider. The file is read again on each request. Each line is
+    /// accepted as a secret, so you can list the old and new secrets during a rotation. If the file is empty, all requests are rejected.
     /// </summary>
     public string SecretFile { get; set; } = "";
 
-    /// <summary>Null where there is no such forge.</summary>
+    /// <summary>Returns the signature scheme of the configured Git provider, or null if the provider is unknown.</summary>
     internal WebhookSignature? Signature(PullRequestConfiguration? pulls)
     {
         var forge = Forge.Length > 0 ? Forge : (pulls ?? new()).Forge;

@@ -5,8 +5,8 @@ using YamlDotNet.RepresentationModel;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// Reads YAML into nodes with the same result as reading it into options: if a key is given twice, the last value counts.
-/// <see cref="YamlStream"/> refuses such a document.
+/// Parses YAML into nodes and uses the last value of a duplicate key, which matches the result of deserializing into options.
+/// <see cref="YamlStream"/> is not used because it rejects duplicate keys.
 /// </summary>
 internal sealed class YamlTree
 {
@@ -15,8 +15,8 @@ internal sealed class YamlTree
 
     private YamlTree(IParser parser) => _parser = parser;
 
-    /// <summary>Returns the root of the first document. Null if there is none.</summary>
-    /// <exception cref="YamlException">The text is no YAML.</exception>
+    /// <summary>Returns the root node of the first YAML document, or null if the text has no document.</summary>
+    /// <exception cref="YamlException">The text is not valid YAML.</exception>
     public static YamlNode? Read(string text)
     {
         var parser = new Parser(new StringReader(text));
@@ -50,7 +50,7 @@ internal sealed class YamlTree
 
     private static YamlScalarNode ReadScalar(Scalar scalar)
     {
-        // Written again, an empty value without quotes would be an empty text.
+        // Store an unquoted empty value as null. Otherwise, it would be serialized as an empty string.
         var isNull = scalar is { Style: ScalarStyle.Plain, Value.Length: 0 };
         return new(isNull ? null : scalar.Value) { Style = scalar.Style, Tag = scalar.Tag };
     }

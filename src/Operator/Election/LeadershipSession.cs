@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Operator.Election;
 
-/// <summary>The time for which Leases are held: renewed from acquiring to releasing.</summary>
+/// <summary>Acquires a set of Leases and renews them until the session is disposed.</summary>
 internal sealed class LeadershipSession : IAsyncDisposable
 {
     private static readonly TimeSpan ReleaseLimit = TimeSpan.FromSeconds(1);
@@ -14,10 +14,14 @@ internal sealed class LeadershipSession : IAsyncDisposable
     private LeadershipSession(ImmutableArray<LeaseElection> elections, Task lost, CancellationTokenSource stop) =>
         (_elections, Lost, _stop) = (elections, lost, stop);
 
-    /// <summary>Completes when another has one of the Leases; cancelled when they were released.</summary>
+    /// <summary>
+    /// A task that completes when another process acquires one of the Leases. It is canceled when the Leases are released.
+    /// </summary>
     public Task Lost { get; }
 
-    /// <param name="elections">None where none is needed: then this lasts for ever.</param>
+    /// <param name="elections">
+    /// The Leases to acquire. The list is empty if leader election is disabled, in which case leadership is never lost.
+    /// </param>
     public static async Task<LeadershipSession> AcquireAsync(ImmutableArray<LeaseElection> elections, CancellationToken cancellationToken)
     {
         var stop = new CancellationTokenSource();
@@ -26,7 +30,7 @@ internal sealed class LeadershipSession : IAsyncDisposable
             await using var cancelled = cancellationToken.UnsafeRegister(_ => stop.Cancel(), null);
             var acquired = elections.Select(election => election.AcquireAsync(stop.Token)).ToArray();
 
-            // One is kept while another is waited for.
+            // Renew each acquired Lease while waiting for the remaining Leases.
             var lost = elections.IsEmpty
                 ? Task.Delay(Timeout.Infinite, stop.Token)
                 : Task.WhenAny(elections.Zip(acquired, (election, taken) => KeepAsync(election, taken, stop.Token)).ToArray()).Unwrap();
@@ -47,7 +51,7 @@ internal sealed class LeadershipSession : IAsyncDisposable
         }
     }
 
-    /// <summary>Releases them, once. Whatever needs them must have ended.</summary>
+    /// <summary>Releases the Leases. All work that depends on them must have stopped. Repeated calls have no effect.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _ended, 1) == 1)
@@ -59,7 +63,7 @@ internal sealed class LeadershipSession : IAsyncDisposable
         await Lost.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var election in _elections)
         {
-            // Bounded by itself: the program is about to end, and a Lease that is not released expires.
+            // Use a short timeout because the process is exiting. A Lease that is not released expires anyway.
             using var limit = new CancellationTokenSource(ReleaseLimit);
             await election.ReleaseAsync(limit.Token);
         }

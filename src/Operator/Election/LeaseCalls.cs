@@ -5,19 +5,24 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Election;
 
-/// <summary>The three calls on one Lease, each with a limit. Every write replaces the very version that was read.</summary>
+/// <summary>
+/// Reads, creates and replaces one Lease, with a timeout on each request. A replacement succeeds only if the Lease is unchanged since it
+/// was read.
+/// </summary>
 internal sealed class LeaseCalls(IKubernetes client, LeaseTerms terms, TimeProvider time)
 {
-    /// <summary>The annotation with the address of the holder's page.</summary>
+    /// <summary>The annotation that contains the URL of the holder's web UI.</summary>
     public const string PageAnnotation = "gitops-operator.dev/page";
 
-    /// <summary>The namespace of the holder's pod, if that is not the Lease's own.</summary>
+    /// <summary>
+    /// The annotation that contains the namespace of the holder's pod. It is set only if that namespace differs from the Lease's namespace.
+    /// </summary>
     private const string PodNamespaceAnnotation = "gitops-operator.dev/pod-namespace";
 
     /// <summary>Returns the namespace in which the holder of a Lease runs.</summary>
     public static string GetPodNamespace(V1Lease lease) => lease.GetAnnotation(PodNamespaceAnnotation) ?? lease.Metadata.NamespaceProperty;
 
-    /// <returns>Null where there is none.</returns>
+    /// <returns>The Lease, or null if it does not exist.</returns>
     public async Task<V1Lease?> ReadAsync(CancellationToken cancellationToken)
     {
         try
@@ -33,9 +38,9 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseTerms terms, TimeProvi
         }
     }
 
-    /// <returns>What was written; null where another writer was first.</returns>
-    /// <param name="before">The version that is replaced; null to create the first.</param>
-    /// <param name="page">Where the holder's page is; null where it has none.</param>
+    /// <returns>The written Lease, or null if another client changed it first.</returns>
+    /// <param name="before">The version to replace, or null to create the Lease.</param>
+    /// <param name="page">The URL of the holder's web UI, or null if the holder does not serve it.</param>
     public async Task<V1Lease?> TryWriteAsync(V1Lease? before, string holder, Uri? page, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow().UtcDateTime;
@@ -87,7 +92,7 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseTerms terms, TimeProvi
         }
     }
 
-    /// <summary>Whether a call failed for a reason that may pass.</summary>
+    /// <summary>Returns whether a request failed for a reason that may be temporary.</summary>
     public static bool IsTransient(Exception error) =>
         error is HttpOperationException or HttpRequestException or IOException or TimeoutException;
 

@@ -5,10 +5,11 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Election;
 
 /// <summary>
-/// Contends for a Lease, keeps it, and gives it back. Only monotonic time counts, each process's own: clocks that differ or jump make no
-/// second holder. The client library's elector is not used: it goes by the wall clock, and says that it leads when it no longer does.
+/// Acquires, renews and releases a Lease. Each process measures time only with its own monotonic clock, so clock skew and clock jumps
+/// cannot produce two leaders. The client library's elector is unsuitable because it uses the wall clock and can report leadership after
+/// losing it.
 /// </summary>
-/// <param name="leadership">Is told what becomes of the Lease.</param>
+/// <param name="leadership">Receives updates about the state of the Lease.</param>
 internal sealed partial class LeaseElection(
     IKubernetes client,
     LeaseTerms terms,
@@ -20,10 +21,12 @@ internal sealed partial class LeaseElection(
     private readonly LeaseCalls _calls = new(client, terms, time);
     private V1Lease? _held;
 
-    /// <summary>The address of this process's page, for standbys. Set it before contending for the Lease. Null if there is none.</summary>
+    /// <summary>
+    /// The URL of this process's web UI for standby replicas, or null if it is not served. Set it before acquiring the Lease.
+    /// </summary>
     public Uri? Page { get; set; }
 
-    /// <summary>Waits until the Lease is held by this process.</summary>
+    /// <summary>Waits until this process holds the Lease.</summary>
     public async Task AcquireAsync(CancellationToken cancellationToken)
     {
         V1Lease? seen = null;
@@ -37,7 +40,7 @@ internal sealed partial class LeaseElection(
                 var lease = await _calls.ReadAsync(cancellationToken);
                 if (lease is not null && lease.Metadata.ResourceVersion != seen?.Metadata.ResourceVersion)
                 {
-                    // After the answer: the holder renewed before it.
+                    // Start the expiry timer after the response arrives, because the holder's renewal happened before that time.
                     seen = lease;
                     seenAt = time.GetTimestamp();
                     leadership.SeeOtherPage(PageOf(lease));
@@ -71,8 +74,9 @@ internal sealed partial class LeaseElection(
     }
 
     /// <summary>
-    /// Renews until the Lease is found to be another's, and then returns. An API server that does not answer is no such finding:
-    /// <see cref="LeadershipState.IsLeader"/> ends by itself, and comes back only by a renewal of the very version that was last written.
+    /// Renews the Lease and returns when this process has lost it. An unresponsive API server does not end the loop. In that case,
+    /// <see cref="LeadershipState.IsLeader"/> expires automatically and is restored only by a successful renewal of this process's own
+    /// Lease.
     /// </summary>
     public async Task KeepAsync(CancellationToken cancellationToken)
     {
@@ -100,11 +104,11 @@ internal sealed partial class LeaseElection(
     }
 
     /// <summary>
-    /// Gives the Lease back, so that another need not wait for it to expire. Nothing may be in flight that needs it, and
-    /// <see cref="KeepAsync"/> must have ended.
+    /// Releases the Lease so that another replica does not have to wait for it to expire. All work that depends on the Lease must have
+    /// stopped, including <see cref="KeepAsync"/>.
     /// </summary>
     /// <param name="cancellationToken">
-    /// How long is waited; a Lease that cannot be given back in that time expires by itself, and nothing is thrown.
+    /// Limits the wait. On cancellation, the method returns without throwing and the Lease is left to expire.
     /// </param>
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
@@ -123,12 +127,12 @@ internal sealed partial class LeaseElection(
         catch (Exception error)
             when (LeaseCalls.IsTransient(error) || (error is OperationCanceledException && cancellationToken.IsCancellationRequested))
         {
-            // It expires by itself; the next holder only waits longer.
+            // The Lease will expire, so the failure only delays the next holder.
             LogNotReleased(terms.Namespace, terms.Name, error.Message);
         }
     }
 
-    /// <returns>False where the Lease is not ours any more.</returns>
+    /// <returns>False if this process no longer holds the Lease.</returns>
     private async Task<bool> RenewAsync(CancellationToken cancellationToken)
     {
         var sent = time.GetTimestamp();
@@ -141,8 +145,8 @@ internal sealed partial class LeaseElection(
         return true;
     }
 
-    /// <returns>False where the Lease is not ours any more.</returns>
-    /// <exception cref="IOException">Somebody else writes it as well.</exception>
+    /// <returns>False if this process no longer holds the Lease.</returns>
+    /// <exception cref="IOException">Another client is writing the Lease concurrently.</exception>
     private async Task<bool> TryWriteOursAsync(string holder, Uri? page, CancellationToken cancellationToken)
     {
         for (var tries = 0; tries < 2; tries++)
@@ -153,8 +157,8 @@ internal sealed partial class LeaseElection(
                 return true;
             }
 
-            // A renewal whose answer was lost, or nobody waited for, or somebody who annotates the object: it is still ours as long as it
-            // names us.
+            // A conflict can be caused by an earlier renewal whose response was lost or abandoned, or by a client that annotated the Lease.
+            // This process still holds the Lease if the holder identity is unchanged.
             _held = await _calls.ReadAsync(cancellationToken);
             if (_held?.Spec?.HolderIdentity != terms.Identity)
             {
@@ -165,7 +169,9 @@ internal sealed partial class LeaseElection(
         throw new IOException("the Lease is written by somebody else at the same time");
     }
 
-    /// <summary>Only ever an address, so that nobody's name service is asked.</summary>
+    /// <summary>
+    /// Returns the URL of the holder's web UI. Only IP addresses are accepted, so the annotation cannot trigger a DNS lookup.
+    /// </summary>
     private static Uri? PageOf(V1Lease lease) =>
         Uri.TryCreate(lease.GetAnnotation(LeaseCalls.PageAnnotation), UriKind.Absolute, out var page)
         && page.Scheme == Uri.UriSchemeHttp

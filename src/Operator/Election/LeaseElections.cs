@@ -2,5 +2,5 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Operator.Election;
 
-/// <summary>All Leases that have to be held before anything is changed; none where nobody is elected.</summary>
+/// <summary>The Leases that the operator must hold before it makes changes. The list is empty if leader election is disabled.</summary>
 internal sealed record LeaseElections(ImmutableArray<LeaseElection> All);

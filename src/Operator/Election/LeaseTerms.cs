@@ -1,15 +1,18 @@
 namespace GitOpsOperator.Operator.Election;
 
-/// <summary>Which Lease is contended for, by whom, and for how long it is held.</summary>
+/// <summary>Specifies the Lease, the candidate's identity and the timing of a leader election.</summary>
 /// <param name="Identity">
-/// Of this process and no other, not even of an earlier one in the same pod: whoever finds it in the Lease wrote it.
+/// The holder identity. It is unique to this process, even across restarts in the same pod, so a Lease with this identity was written by
+/// this process.
 /// </param>
-/// <param name="Duration">Others take the Lease when they have seen it unchanged for this long, by their own monotonic clock.</param>
+/// <param name="Duration">
+/// How long other replicas must see the Lease unchanged before they take it over, measured on their own monotonic clocks.
+/// </param>
 /// <param name="RenewDeadline">
-/// The holder is active until this long after it sent its last renewal that succeeded. What is left of <paramref name="Duration"/> is the
-/// margin in which a call that was sent at the last moment ends or arrives.
+/// How long the holder remains active after sending its last successful renewal. The rest of <paramref name="Duration"/> is a safety margin
+/// in which the holder's last requests can complete.
 /// </param>
-/// <param name="RetryPeriod">Time between two looks of a contender.</param>
+/// <param name="RetryPeriod">How often a candidate polls the Lease.</param>
 internal sealed record LeaseTerms(
     string Namespace,
     string Name,
@@ -19,23 +22,28 @@ internal sealed record LeaseTerms(
     TimeSpan RetryPeriod
 )
 {
-    /// <summary>A call to etcd has a deadline of 2 s.</summary>
+    /// <summary>
+    /// The minimum gap between the renew deadline and the Lease's expiry. It covers the 2-second timeout of a request to etcd.
+    /// </summary>
     public static readonly TimeSpan LeastMargin = TimeSpan.FromSeconds(3);
 
     /// <summary>
-    /// Several processes hold it together, all by one identity. None gives it back: it ends when no more of them renew it.
+    /// True if several processes hold the Lease under one identity. A shared Lease is never released. It expires when the last process
+    /// stops renewing it.
     /// </summary>
     public bool IsShared { get; init; }
 
-    /// <summary>The namespace of this process' pod. Null if it runs in none.</summary>
+    /// <summary>The namespace of this process's pod, or null if the process does not run in a pod.</summary>
     public string? PodNamespace { get; init; }
 
-    /// <summary>Three renewals may fail before the holder has to stop acting.</summary>
+    /// <summary>The interval between renewals. It allows three renewals to fail before the holder must stop making changes.</summary>
     public TimeSpan RenewInterval => RenewDeadline / 4;
 
-    /// <summary>Time between two tries of a holder that cannot renew: it has more to lose than a contender.</summary>
+    /// <summary>
+    /// The retry interval after a failed renewal. It is shorter than the regular interval because the holder is about to lose leadership.
+    /// </summary>
     public TimeSpan RenewRetryInterval => RenewDeadline / 10;
 
-    /// <summary>A call that takes longer is given up and counts as failed.</summary>
+    /// <summary>The timeout for one request to the API server.</summary>
     public TimeSpan CallLimit => RenewDeadline / 4;
 }

@@ -4,22 +4,28 @@ using k8s.Autorest;
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// Asks the API server once before everything else does: one that is out of reach is one sentence then, and not one of each watch.
+/// Checks the connection to the API server before any watches start. An unreachable server then produces one error instead of one for each
+/// watch.
 /// </summary>
 internal static class ApiServerProbe
 {
-    /// <summary>About as long as kubectl waits: on a busy machine the first TLS handshake of a process takes many seconds.</summary>
+    /// <summary>
+    /// The timeout for the check, which is similar to kubectl's timeout. On a busy machine, the first TLS handshake of a process can take
+    /// many seconds.
+    /// </summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
-    /// <summary>Names the API server that a command acts on, apart from its results.</summary>
+    /// <summary>Prints the address of the API server to standard error, so that it is separate from the command's results.</summary>
     public static Task PrintApiAddressAsync(IKubernetes client) => Console.Error.WriteLineAsync($"Kubernetes API: {client.BaseUri}");
 
     /// <inheritdoc cref="AskAsync(Kubernetes, TimeSpan, TimeProvider, CancellationToken)"/>
     public static Task<string> AskAsync(Kubernetes client, TimeProvider time, CancellationToken cancellationToken) =>
         AskAsync(client, Deadline, time, cancellationToken);
 
-    /// <returns>What it runs; empty where it does not say, as whoever answers is there.</returns>
-    /// <exception cref="IOException">It does not answer; the message says why and what to do.</exception>
+    /// <returns>
+    /// The Kubernetes version. It is empty if the server returns an HTTP error, which still proves that the server is reachable.
+    /// </returns>
+    /// <exception cref="IOException">The API server does not respond. The message includes the cause and the fix.</exception>
     public static async Task<string> AskAsync(Kubernetes client, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(timeout, time);

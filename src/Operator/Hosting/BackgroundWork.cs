@@ -9,7 +9,7 @@ using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>Runs what runs for ever: what watches Kubernetes and, where asked, what writes the outputs.</summary>
+/// <summary>Runs the long-lived background tasks, which are the Kubernetes watches and, optionally, the output writers.</summary>
 internal sealed class BackgroundWork(
     ApiConnection connection,
     KubernetesCache cache,
@@ -26,7 +26,7 @@ internal sealed class BackgroundWork(
     private readonly List<Task> _running = [];
     private int _disposed;
 
-    /// <summary>Starts to watch Kubernetes; returns once live state is known.</summary>
+    /// <summary>Starts the Kubernetes watches and waits until the live state is known.</summary>
     public async Task StartAsync(bool writeOutputs, CancellationToken cancellationToken)
     {
         Run(cache.RunAsync);
@@ -59,8 +59,10 @@ internal sealed class BackgroundWork(
         state.IsLiveStateKnown = true;
     }
 
-    /// <summary>For commands that a person waits for: as <see cref="StartAsync"/>, but not for ever, and without writing.</summary>
-    /// <exception cref="IOException">Live state is not known in time; the message names the API server.</exception>
+    /// <summary>
+    /// Works like <see cref="StartAsync"/>, but has a timeout and does not write outputs. Interactive commands use this method.
+    /// </summary>
+    /// <exception cref="IOException">The live state was not loaded in time. The message names the API server.</exception>
     public async Task StartWithinAsync(TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -79,7 +81,7 @@ internal sealed class BackgroundWork(
         }
     }
 
-    /// <summary>Ends when something that must run for ever has ended, with its exception.</summary>
+    /// <summary>Waits until a background task stops. If the stop was unexpected, throws the task's exception.</summary>
     public async Task WhenBrokenAsync()
     {
         var ended = await Task.WhenAny(_running);
@@ -92,7 +94,7 @@ internal sealed class BackgroundWork(
 
     public async ValueTask DisposeAsync()
     {
-        // Stopped by the service, and disposed of once more by the host that made it.
+        // This method is called twice, first by OperatorService and then by the host.
         if (Interlocked.Exchange(ref _disposed, 1) == 1)
         {
             return;
@@ -102,7 +104,7 @@ internal sealed class BackgroundWork(
         await clusters.DisposeAsync();
         foreach (var task in _running)
         {
-            // Cancelled just now; an error has been reported by WhenBrokenAsync.
+            // The tasks were just canceled, and WhenBrokenAsync has already reported any failure.
             await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

@@ -8,7 +8,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>Tells the budgets what only the running operator can find out, before the first repository is read.</summary>
+/// <summary>
+/// Initializes the disk and memory budgets with values that are available only at run time. It runs before the first repository is read.
+/// </summary>
 internal sealed partial class BudgetStart(
     OperatorConfiguration configuration,
     RepositoryBudgets budgets,
@@ -42,7 +44,7 @@ internal sealed partial class BudgetStart(
         }
     }
 
-    /// <summary>Returns the <c>sizeLimit</c> of the volume that holds a folder, or null if it has none.</summary>
+    /// <summary>Returns the <c>sizeLimit</c> of the volume that holds a folder, or null if the volume has no limit.</summary>
     internal static long? FindSizeLimit(V1Pod pod, string folder)
     {
         var mount = pod
@@ -67,14 +69,15 @@ internal sealed partial class BudgetStart(
 
         try
         {
-            // A container cannot see the sizeLimit for which the kubelet evicts it. Its host name is that of its pod.
+            // The kubelet evicts a pod that exceeds the sizeLimit, but the limit is not visible inside the container. Read it from the pod,
+            // whose name is the container's host name.
             var name = Environment.MachineName;
             var pod = await api.Client.CoreV1.ReadNamespacedPodAsync(name, @namespace, cancellationToken: cancellationToken);
             return FindSizeLimit(pod, Path.GetFullPath(configuration.StateDirectory)) ?? FindFileSystemBytes();
         }
         catch (Exception e) when (e is HttpOperationException or HttpRequestException || IsTimeout(e, cancellationToken))
         {
-            // The size that the chart gives the volume.
+            // Assume the volume size that the Helm chart sets.
             var mirrors = configuration.Repositories.Sum(repository => Math.Min(repository.Limits.MaxMirrorBytes, 1L << 50));
             var assumed = 2 * Math.Max(mirrors, 1L << 30);
             var reason = (e as HttpOperationException)?.Response.StatusCode.ToString() ?? e.Message;
@@ -86,7 +89,7 @@ internal sealed partial class BudgetStart(
     private static bool IsTimeout(Exception error, CancellationToken cancellationToken) =>
         error is OperationCanceledException && !cancellationToken.IsCancellationRequested;
 
-    /// <summary>Returns null if the file system does not tell its size.</summary>
+    /// <summary>Returns the size of the state directory's file system, or null if the file system does not report it.</summary>
     private long? FindFileSystemBytes()
     {
         var folder = new DirectoryInfo(configuration.StateDirectory);

@@ -15,7 +15,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>What is known of clusters, what may be changed of them now, and what changes them.</summary>
+/// <summary>Registers the services for cluster state, admission and reconciliation.</summary>
 internal static class ClusterServices
 {
     public static IServiceCollection AddState(this IServiceCollection services, OperatorConfiguration configuration)

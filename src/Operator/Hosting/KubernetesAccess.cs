@@ -11,15 +11,16 @@ using YamlDotNet.Serialization;
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// Finds the API server as kubectl does: by a named kubeconfig, else by the user's own, else by the service account of the pod.
+/// Locates the API server in the same way as kubectl. It prefers an explicit kubeconfig, then the user's default kubeconfig, and then the
+/// pod's service account.
 /// </summary>
 internal static class KubernetesAccess
 {
-    /// <summary>How long a command that a person waits for waits for the API server.</summary>
+    /// <summary>How long an interactive command waits for the API server.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
-    /// <exception cref="CommandException">No usable configuration was found; the message says why and what to do.</exception>
-    /// <param name="context">Of the kubeconfig; null for its current one.</param>
+    /// <exception cref="CommandException">No usable configuration was found. The message includes the cause and the fix.</exception>
+    /// <param name="context">The kubeconfig context, or null for the current context.</param>
     public static KubernetesClientConfiguration Configuration(string kubeconfig, string? context = null)
     {
         try
@@ -52,14 +53,15 @@ internal static class KubernetesAccess
         }
     }
 
-    /// <summary>The way of a command to pods of a cluster, from wherever it runs.</summary>
-    /// <param name="client">Of the same kubeconfig and context.</param>
-    /// <param name="goesOn">As <see cref="PodConnections"/> has it.</param>
+    /// <summary>Creates the connector through which a command reaches pods, from inside or outside the Kubernetes cluster.</summary>
+    /// <param name="client">A client for the same kubeconfig and context.</param>
+    /// <param name="goesOn">True if the process observes clusters repeatedly. See <see cref="PodConnections"/>.</param>
     public static PodConnections PodsOf(Kubernetes client, string kubeconfig, string? context, TimeProvider time, bool goesOn = false) =>
         new(client, Configuration(kubeconfig, context).TlsServerName, LeaderElectionConfiguration.IsInPod(kubeconfig), time, goesOn);
 
     /// <summary>
-    /// The library's own reader begins with a look through all of its types, which takes longer than the whole of some commands.
+    /// Parses a kubeconfig file. The client library's parser is avoided because it first scans all of the library's types, which takes
+    /// longer than some entire commands.
     /// </summary>
     private static K8SConfiguration Read(string file)
     {
@@ -67,7 +69,7 @@ internal static class KubernetesAccess
             new DeserializerBuilder().IgnoreUnmatchedProperties().Build().Deserialize<K8SConfiguration?>(File.ReadAllText(file))
             ?? throw new KubeConfigException("it is empty");
 
-        // Paths in it begin at its folder.
+        // Relative paths in a kubeconfig are resolved against the file's directory.
         read.FileName = Path.GetFullPath(file);
         return read;
     }

@@ -5,7 +5,7 @@ using k8s.Autorest;
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// Tells one Kubernetes cluster from another by the uid of its namespace <c>kube-system</c>, which is there as long as the cluster is.
+/// Identifies a Kubernetes cluster by the UID of its <c>kube-system</c> namespace, which exists for the lifetime of the cluster.
 /// </summary>
 internal sealed partial class KubernetesIdentity(IKubernetes client, ILogger<KubernetesIdentity> logger)
 {
@@ -14,8 +14,8 @@ internal sealed partial class KubernetesIdentity(IKubernetes client, ILogger<Kub
     private string? _uid;
     private bool _refused;
 
-    /// <returns>Null where the operator may not read it.</returns>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <returns>The UID, or null if the operator cannot read the namespace.</returns>
+    /// <exception cref="IOException">The request to the API server failed.</exception>
     public async Task<string?> ReadAsync(CancellationToken cancellationToken)
     {
         if (_uid is not null || _refused)

@@ -8,13 +8,13 @@ using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>The way to Kubernetes, and whether this process is the one that may change anything there.</summary>
+/// <summary>Registers the services for Kubernetes access and leader election.</summary>
 internal static class KubernetesServices
 {
-    /// <summary>Key of what all shards hold together.</summary>
+    /// <summary>The service key for the election on the Lease that all shards share.</summary>
     public const string Shards = "shards";
 
-    /// <summary>One connection, and one cache of what is there.</summary>
+    /// <summary>Registers a single API connection and a single cache of Kubernetes objects.</summary>
     public static IServiceCollection AddKubernetes(this IServiceCollection services, OperatorConfiguration configuration) =>
         services
             .AddSingleton(provider =>
@@ -36,7 +36,9 @@ internal static class KubernetesServices
                 )
             );
 
-    /// <summary>Has members reached through the API server where their network is another one.</summary>
+    /// <summary>
+    /// Registers a connector that reaches members through the API server when the pod network is not directly accessible.
+    /// </summary>
     public static IServiceCollection AddPodConnections(
         this IServiceCollection services,
         OperatorConfiguration configuration,
@@ -53,8 +55,8 @@ internal static class KubernetesServices
         );
 
     /// <summary>
-    /// For what changes clusters: a pod of the operator has their network, and a member that it cannot reach is one that does not answer.
-    /// Whoever tries the operator on a machine of their own, or runs <c>sync</c> in CI, has another one.
+    /// Registers the pod connector for a process that changes clusters, but only if the process runs outside Kubernetes. Examples are a
+    /// local trial and <c>sync</c> in CI. An operator pod connects to members directly, so it treats an unreachable member as unresponsive.
     /// </summary>
     public static IServiceCollection AddPodConnectionsFromOutside(this IServiceCollection services, OperatorConfiguration configuration) =>
         LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig) ? services : services.AddPodConnections(configuration, goesOn: true);
@@ -87,7 +89,8 @@ internal static class KubernetesServices
     }
 
     /// <summary>
-    /// What all shards hold together, by how many they are: while any of another number runs, none of these does anything.
+    /// Registers the election for the Lease that all shards share. The holder identity contains the shard count, so these shards remain
+    /// inactive while shards with a different count are running.
     /// </summary>
     private static IServiceCollection AddShards(this IServiceCollection services, OperatorConfiguration configuration, LeaseTerms own)
     {

@@ -5,13 +5,13 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>The program that follows repositories until it is told to stop.</summary>
+/// <summary>Builds the long-running host that polls repositories until the process is stopped.</summary>
 internal static class OperatorHost
 {
-    /// <summary>Its poll, its upkeep and its pull requests.</summary>
+    /// <summary>The number of scheduled jobs per repository. The jobs are polling, maintenance and pull request review.</summary>
     private const int JobsOfRepository = 3;
 
-    /// <param name="clock">Null for that of the machine.</param>
+    /// <param name="clock">The clock to use, or null for the system clock.</param>
     public static IHost Build(OperatorConfiguration configuration, Action<ILoggingBuilder> logging, TimeProvider? clock = null)
     {
         clock ??= TimeProvider.System;
@@ -28,7 +28,7 @@ internal static class OperatorHost
             .AddQuartz(quartz => Schedule(quartz, configuration, time));
         var host = builder.Build();
 
-        // Before anything runs, so that what cannot be made ends the program with its reason.
+        // Resolve these services before the host starts, so that a construction failure ends the program with a clear error.
         _ = host.Services.GetRequiredService<RepositoryRegistry>();
         _ = host.Services.GetRequiredService<PullRequestRegistry>();
         return host;
@@ -38,7 +38,7 @@ internal static class OperatorHost
     {
         quartz.UseTimeProvider(time);
 
-        // Room for every job, so that those which wait for a silent server keep no other waiting.
+        // Reserve a thread for every job, so that a job waiting for an unresponsive server does not block other jobs.
         quartz.UseDefaultThreadPool(Math.Max(1, JobsOfRepository * configuration.Repositories.Count));
         var now = time.GetUtcNow();
         foreach (var (index, repository) in configuration.Repositories.Index())
@@ -57,12 +57,12 @@ internal static class OperatorHost
     }
 
     /// <summary>
-    /// When a repository is polled for the second time. Those of one interval are spread over it: polls that fall together would each
-    /// need a process for git of their own.
+    /// Returns the delay before a repository's second poll. Polls are spread across the interval because each concurrent poll needs its own
+    /// Git process.
     /// </summary>
     private static TimeSpan Share(TimeSpan interval, int index, int count) => interval * (index + 1) / count;
 
-    /// <param name="next">When it is due again after the start.</param>
+    /// <param name="next">The time of the job's second run. The first run is at startup.</param>
     private static void Schedule<TJob>(IQuartzBuilder quartz, JobKey key, string nameKey, TimeSpan interval, DateTimeOffset next)
         where TJob : IJob
     {

@@ -7,8 +7,9 @@ using Quartz;
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// The operator's life: live state is watched from the start, so that a standby is ready to take over; the schedule begins
-/// when this replica is the active one. When a part breaks, or another has taken over, the program ends and Kubernetes starts it anew.
+/// Controls the operator's lifecycle. Every replica watches Kubernetes from startup, so that a standby is ready to take over. Scheduled
+/// jobs start when this replica becomes the leader. If a component fails or leadership is lost, the process exits and Kubernetes restarts
+/// it.
 /// </summary>
 internal sealed partial class OperatorService(
     StartReport report,
@@ -31,7 +32,7 @@ internal sealed partial class OperatorService(
     private IScheduler? _scheduler;
     private LeadershipSession? _leadership;
 
-    /// <summary>Before the endpoints are made.</summary>
+    /// <summary>Starts connecting to the API server before the HTTP endpoints are created.</summary>
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         report.AskAhead(_stop.Token);
@@ -50,7 +51,10 @@ internal sealed partial class OperatorService(
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Clusters end at the boundary of a step; then another may act, whatever else here still has to end.</summary>
+    /// <summary>
+    /// Stops each cluster's loop after its current step and then releases the Lease. Another replica can take over while the remaining
+    /// services shut down.
+    /// </summary>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         await _stop.CancelAsync();
@@ -89,7 +93,7 @@ internal sealed partial class OperatorService(
         {
             return;
         }
-#pragma warning disable CA1031 // Whatever broke: it is logged, and the program ends so that Kubernetes starts it anew.
+#pragma warning disable CA1031 // Any failure is logged, and the process exits so that Kubernetes restarts it.
         catch (Exception error)
 #pragma warning restore CA1031
         {
@@ -100,10 +104,10 @@ internal sealed partial class OperatorService(
         lifetime.StopApplication();
     }
 
-    /// <summary>Ends when another has taken over.</summary>
+    /// <summary>Acquires leadership and runs the leader's tasks. Returns when another replica takes over.</summary>
     private async Task LeadAsync()
     {
-        // The endpoints are there by now: the host starts them before this service.
+        // The address is available because the host starts the HTTP endpoints before this service.
         election?.Page = http.PageAddress;
         _leadership = await LeadershipSession.AcquireAsync(elections.All, _stop.Token);
         await budgets.RunAsync(_stop.Token);

@@ -2,7 +2,7 @@ using GitOpsOperator.Operator.Configuration;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>What the program is made of, the same for every command, in the order in which a change passes through it.</summary>
+/// <summary>Registers the services that all commands share. They are listed in the order in which they process a change.</summary>
 internal static class OperatorServices
 {
     public static IServiceCollection AddOperator(this IServiceCollection services, OperatorConfiguration configuration) =>
@@ -21,11 +21,11 @@ internal static class OperatorServices
             .AddStatusBranches(configuration)
             .AddSingleton<BackgroundWork>();
 
-    /// <summary>As <see cref="Build"/>, for a command that changes nothing: it may run outside the cluster's network.</summary>
+    /// <summary>Works like <see cref="Build"/>, for a read-only command that may run outside the Kubernetes network.</summary>
     public static ServiceProvider BuildForReading(OperatorConfiguration configuration, ILoggerFactory loggers) =>
         Started(loggers, TimeProvider.System).AddOperator(configuration).AddPodConnections(configuration).BuildServiceProvider();
 
-    /// <summary>For a command that ends by itself: without a schedule and without endpoints.</summary>
+    /// <summary>Builds the services for a one-shot command, without the scheduler and the HTTP endpoints.</summary>
     public static ServiceProvider Build(OperatorConfiguration configuration, ILoggerFactory loggers, TimeProvider time) =>
         Started(loggers, time).AddOperator(configuration).AddPodConnectionsFromOutside(configuration).BuildServiceProvider();
 

@@ -21,12 +21,12 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>All that shows what is known.</summary>
+/// <summary>Registers the services that publish the operator's state.</summary>
 internal static class OutputServices
 {
     /// <summary>
-    /// Many repositories have news at the same time, as after the start, and each write needs a process of git's, of 45 MB. So many servers
-    /// may hang before other repositories' statuses wait for them.
+    /// The maximum number of concurrent writes to status branches. Each write needs a Git process of about 45 MB, and many repositories
+    /// need a write at the same time after startup. If this many Git servers hang, the status updates of other repositories must wait.
     /// </summary>
     private const int StatusBranchesAtOnce = 8;
 
@@ -100,7 +100,7 @@ internal static class OutputServices
             );
             services.AddSingleton(provider =>
             {
-                // What somebody has changed of a custom resource by hand is drift of its cluster, and is told in git with the other drift.
+                // A manual edit of a custom resource counts as drift of its cluster and is reported on the status branch with other drift.
                 var mirrors = provider.GetServices<CustomResourceMirror>().ToList();
                 var state = provider.GetRequiredService<OperatorState>();
                 var writer = new StatusBranchWriter(
@@ -129,7 +129,10 @@ internal static class OutputServices
         return services;
     }
 
-    /// <summary>Returns whose status a branch has. Shards that are given one branch would otherwise remove each other's files.</summary>
+    /// <summary>
+    /// Returns the ID of the writer that owns a status branch. The ID includes the shard if the branch name is configured, because shards
+    /// that share a branch would otherwise delete each other's files.
+    /// </summary>
     private static async Task<string?> WriterIdAsync(
         IServiceProvider provider,
         OperatorConfiguration configuration,
@@ -142,7 +145,7 @@ internal static class OutputServices
         return cluster is not null && mayBeShared ? $"{cluster} shard {configuration.Shard.Index}" : cluster;
     }
 
-    /// <summary>Probes, metrics and the page.</summary>
+    /// <summary>Registers the HTTP endpoints for probes, metrics and the web UI.</summary>
     public static IServiceCollection AddHttp(this IServiceCollection services, OperatorConfiguration configuration)
     {
         var (@namespace, name) = configuration.SharedObject;
@@ -170,8 +173,10 @@ internal static class OutputServices
             .AddHostedService(provider => provider.GetRequiredService<HttpEndpoint>());
     }
 
-    /// <param name="time">By which repositories are polled.</param>
-    /// <param name="clock">By which signatures are dated. The scheduler puts its own time into the services.</param>
+    /// <param name="time">The time source for scheduling repository polls.</param>
+    /// <param name="clock">
+    /// The wall clock for checking signature timestamps. It is passed explicitly because the scheduler registers its own time provider.
+    /// </param>
     public static IServiceCollection AddWebhooks(
         this IServiceCollection services,
         OperatorConfiguration configuration,

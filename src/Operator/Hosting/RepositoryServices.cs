@@ -19,7 +19,7 @@ using GitOpsOperator.Sync.Git.Status;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>What follows repositories, and reviews their pull requests.</summary>
+/// <summary>Registers the services that poll repositories and review their pull requests.</summary>
 internal static class RepositoryServices
 {
     public static IServiceCollection AddRepositories(this IServiceCollection services, OperatorConfiguration configuration)
@@ -93,7 +93,7 @@ internal static class RepositoryServices
         return services.AddSingleton<RepositoryRegistry>();
     }
 
-    /// <summary>Returns how a repository is reached, with its share of disk and memory.</summary>
+    /// <summary>Returns a repository's connection options, including its share of the disk and memory budgets.</summary>
     public static RepositoryOptions RemoteOf(IServiceProvider provider, RepositoryConfiguration repository) =>
         repository.OpenRemote(provider.GetRequiredService<TimeProvider>()) with
         {

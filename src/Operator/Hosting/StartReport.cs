@@ -5,7 +5,7 @@ using GitOpsOperator.Operator.Outputs.Page;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>The first lines of the log: what runs here, by which configuration, and what it can reach.</summary>
+/// <summary>Logs the operator's version, configuration and API server connection at startup.</summary>
 internal sealed partial class StartReport(
     OperatorConfiguration configuration,
     ApiConnection connection,
@@ -14,15 +14,20 @@ internal sealed partial class StartReport(
     ILogger<StartReport> logger
 )
 {
-    /// <summary>Between two tries to reach the API server.</summary>
+    /// <summary>The delay between attempts to reach the API server.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     private Task<string>? _asked;
 
-    /// <summary>Asks the API server already: the first connection takes longest, and the endpoints are made meanwhile.</summary>
+    /// <summary>
+    /// Starts the first request to the API server early. The first connection is slow, so it overlaps with the creation of the HTTP
+    /// endpoints.
+    /// </summary>
     public void AskAhead(CancellationToken cancellationToken) => _asked = Task.Run(() => AskAsync(cancellationToken), cancellationToken);
 
-    /// <summary>Returns once the API server answers. Before that nothing is watched, so that its silence is said once.</summary>
+    /// <summary>
+    /// Writes the report and waits until the API server responds. Watches start only afterward, so an outage is logged only once.
+    /// </summary>
     public async Task WriteAsync(CancellationToken cancellationToken)
     {
         LogProgram(PageRoutes.Version, configuration.OperatorId, configuration.File ?? "none");

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// The time as it was when this was made, and what has gone by since. A schedule that repeats needs no more, and one that goes by the wall
-/// clock stands still for as long as somebody has set that back.
+/// Provides a monotonic clock that starts at the wall-clock time of its creation. Repeating schedules use it because they would stall if
+/// the wall clock were set back.
 /// </summary>
 internal sealed class SteadyTime(TimeProvider real) : TimeProvider
 {

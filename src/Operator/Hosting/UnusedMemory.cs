@@ -1,25 +1,26 @@
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// Gives memory back once all is at rest. A commit that changes a thousand clusters leaves a heap of twice what it holds, and while little
-/// more is allocated nothing makes the runtime collect it: it would count for as long as nothing happens.
+/// Returns unused memory to the operating system when the operator is idle. A commit that changes 1,000 clusters leaves a heap that is
+/// twice the size of its live objects. An idle process allocates too little to trigger a garbage collection, so it would keep that memory
+/// indefinitely.
 /// </summary>
 internal static class UnusedMemory
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Bytes allocated within an interval up to which all is at rest. One scrape of a thousand clusters' metrics takes a tenth of it, and a
-    /// commit that changes them ten times as much.
+    /// The operator counts as idle if it allocates fewer bytes than this in one interval. A metrics scrape for 1,000 clusters allocates a
+    /// tenth of this amount. A commit that changes those clusters allocates ten times this amount.
     /// </summary>
     private const long Rest = 512 << 20;
 
-    /// <summary>Bytes to give back for which a pause of a tenth of a second is worth it.</summary>
+    /// <summary>The number of reclaimable bytes that justifies a collection pause of about 0.1 seconds.</summary>
     private const long Worth = 48 << 20;
 
     /// <summary>
-    /// Bytes allocated since the last time after which it is worth it in any case. What has become garbage long after it was made is not
-    /// known before it is collected.
+    /// The number of allocated bytes after which an idle operator collects garbage regardless of the reclaimable amount. The runtime does
+    /// not know that long-lived objects have become garbage until it collects them.
     /// </summary>
     private const long Much = 4L << 30;
 

@@ -3,7 +3,7 @@ using k8s.KubeConfigModels;
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// Merges kubeconfig files as kubectl does: of two entries with the same name the first one counts, and so does the first current context.
+/// Merges kubeconfig files in the same way as kubectl. The first entry with a given name wins, and so does the first current context.
 /// </summary>
 internal static class UserKubeconfig
 {
@@ -16,7 +16,7 @@ internal static class UserKubeconfig
 
         foreach (var file in files)
         {
-            // Paths begin at the folder of the file that has them.
+            // Relative paths are resolved against the directory of the file that contains them.
             var folder = Path.GetDirectoryName(file.FileName)!;
             foreach (var cluster in (file.Clusters ?? []).Select(cluster => cluster.ClusterEndpoint).Where(cluster => cluster is not null))
             {

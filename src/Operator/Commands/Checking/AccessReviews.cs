@@ -6,16 +6,18 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary>Asks the API server which rights an account lacks.</summary>
-/// <param name="account">As <c>NAMESPACE/NAME</c>; null for whoever asks.</param>
-/// <param name="isImpersonated">Whether it is asked in the account's name, which needs no right to ask about others.</param>
+/// <summary>Queries the API server for the permissions that an account lacks.</summary>
+/// <param name="account">The service account as <c>NAMESPACE/NAME</c>, or null for the current user.</param>
+/// <param name="isImpersonated">
+/// True to send the review while impersonating the account. This does not require permission to review other users.
+/// </param>
 internal sealed class AccessReviews(IKubernetes client, string? account, bool isImpersonated = false)
 {
     private const int AtOnce = 8;
 
     public string Who => account is null ? "this account" : $"the service account {account}";
 
-    /// <summary>Returns whether the API server has refused to say what an account may do.</summary>
+    /// <summary>Returns whether the API server rejected the access review itself.</summary>
     public static bool IsUnanswered(HttpOperationException error) =>
         error.Response.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.NotFound;
 
@@ -26,7 +28,7 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
             "Ask as somebody who may, or compare its roles with deploy/rbac.yaml"
         );
 
-    /// <exception cref="HttpOperationException">The API server does not say.</exception>
+    /// <exception cref="HttpOperationException">The API server rejected an access review.</exception>
     public async Task<IReadOnlySet<Right>> FindDeniedAsync(IEnumerable<Right> rights, CancellationToken cancellationToken)
     {
         var denied = new ConcurrentBag<Right>();
@@ -44,7 +46,7 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
         return denied.ToHashSet();
     }
 
-    /// <summary>Formats rights to one resource, such as <c>create, get secrets</c>.</summary>
+    /// <summary>Formats the permissions for one resource, such as <c>create, get secrets</c>.</summary>
     public static string Format(IEnumerable<Right> rights, string resource) =>
         $"{string.Join(", ", rights.Select(right => right.Verb).Order(StringComparer.Ordinal))} {resource}";
 

@@ -12,7 +12,7 @@ using k8s;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary><c>check</c>: whether all is there that the operator needs.</summary>
+/// <summary>Implements <c>check</c>, which verifies the operator's prerequisites.</summary>
 internal static class CheckCommand
 {
     public static Command Create(ModuleFactory modules)
@@ -76,7 +76,7 @@ internal static class CheckCommand
         return command;
     }
 
-    /// <summary>A line that begins with how it is.</summary>
+    /// <summary>Formats a result as one line that starts with the colored severity.</summary>
     private static string Text(CheckResult result, TerminalColors colors) =>
         colors.Write(
             result.Word,

@@ -6,16 +6,16 @@ internal enum CheckSeverity
 {
     Ok,
 
-    /// <summary>The operator works, and something of it does not.</summary>
+    /// <summary>The operator can run, but a feature is unavailable.</summary>
     Warning,
 
-    /// <summary>The operator cannot do what it is there for.</summary>
+    /// <summary>The operator cannot work correctly.</summary>
     Error,
 }
 
-/// <summary>What one look at the operator's surroundings has found.</summary>
-/// <param name="Check">What was looked at: <c>api-server</c>, <c>repository platform</c>.</param>
-/// <param name="Remediation">What to do; null where nothing is to be done.</param>
+/// <summary>The result of one prerequisite check.</summary>
+/// <param name="Check">The subject of the check, such as <c>api-server</c> or <c>repository platform</c>.</param>
+/// <param name="Remediation">The suggested fix, or null if no action is needed.</param>
 internal sealed record CheckResult(CheckSeverity Severity, string Check, string Message, string? Remediation = null)
 {
     public static CheckResult Ok(string check, string message) => new(CheckSeverity.Ok, check, message);

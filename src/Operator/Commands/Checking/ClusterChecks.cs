@@ -8,13 +8,13 @@ using k8s.Autorest;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary>What the operator needs of Kubernetes.</summary>
-/// <param name="account">Whose rights are looked at, as <c>NAMESPACE/NAME</c>; null for those of whoever asks.</param>
+/// <summary>Checks the operator's prerequisites in Kubernetes.</summary>
+/// <param name="account">The service account whose permissions are checked, as <c>NAMESPACE/NAME</c>. Null means the current user.</param>
 internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration configuration, string? account)
 {
     private const string Server = "api-server";
 
-    /// <summary>Without it nothing else can be asked.</summary>
+    /// <summary>Checks that the API server responds. All other Kubernetes checks depend on this check.</summary>
     public async Task<CheckResult> CheckServerAsync(CancellationToken cancellationToken)
     {
         try
@@ -76,7 +76,9 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
         }
     }
 
-    /// <summary>The operator works without them; then nobody sees clusters by kubectl get.</summary>
+    /// <summary>
+    /// Checks that the CRDs are installed. The operator works without them, but <c>kubectl get</c> cannot show the clusters.
+    /// </summary>
     private async Task<CheckResult> CheckDefinitionsAsync(CancellationToken cancellationToken)
     {
         const string Check = "definitions";

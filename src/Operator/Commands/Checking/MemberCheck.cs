@@ -10,7 +10,8 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands.Checking;
 
 /// <summary>
-/// Whether members take connections from here, one of each cluster: directly in their network, else through the API server.
+/// Checks that one member of each cluster accepts connections from this machine. The check connects directly if it runs in the pod network,
+/// and otherwise through the API server.
 /// </summary>
 internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration configuration)
 {
@@ -79,7 +80,10 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
 
     private static int? PortOf(V1Pod pod) => pod.Spec.Containers[0].Ports?.FirstOrDefault()?.ContainerPort;
 
-    /// <returns>Null where it takes a connection, whatever it answers: many want TLS.</returns>
+    /// <returns>
+    /// The connection error, or null if the member accepts the connection. Protocol errors count as success, because many members require
+    /// TLS.
+    /// </returns>
     private static async Task<string?> WhyNotAsync(HttpClient http, V1Pod pod, CancellationToken cancellationToken)
     {
         try

@@ -11,7 +11,8 @@ using GitOpsOperator.Sync.Git.Signatures;
 namespace GitOpsOperator.Operator.Commands.Checking;
 
 /// <summary>
-/// Repositories are fetched as the operator fetches them, into a folder that is gone afterwards, and their forges are asked.
+/// Checks each repository by fetching it into a temporary directory with the operator's settings. It also checks access to the Git
+/// provider's API.
 /// </summary>
 internal static class RepositoryChecks
 {
@@ -102,7 +103,7 @@ internal static class RepositoryChecks
         };
     }
 
-    /// <summary>Finds waves and maintenance windows that are about no cluster of the repository.</summary>
+    /// <summary>Finds waves and maintenance windows that match no cluster in the repository.</summary>
     private static IEnumerable<Finding> FindUnusedPatterns(
         OperatorConfiguration configuration,
         RepositoryConfiguration repository,
@@ -140,7 +141,10 @@ internal static class RepositoryChecks
         }
     }
 
-    /// <summary>Whether it may comment is not known before it does: no forge says that without a comment.</summary>
+    /// <summary>
+    /// Checks that the token can list pull requests. Permission to comment is not checked, because Git providers reveal it only when a
+    /// comment is posted.
+    /// </summary>
     private static async Task<CheckResult> AskForgeAsync(
         RepositoryConfiguration repository,
         ForgeOptions options,

@@ -3,8 +3,8 @@ using k8s.Autorest;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary>Checks that the operator's account has each right that the roles of deploy/ give.</summary>
-/// <param name="home">Namespace and name of the operator's Lease.</param>
+/// <summary>Checks that the operator's account has every permission that the roles in <c>deploy/</c> grant.</summary>
+/// <param name="home">The namespace and name of the operator's Lease.</param>
 internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration configuration, (string Namespace, string Name) home)
 {
     private const string Check = "rights";
@@ -38,7 +38,7 @@ internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration c
         ];
     }
 
-    /// <param name="denied">Rights to one resource in one namespace.</param>
+    /// <param name="denied">The missing permissions for one resource in one namespace.</param>
     private CheckResult Report(string file, List<Right> denied)
     {
         var right = denied[0];
@@ -51,11 +51,14 @@ internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration c
     }
 
     /// <summary>
-    /// Returns whether the operator works without a right: those outside namespaces, and those for the objects that show clusters.
+    /// Returns whether the operator can work without a permission. Permissions for cluster-scoped resources and for the operator's custom
+    /// resources are optional.
     /// </summary>
     private static bool IsOptional(Right right) => right is { IsOfCluster: true } or { Group: "gitops-operator.dev" };
 
-    /// <summary>An operator that is kept to namespaces is given the rules of a file in each of them.</summary>
+    /// <summary>
+    /// Returns the fix for a missing permission. A namespace-scoped operator must be granted the file's rules in each of its namespaces.
+    /// </summary>
     private string RemedyFor(string file, string? @namespace)
     {
         var remedy = $"Apply {file}, which says what for";
@@ -68,7 +71,10 @@ internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration c
         return $"{remedy}, and deploy/namespaced/access{part}.yaml in {@namespace}";
     }
 
-    /// <summary>Lists what a file of roles gives: a cluster's role where the operator looks, a namespace's in its own.</summary>
+    /// <summary>
+    /// Lists the permissions that an RBAC file grants. ClusterRole rules apply to the watched namespaces, and Role rules apply to the
+    /// operator's own namespace.
+    /// </summary>
     private IEnumerable<Right> ListRights(string file)
     {
         var everywhere =
@@ -87,7 +93,7 @@ internal sealed class RightsCheck(AccessReviews reviews, OperatorConfiguration c
         {
             Namespace = home.Namespace,
 
-            // The Lease's name ends in the operator's id.
+            // Use the actual name of the Lease, because it depends on the operator ID.
             Name = right is { Group: "coordination.k8s.io", Name: not null } ? home.Name : right.Name,
         };
 }

@@ -4,27 +4,27 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary>One verb on one resource, as a role gives it.</summary>
-/// <param name="Resource">With its subresource, such as <c>pods/eviction</c>.</param>
-/// <param name="Name">Null for any object.</param>
+/// <summary>An RBAC permission for one verb on one resource.</summary>
+/// <param name="Resource">The resource, including any subresource, such as <c>pods/eviction</c>.</param>
+/// <param name="Name">The name of the object, or null for any object.</param>
 internal sealed record Right(string Group, string Resource, string Verb, string? Name)
 {
-    /// <summary>Null for all namespaces.</summary>
+    /// <summary>The namespace, or null for all namespaces.</summary>
     public string? Namespace { get; init; }
 
-    /// <summary>Whether no namespace has the resource.</summary>
+    /// <summary>True if the resource is cluster-scoped.</summary>
     public bool IsOfCluster => Resource is "nodes" or "namespaces";
 
-    /// <summary>As kubectl names the resource.</summary>
+    /// <summary>The resource name with its API group, in the format that kubectl uses.</summary>
     public string FullResource => Group.Length > 0 ? $"{Resource}.{Group}" : Resource;
 }
 
-/// <summary>The files of deploy/ with roles, which the program contains.</summary>
+/// <summary>Reads the RBAC files from <c>deploy/</c> that are embedded in the program.</summary>
 internal static class RoleFiles
 {
     public const string Common = "deploy/rbac.yaml";
 
-    /// <summary>Lists the files that some domains need.</summary>
+    /// <summary>Lists the RBAC files that the given domains need.</summary>
     public static List<string> List(IEnumerable<IDomainModule> modules) =>
         [
             .. modules
@@ -35,11 +35,11 @@ internal static class RoleFiles
                 .Where(file => typeof(RoleFiles).Assembly.GetManifestResourceInfo(file) is not null),
         ];
 
-    /// <summary>Returns the rights that a file's ClusterRoles give.</summary>
+    /// <summary>Returns the permissions that a file's ClusterRoles grant.</summary>
     public static IEnumerable<Right> ReadClusterRoles(string file) =>
         Read(file).OfType<V1ClusterRole>().SelectMany(role => role.Rules).SelectMany(ListRights);
 
-    /// <summary>Returns the rights that a file's Roles give.</summary>
+    /// <summary>Returns the permissions that a file's Roles grant.</summary>
     public static IEnumerable<Right> ReadRoles(string file) =>
         Read(file).OfType<V1Role>().SelectMany(role => role.Rules).SelectMany(ListRights);
 

@@ -6,10 +6,10 @@ using k8s.Autorest;
 namespace GitOpsOperator.Operator.Commands.Checking;
 
 /// <summary>
-/// Checks the account that a repository's <c>impersonate</c> names: that the operator may speak for it, and that it has the rights for the
-/// allowed kinds in the allowed namespaces.
+/// Checks the service account in a repository's <c>impersonate</c> option. The operator must be allowed to impersonate the account. The
+/// account must have the permissions for the allowed kinds in the allowed namespaces.
 /// </summary>
-/// <param name="operatorAccount">As <c>NAMESPACE/NAME</c>; null for whoever asks.</param>
+/// <param name="operatorAccount">The operator's service account as <c>NAMESPACE/NAME</c>, or null for the current user.</param>
 internal sealed class TeamAccountCheck(
     IKubernetes client,
     OperatorConfiguration configuration,
@@ -24,7 +24,7 @@ internal sealed class TeamAccountCheck(
     private readonly string _operatorSubject = operatorAccount?.Replace('/', ':') ?? $"{operatorNamespace}:gitops-operator";
     private readonly AccessReviews _operator = new(client, operatorAccount);
 
-    // In its pod the operator may not ask about others, but it may speak for this account.
+    // The operator's own account may not review the permissions of other accounts, but it may impersonate the team's account.
     private readonly AccessReviews _team = new(client, repository.Impersonate, isImpersonated: operatorAccount is null);
 
     public async Task<IReadOnlyList<CheckResult>> RunAsync(CancellationToken cancellationToken)
@@ -40,7 +40,7 @@ internal sealed class TeamAccountCheck(
                 results.Add(NotImpersonated());
             }
 
-            // Without --service-account the team's rights are asked for in its name.
+            // Without --service-account, checking the team's permissions requires impersonation.
             if (!mayImpersonate && operatorAccount is null)
             {
                 return results;
@@ -60,7 +60,10 @@ internal sealed class TeamAccountCheck(
         }
     }
 
-    /// <summary>Whoever runs the command on a laptop is not the operator, so that is only a warning.</summary>
+    /// <summary>
+    /// Reports a missing permission to impersonate. Without <c>--service-account</c>, this is only a warning, because the current user
+    /// might not be the operator.
+    /// </summary>
     private CheckResult NotImpersonated() =>
         new(
             operatorAccount is null ? CheckSeverity.Warning : CheckSeverity.Error,
@@ -71,14 +74,19 @@ internal sealed class TeamAccountCheck(
                 + $"--role=impersonate-{_name} --serviceaccount={_operatorSubject}"
         );
 
-    /// <summary>Without --service-account it is not the operator that was asked about, unless this runs in its pod.</summary>
+    /// <summary>
+    /// Reports success and names the checked account. Without <c>--service-account</c>, that account is the operator's only if the command
+    /// runs in the operator's pod.
+    /// </summary>
     private CheckResult AllIsGiven(List<string> namespaces) =>
         CheckResult.Ok(
             _check,
             $"{_operator.Who} may impersonate {_team.Who}, which has all that its clusters need in {string.Join(", ", namespaces)}"
         );
 
-    /// <summary>Warns of the team's namespaces and its account where they do not exist, in the order in which to create them.</summary>
+    /// <summary>
+    /// Returns warnings for the team's missing namespaces and service account, in the order in which they must be created.
+    /// </summary>
     private async Task<List<CheckResult>> FindMissingAsync(List<string> namespaces, CancellationToken cancellationToken)
     {
         var missing = new List<CheckResult>();
@@ -104,7 +112,10 @@ internal sealed class TeamAccountCheck(
         return missing;
     }
 
-    /// <summary>Returns false also for an object that may not be read, as the operator may not read accounts.</summary>
+    /// <summary>
+    /// Returns true only if the API server reports that the object does not exist. A forbidden request returns false, because the operator
+    /// has no permission to read service accounts.
+    /// </summary>
     private static async Task<bool> IsMissingAsync(Task reading)
     {
         try
@@ -153,7 +164,10 @@ internal sealed class TeamAccountCheck(
         ];
     }
 
-    /// <summary>A team need not use all that it may, so the roles of single domains are only warned of.</summary>
+    /// <summary>
+    /// Reports missing permissions. A missing domain-specific permission is only a warning, because a team does not have to use every
+    /// allowed kind.
+    /// </summary>
     private CheckResult Report(string space, string file, IEnumerable<Right> denied)
     {
         var role = RoleFiles.ReadName(file);
@@ -167,7 +181,10 @@ internal sealed class TeamAccountCheck(
         );
     }
 
-    /// <summary>The operator watches, and writes Events, custom resources and statuses, with its own rights.</summary>
+    /// <summary>
+    /// Returns whether the team's account needs a permission. The operator uses its own account for watches and for writing Events, custom
+    /// resources and statuses.
+    /// </summary>
     private static bool IsUsedByClusters(Right right) =>
         right switch
         {
@@ -176,14 +193,16 @@ internal sealed class TeamAccountCheck(
             _ => !right.Resource.EndsWith("/status", StringComparison.Ordinal),
         };
 
-    /// <summary>Lists the allowed namespaces. Where all are allowed, the account's own stands for them.</summary>
+    /// <summary>
+    /// Lists the allowed namespaces. If all namespaces are allowed, the service account's own namespace is checked as a sample.
+    /// </summary>
     private async Task<List<string>> ListNamespacesAsync(CancellationToken cancellationToken)
     {
         var allowed = repository.Allow.Namespaces;
         var named = allowed.Where(name => name.AsSpan().IndexOfAny('*', '?') < 0).ToList();
         if (named.Count < allowed.Count)
         {
-            // A pattern is no reason to advise rights in the operator's namespace.
+            // Exclude the operator's namespace, so that a wildcard never results in advice to grant the team permissions there.
             var found = allowed.Contains("*") ? [_home] : await ListExistingAsync(cancellationToken);
             named.AddRange(found.Where(name => name != operatorNamespace));
         }
@@ -199,7 +218,7 @@ internal sealed class TeamAccountCheck(
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            // The result names the namespaces that were looked at.
+            // Fall back to the known namespaces. The check's result lists the namespaces that were checked.
             return configuration.Namespaces.Append(_home);
         }
     }

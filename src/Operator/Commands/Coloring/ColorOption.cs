@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace GitOpsOperator.Operator.Commands.Coloring;
 
-/// <summary><c>--color</c>, of the commands that show states.</summary>
+/// <summary>The <c>--color</c> option for commands that display a status.</summary>
 internal sealed class ColorOption : Option<string>
 {
     private const string Always = "always";

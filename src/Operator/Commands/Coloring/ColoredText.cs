@@ -4,12 +4,12 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Coloring;
 
-/// <summary>What commands print for people, with colours where it says how things are.</summary>
+/// <summary>Adds colors to the parts of a command's output that indicate a status.</summary>
 internal static class ColoredText
 {
     public static string Format(ClusterPhase phase, TerminalColors colors) => colors.Write(phase.ToString(), StateColor.ForPhase(phase));
 
-    /// <summary>A plan, whose last line says what comes of it.</summary>
+    /// <summary>Colors the last line of a plan, which contains the verdict.</summary>
     public static string Format(PlanVerdict verdict, string text, TerminalColors colors)
     {
         var end = text.TrimEnd('\n').Length;
@@ -17,14 +17,14 @@ internal static class ColoredText
         return text[..begin] + colors.Write(text[begin..end], ColorOf(verdict)) + text[end..];
     }
 
-    /// <summary>What differs of a cluster; the first line says whether anything does.</summary>
+    /// <summary>Colors the first line of a drift report, which states whether the cluster has drifted.</summary>
     public static string OfDrift(string text, bool differs, TerminalColors colors)
     {
         var end = text.IndexOf('\n', StringComparison.Ordinal);
         return colors.Write(text[..end], differs ? TextColor.Yellow : TextColor.Green) + text[end..];
     }
 
-    /// <summary>A finding, which says after its place how grave it is.</summary>
+    /// <summary>Colors the severity of a finding, which follows the file location.</summary>
     public static string Format(Finding finding, TerminalColors colors)
     {
         var line = finding.ToString();

@@ -1,14 +1,15 @@
 namespace GitOpsOperator.Operator.Commands.Coloring;
 
-/// <summary>Writes texts in colours where they are shown as such, and as they are elsewhere.</summary>
+/// <summary>Wraps text in ANSI color codes if colors are enabled.</summary>
 internal sealed class TerminalColors(bool isEnabled)
 {
     public static readonly TerminalColors Disabled = new(isEnabled: false);
 
     /// <summary>
-    /// What <c>auto</c> means: colours on a terminal that has them, unless the environment asks for none (https://no-color.org).
+    /// Returns whether <c>--color auto</c> enables colors. This requires a terminal that supports colors and an empty or unset
+    /// <c>NO_COLOR</c> variable (https://no-color.org).
     /// </summary>
-    /// <param name="variable">Of the environment.</param>
+    /// <param name="variable">Returns the value of an environment variable.</param>
     public static bool AreWanted(bool isTerminal, Func<string, string?> variable) =>
         isTerminal && string.IsNullOrEmpty(variable("NO_COLOR")) && variable("TERM") != "dumb";
 

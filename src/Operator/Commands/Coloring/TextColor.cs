@@ -2,23 +2,23 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Coloring;
 
-/// <summary>What a text is shown in on a terminal. It repeats what the text says, for whoever sees colours.</summary>
+/// <summary>The color of text on a terminal. A color only reinforces the text and must not be the only source of information.</summary>
 internal enum TextColor
 {
-    /// <summary>As the terminal has all else.</summary>
+    /// <summary>The terminal's default color.</summary>
     None,
 
-    /// <summary>All is as it should be.</summary>
+    /// <summary>Indicates success or a healthy state.</summary>
     Green,
 
-    /// <summary>Something is under way or worth a look.</summary>
+    /// <summary>Indicates work in progress or a warning.</summary>
     Yellow,
 
-    /// <summary>Somebody has to do something.</summary>
+    /// <summary>Indicates a problem that requires action.</summary>
     Red,
 }
 
-/// <summary>The colour of a state.</summary>
+/// <summary>Maps cluster phases and health states to colors.</summary>
 internal static class StateColor
 {
     public static TextColor ForPhase(ClusterPhase phase) =>

@@ -7,13 +7,14 @@ using k8s.Exceptions;
 namespace GitOpsOperator.Operator.Commands.Completing;
 
 /// <summary>
-/// <c>__complete WORD…</c>: what the last word, which may be empty, can become. Shells run it at each press of the tab key.
+/// Implements <c>__complete WORD…</c>, which prints the completions for the last word. That word may be empty. The shell runs this command
+/// each time the user presses Tab.
 /// </summary>
 internal static class Completion
 {
     public const string Command = "__complete";
 
-    /// <summary>Whoever presses a key does not wait longer for names of clusters.</summary>
+    /// <summary>The timeout for fetching cluster names. It is short because the user is waiting at the prompt.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     public static async Task<int> WriteAsync(
@@ -93,7 +94,10 @@ internal static class Completion
         return repositories.Concat(clusters);
     }
 
-    /// <summary>Names that the running operator knows; none where it does not answer soon, as a shell has no place for reasons.</summary>
+    /// <summary>
+    /// Returns the cluster and repository names from the running operator. Returns empty lists on an error or timeout, because shell
+    /// completion cannot display errors.
+    /// </summary>
     private static async Task<(IEnumerable<string> Clusters, IEnumerable<string> Repositories)> AskAsync(
         string[] given,
         CancellationToken cancellationToken

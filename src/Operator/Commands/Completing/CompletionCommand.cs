@@ -3,7 +3,7 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands.Completing;
 
-/// <summary><c>completion</c>: the script by which a shell completes command lines of this program.</summary>
+/// <summary>Implements <c>completion</c>, which prints a shell completion script.</summary>
 internal static class CompletionCommand
 {
     private const string Bash = """

@@ -6,17 +6,19 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>The cluster that a command is about: <c>etcd/orders</c>, <c>etcd/shop/orders</c>, or <c>etcd/orders -n shop</c>.</summary>
+/// <summary>
+/// The argument that selects a cluster, such as <c>etcd/orders</c>, <c>etcd/shop/orders</c> or <c>etcd/orders -n shop</c>.
+/// </summary>
 internal sealed class ClusterArgument
 {
-    /// <summary>Marks arguments that complete to cluster names.</summary>
+    /// <summary>The argument name that enables shell completion of cluster names.</summary>
     public const string Name = "cluster";
 
     private readonly Argument<string?> _cluster;
 
     private readonly Option<string?> _namespace = new("--namespace", "-n") { Description = "Namespace of the cluster" };
 
-    /// <param name="otherwise">What is meant where none is named; null where one must be.</param>
+    /// <param name="otherwise">The help text that describes the default. Null makes the argument required.</param>
     public ClusterArgument(string? otherwise) =>
         _cluster = new(Name)
         {
@@ -30,18 +32,18 @@ internal sealed class ClusterArgument
         command.Options.Add(_namespace);
     }
 
-    /// <exception cref="CommandException">It names no cluster.</exception>
+    /// <exception cref="CommandException">The argument is not a valid cluster name.</exception>
     public ClusterSelection Read(ParseResult parsed) => ClusterSelection.Parse(parsed.GetValue(_cluster), parsed.GetValue(_namespace));
 }
 
-/// <summary>The clusters that a command is about.</summary>
-/// <param name="Cluster">Null for all of the namespace.</param>
-/// <param name="Namespace">Null for all of them.</param>
+/// <summary>The clusters that a command applies to.</summary>
+/// <param name="Cluster">The selected cluster, or null for all clusters in the namespace.</param>
+/// <param name="Namespace">The selected namespace, or null for all namespaces.</param>
 internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
 {
     public bool Has(ClusterKey cluster) => Cluster is { } one ? cluster == one : Namespace is null || cluster.Namespace == Namespace;
 
-    /// <exception cref="CommandException">It names no cluster.</exception>
+    /// <exception cref="CommandException">The argument is not a valid cluster name.</exception>
     public static ClusterSelection Parse(string? named, string? @namespace)
     {
         if (named is null)
@@ -61,8 +63,8 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
         );
     }
 
-    /// <summary>What the operator says of them.</summary>
-    /// <exception cref="CommandException">It does not know the one that is named.</exception>
+    /// <summary>Returns the operator's reports for the selected clusters.</summary>
+    /// <exception cref="CommandException">The operator does not know the named cluster.</exception>
     public IEnumerable<ClusterReportDto> Select(OperatorStatusDto status)
     {
         var known = status.Clusters ?? [];

@@ -8,7 +8,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary><c>events</c>: what has happened to clusters, as the operator that runs remembers it.</summary>
+/// <summary>Implements <c>events</c>, which prints the cluster history that the running operator has recorded.</summary>
 internal static class EventsCommand
 {
     public static Command Create()

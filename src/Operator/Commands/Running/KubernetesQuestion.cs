@@ -4,11 +4,11 @@ using k8s.Autorest;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>A call to the API server for a person who waits for it.</summary>
+/// <summary>Sends a request to the API server and converts an error response into a message for the CLI user.</summary>
 internal static class KubernetesQuestion
 {
-    /// <param name="what">As in "Kubernetes refused to WHAT".</param>
-    /// <exception cref="CommandException">It is refused; the message has the API server's reason.</exception>
+    /// <param name="what">A verb phrase that completes the message "Kubernetes refused to ...".</param>
+    /// <exception cref="CommandException">The API server rejected the request. The message includes its reason.</exception>
     public static async Task<T> AskAsync<T>(string what, Func<Task<T>> ask)
     {
         try

@@ -11,7 +11,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>The status that an operator last wrote to its custom resources. It is shown when the operator does not answer.</summary>
+/// <summary>
+/// Prints the status that the operator last wrote to its custom resources. This is the fallback when the operator does not respond.
+/// </summary>
 internal static class LastStatus
 {
     /// <summary>Prints a line for each selected cluster that has a custom resource, with the age of its status.</summary>
@@ -67,8 +69,8 @@ internal static class LastStatus
         }
     }
 
-    /// <summary>Lists the operator's objects of a kind. There are none if the kind's definition is not installed.</summary>
-    /// <param name="namespace">Null for all namespaces.</param>
+    /// <summary>Lists the operator's custom resources of one kind. Returns an empty list if the CRD is not installed.</summary>
+    /// <param name="namespace">The namespace to list, or null for all namespaces.</param>
     private static async Task<IList<CustomObject>> ListAsync(
         RunningOperator running,
         ProjectedKind kind,
@@ -104,7 +106,7 @@ internal static class LastStatus
         }
     }
 
-    /// <summary>Returns why a call to the API server has failed. Null for any other exception.</summary>
+    /// <summary>Describes a failed request to the API server. Returns null for unrelated exceptions.</summary>
     private static string? DescribeFailure(Exception error) =>
         error switch
         {

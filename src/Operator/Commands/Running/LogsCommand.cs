@@ -7,7 +7,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary><c>logs</c>: of the operator's pods, or of a cluster's members.</summary>
+/// <summary>Implements <c>logs</c>, which prints the logs of the operator's pods or of a cluster's members.</summary>
 internal static class LogsCommand
 {
     public static Command Create()
@@ -70,7 +70,7 @@ internal static class LogsCommand
         return command;
     }
 
-    /// <summary>The pods of an operator with all of its shards.</summary>
+    /// <summary>Returns the pods of all shards of an operator.</summary>
     private static async Task<IReadOnlyList<V1Pod>> PodsOfOperatorAsync(OperatorShards running, CancellationToken cancellationToken)
     {
         using var asked = running;
@@ -84,10 +84,10 @@ internal static class LogsCommand
     }
 
     /// <summary>
-    /// What a name can mean, the likeliest first: <c>etcd/shop/orders</c> is the cluster orders of the namespace shop, or where there is
-    /// none, the member orders of the cluster shop.
+    /// Returns the possible interpretations of a name, most likely first. For example, <c>etcd/shop/orders</c> usually means the cluster
+    /// <c>orders</c> in the namespace <c>shop</c>. It can also mean the member <c>orders</c> of the cluster <c>shop</c>.
     /// </summary>
-    /// <exception cref="CommandException">It means nothing.</exception>
+    /// <exception cref="CommandException">The name is not a valid cluster or member name.</exception>
     internal static IReadOnlyList<(ClusterKey Cluster, string? Member)> Readings(string named, string? @namespace) =>
         named.Split('/') switch
         {

@@ -1,4 +1,4 @@
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Nothing says that there has ever been an operator. One that was just deployed may be about to start.</summary>
+/// <summary>Thrown when the operator's Lease does not exist. A newly deployed operator may not have created it yet.</summary>
 internal sealed class NoOperatorException(string message) : UnansweredException(message);

@@ -8,15 +8,17 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>
-/// Which operator looks after live clusters, by the labels of their StatefulSets and DaemonSets. These have a hash of the operator's id,
-/// which is compared with the ids of the operators that have written down what they follow.
+/// Finds the operator that manages a live cluster, using the owner label on the cluster's StatefulSets or DaemonSets. The label contains a
+/// hash of the operator ID. The candidate IDs are taken from the names of the operators' revisions ConfigMaps.
 /// </summary>
 internal static partial class ObjectOwners
 {
     private const string Owned = $"{ObjectLabels.Owner},{ObjectLabels.Cluster}";
 
-    /// <param name="namespace">Of the operators.</param>
-    /// <returns>The operators' ids; without the clusters that are not there, or whose operator is not known in the namespace.</returns>
+    /// <param name="namespace">The namespace of the operators.</param>
+    /// <returns>
+    /// The operator ID for each cluster. A cluster is omitted if it does not exist or its operator is not found in the namespace.
+    /// </returns>
     public static async Task<IReadOnlyDictionary<ClusterKey, string>> FindAsync(
         IKubernetes client,
         string @namespace,
@@ -67,11 +69,14 @@ internal static partial class ObjectOwners
         }
     }
 
-    /// <summary>Returns whether an object is of a domain: the application of a PrometheusAgent is <c>prometheus-agent</c>.</summary>
+    /// <summary>
+    /// Returns whether an object belongs to a domain. Hyphens in the application label are ignored because a PrometheusAgent is labeled
+    /// <c>prometheus-agent</c>.
+    /// </summary>
     public static bool IsOf(IMetadata<V1ObjectMeta> item, string domain) =>
         item.GetLabel(ObjectLabels.Application)?.Replace("-", "", StringComparison.Ordinal) == domain;
 
-    /// <returns>By their labels.</returns>
+    /// <returns>The operator IDs, keyed by the value of their owner label.</returns>
     private static async Task<IReadOnlyDictionary<string, string>> FindIdsAsync(
         IKubernetes client,
         string @namespace,
@@ -89,7 +94,10 @@ internal static partial class ObjectOwners
             .ToDictionary(id => new OwnerId(id).Label);
     }
 
-    /// <summary>Lists objects. There are none where they may not be seen: whoever looks at the clusters says that.</summary>
+    /// <summary>
+    /// Lists objects, or returns an empty list if the API server rejects the request. Missing permissions are reported later, when the
+    /// clusters are observed.
+    /// </summary>
     private static async Task<IReadOnlyCollection<IMetadata<V1ObjectMeta>>> ListAsync<T>(
         Func<Task<T>> list,
         Func<T, IEnumerable<IMetadata<V1ObjectMeta>>> items
@@ -105,7 +113,7 @@ internal static partial class ObjectOwners
         }
     }
 
-    /// <summary>What an operator, or a shard of one, has accepted of its repositories.</summary>
+    /// <summary>Matches the name of the ConfigMap in which an operator or shard records its accepted revisions.</summary>
     [GeneratedRegex(@"^gitops-operator-(?<id>.+?)(-shard-\d+)?-revisions$")]
     private static partial Regex Revisions();
 }

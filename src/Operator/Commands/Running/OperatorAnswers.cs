@@ -11,20 +11,22 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Asks the running operator for what <c>plan</c> and <c>diff</c> print of all clusters that it knows.</summary>
+/// <summary>Queries the running operator for the <c>plan</c> or <c>diff</c> output of all its clusters.</summary>
 internal static partial class OperatorAnswers
 {
     private const string OtherWay = "Name its configuration by --config: then this command looks itself";
 
-    /// <summary>How long clusters may take for their first look after a commit.</summary>
+    /// <summary>How long to wait for the operator to observe the clusters after a commit.</summary>
     private static readonly TimeSpan TimeToLook = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Has the operator read its repositories first, so that the answers are about what was just pushed. Where that takes too long, they
-    /// say how old they are.
+    /// Triggers a poll and then queries the operator, so that the results include a commit that was just pushed. If the poll takes too
+    /// long, the results show the age of the last poll.
     /// </summary>
     /// <param name="question"><see cref="AnswerRoutes.Plan"/> or <see cref="AnswerRoutes.Drift"/>.</param>
-    /// <exception cref="CommandException">It does not answer, or not this; the message says what to do.</exception>
+    /// <exception cref="CommandException">
+    /// The operator does not respond or does not support the query. The message includes the fix.
+    /// </exception>
     public static async Task<ClusterAnswers> AskAsync(OperatorShards running, string question, CancellationToken cancellationToken)
     {
         var answers = new SortedDictionary<ClusterKey, CommandAnswer>();
@@ -105,7 +107,10 @@ internal static partial class OperatorAnswers
         }
     }
 
-    /// <summary>Reads the status once every cluster was looked at since git has changed, or that takes too long.</summary>
+    /// <summary>
+    /// Returns the status after the operator has observed every cluster since the last change in Git. On a timeout, returns the latest
+    /// status.
+    /// </summary>
     private static async Task<OperatorStatusDto> ReadAsync(RunningOperator one, CancellationToken cancellationToken)
     {
         var status = await one.ReadAsync(cancellationToken);
@@ -128,7 +133,7 @@ internal static partial class OperatorAnswers
         }
     }
 
-    /// <summary>Returns the commit that the operator has read, and whether a newer one may have been pushed.</summary>
+    /// <summary>Describes the commit that the operator has read, and whether a newer commit may exist.</summary>
     private static string? CommitOf(RepositoryStatusDto repository, DateTimeOffset now, bool isFresh)
     {
         if (repository.Revision is not { } revision)
@@ -142,11 +147,11 @@ internal static partial class OperatorAnswers
             : $"at {PlanText.ShortCommit(revision)}{read}; a commit that was pushed since is not looked at";
     }
 
-    /// <summary>Returns why the repository's newest commit is not known. Null if it is.</summary>
+    /// <summary>Returns the reason why the repository's newest commit is unknown, or null if the commit is known.</summary>
     private static string? WhyUnknown(RepositoryStatusDto repository) =>
         repository.Error ?? (repository.Polled is null ? "the operator has not read it yet" : null);
 
-    /// <summary>Returns how far a commit is that some clusters do not follow yet. Null if all follow the newest one.</summary>
+    /// <summary>Describes the progress of an incomplete rollout. Returns null if all clusters have started on the newest commit.</summary>
     private static string? WhyWaiting(RolloutReportDto? rollout)
     {
         var left = (rollout?.Waves ?? []).Sum(wave => wave.Clusters - wave.Begun);
@@ -159,19 +164,21 @@ internal static partial class OperatorAnswers
         return $"{left} of its clusters do not follow {rollout?.Revision} yet: {rollout?.Summary}{stopped}";
     }
 
-    /// <summary>Returns what is left to be done of what git says. Null if nothing is.</summary>
+    /// <summary>
+    /// Describes the work that remains before the cluster matches Git. Returns null unless the cluster is progressing or blocked.
+    /// </summary>
     private static string? WhyWaiting(ClusterReport? report) =>
         report is { Phase: ClusterPhase.Progressing or ClusterPhase.Blocked }
             ? $"it is not as git says yet: {LiveDiff.DescribeWaysOut(report.Blocker) ?? report.Doing}"
             : null;
 
-    /// <summary>Returns why a cluster will not become what git says without another commit. Null if nothing says so.</summary>
+    /// <summary>Returns the reason why a cluster needs another commit before it can converge, or null if no such reason is known.</summary>
     private static string? WhyRefused(ClusterReport? report) =>
         report is { Blocker: { } blocker } && (report.Phase == ClusterPhase.Refused || blocker.NeedsApproval())
             ? LiveDiff.DescribeRefusal(blocker)
             : null;
 
-    /// <summary>Returns why an answer does not tell how the cluster compares with git now. Null if it does.</summary>
+    /// <summary>Returns the reason why a cluster's result is missing or out of date, or null if there is no problem to report.</summary>
     private static string? WhyUnknown(ClusterReport? report, bool isPending, CommandAnswer? answer)
     {
         if (report?.Blocker is { } blocker && blocker.Rule == ReconcileBlockers.PassFailed.Id)
@@ -181,7 +188,7 @@ internal static partial class OperatorAnswers
 
         if (answer is null)
         {
-            // Git does not define an orphan, and what is wrong with a refused document is a finding.
+            // An orphan has no manifest to compare with, and a rejected manifest is already reported as a validation error.
             var isRefused = report?.Phase == ClusterPhase.Refused || report?.Blocker?.Rule == ReconcileBlockers.DocumentUnusable.Id;
             return isRefused || report?.Phase == ClusterPhase.Orphaned ? null : "the operator has not looked at it yet";
         }
@@ -189,7 +196,7 @@ internal static partial class OperatorAnswers
         return isPending ? "the operator has not looked at it since git has changed" : null;
     }
 
-    /// <summary>Reads a finding as <see cref="Finding.ToString"/> writes it; its field stays in front of the message.</summary>
+    /// <summary>Parses the output of <see cref="Finding.ToString"/>. The field name remains a prefix of the message.</summary>
     private static Finding Parse(string line)
     {
         if (Written().Match(line) is not { Success: true, Groups: var parts })

@@ -7,14 +7,16 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>The ConfigMap by whose annotations an operator is told things. Who may write it may tell them.</summary>
+/// <summary>
+/// Sends requests to an operator by annotating its ConfigMap. Write permission on the ConfigMap authorizes these requests.
+/// </summary>
 internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, string name)
 {
     public override string ToString() => $"{@namespace}/{name}";
 
-    /// <summary>Changes an annotation without losing what another command writes to it at the same time.</summary>
-    /// <param name="change">Returns the new value for the present one, which is null if there is none.</param>
-    /// <exception cref="CommandException">The API server refuses it; the message says why.</exception>
+    /// <summary>Updates an annotation with optimistic concurrency, so that concurrent updates by other commands are not lost.</summary>
+    /// <param name="change">Computes the new value from the current value. The current value is null if the annotation is absent.</param>
+    /// <exception cref="CommandException">The API server rejected the request. The message includes its reason.</exception>
     public async Task ChangeAsync(string annotation, Func<string?, string> change, CancellationToken cancellationToken)
     {
         try
@@ -31,8 +33,8 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
         }
     }
 
-    /// <summary>Sets an annotation; null takes it away. The ConfigMap is made where there is none.</summary>
-    /// <exception cref="CommandException">The API server refuses it; the message says why.</exception>
+    /// <summary>Sets an annotation, creating the ConfigMap if necessary. A null value removes the annotation.</summary>
+    /// <exception cref="CommandException">The API server rejected the request. The message includes its reason.</exception>
     public async Task AnnotateAsync(string annotation, string? value, CancellationToken cancellationToken)
     {
         var annotations = new Dictionary<string, string?> { [annotation] = value };
@@ -43,7 +45,7 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
                 return;
             }
 
-            // Somebody else has made it between the two.
+            // Another client created the ConfigMap between the patch request and the create request.
             await PatchAsync(annotations, cancellationToken);
         }
         catch (HttpOperationException refused)
@@ -52,7 +54,7 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
         }
     }
 
-    /// <returns>False where somebody else has written between reading and writing.</returns>
+    /// <returns>False if another client modified the ConfigMap between the read and the write.</returns>
     private async Task<bool> TryChangeAsync(string annotation, Func<string?, string> change, CancellationToken cancellationToken)
     {
         try
@@ -78,7 +80,7 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
         }
     }
 
-    /// <returns>False where there is none.</returns>
+    /// <returns>False if the ConfigMap does not exist.</returns>
     private async Task<bool> PatchAsync(Dictionary<string, string?> annotations, CancellationToken cancellationToken)
     {
         try
@@ -97,7 +99,7 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
         }
     }
 
-    /// <returns>False where there is one.</returns>
+    /// <returns>False if the ConfigMap already exists.</returns>
     private async Task<bool> CreateAsync(Dictionary<string, string> annotations, CancellationToken cancellationToken)
     {
         try

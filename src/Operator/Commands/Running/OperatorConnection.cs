@@ -8,10 +8,10 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>Connects to the active replica of an operator, directly or through the API server.</summary>
-/// <param name="named">The operator, as messages name it.</param>
-/// <param name="server">Where it is. Null to find it by its Lease.</param>
-/// <param name="connect">Opens the way to pods.</param>
-/// <param name="timeout">How long each answer is waited for.</param>
+/// <param name="named">The name of the operator in messages.</param>
+/// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
+/// <param name="connect">Creates the connector for reaching pods.</param>
+/// <param name="timeout">The timeout for each request.</param>
 internal sealed class OperatorConnection(
     string named,
     Uri? server,
@@ -21,17 +21,17 @@ internal sealed class OperatorConnection(
     TimeProvider time
 ) : IDisposable
 {
-    /// <summary>Has the token where the operator lets only some read what it knows.</summary>
+    /// <summary>The environment variable with the viewer token, which is required if the operator sets <c>http.viewers</c>.</summary>
     private const string TokenVariable = "GITOPS_OPERATOR_TOKEN";
 
     private PodConnections? _connections;
     private HttpClient? _http;
 
-    /// <summary>Null before it was found.</summary>
+    /// <summary>The URL of the active replica, or null if it has not been discovered yet.</summary>
     public Uri? Address { get; private set; }
 
-    /// <exception cref="UnansweredException">It does not answer; the message says what is known of it.</exception>
-    /// <exception cref="CommandException">There is none, or it wants a token.</exception>
+    /// <exception cref="UnansweredException">The operator does not respond. The message includes its last known state.</exception>
+    /// <exception cref="CommandException">The operator does not exist or requires a token.</exception>
     public async Task<T> SendAsync<T>(
         HttpMethod method,
         string path,
@@ -63,12 +63,12 @@ internal sealed class OperatorConnection(
         }
     }
 
-    /// <summary>Returns the pod of a replica, by the name with which it holds the Lease: that ends in what tells its lives apart.</summary>
+    /// <summary>Returns the pod name from a Lease's holder identity by removing the suffix that is unique to each process.</summary>
     public static string PodOf(string holder) => holder[..Math.Max(0, holder.LastIndexOf('_'))];
 
     public void Dispose() => Forget();
 
-    /// <summary>Another replica may be the active one by the next question.</summary>
+    /// <summary>Discards the connection, because a different replica may be active by the next request.</summary>
     private void Forget()
     {
         _http?.Dispose();
@@ -104,7 +104,7 @@ internal sealed class OperatorConnection(
         handler.UseProxy = false;
         handler.AllowAutoRedirect = false;
 
-        // The client's own limit of 100 s would cut a longer one short.
+        // Disable HttpClient's default timeout of 100 seconds, which would override a longer request timeout.
         return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
     }
 }

@@ -11,11 +11,11 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>
-/// The Lease by which the replicas of an operator elect the active one, and by which commands find it. The ConfigMap that tells the
-/// operator to stop or to reconcile has the same name.
+/// Reads an operator's leader election Lease, which commands use to find the active replica. The ConfigMap for stop and reconcile requests
+/// has the same name as the Lease.
 /// </summary>
-/// <param name="named">The operator, as messages name it.</param>
-/// <param name="names">The names that the Lease may have, the likeliest first.</param>
+/// <param name="named">The name of the operator in messages.</param>
+/// <param name="names">The possible names of the Lease, most likely first.</param>
 internal sealed class OperatorLease(
     string named,
     string @namespace,
@@ -30,11 +30,13 @@ internal sealed class OperatorLease(
 
     public string Name => _found ?? names[0];
 
-    /// <summary>What is known of its holder, as a sentence after a blank. Empty before it was read.</summary>
+    /// <summary>
+    /// A sentence that describes the Lease's last renewal, with a leading space. It is empty until the Lease has been read.
+    /// </summary>
     public string LastRenewal { get; private set; } = "";
 
-    /// <exception cref="NoOperatorException">There is none.</exception>
-    /// <exception cref="CommandException">It may not be read.</exception>
+    /// <exception cref="NoOperatorException">The Lease does not exist.</exception>
+    /// <exception cref="CommandException">The user lacks permission to read the Lease.</exception>
     public async Task<V1Lease> ReadAsync(CancellationToken cancellationToken)
     {
         foreach (var name in _found is { } known ? [known] : names)
@@ -56,9 +58,9 @@ internal sealed class OperatorLease(
         );
     }
 
-    /// <summary>Reads the Lease and who holds it.</summary>
-    /// <exception cref="UnansweredException">Nobody does.</exception>
-    /// <exception cref="CommandException">There is none, or it may not be read.</exception>
+    /// <summary>Returns the Lease and its holder identity.</summary>
+    /// <exception cref="UnansweredException">The Lease has no holder.</exception>
+    /// <exception cref="CommandException">The Lease does not exist, or the user lacks permission to read it.</exception>
     public async Task<(V1Lease Lease, string Holder)> ReadLeaseAndHolderAsync(CancellationToken cancellationToken)
     {
         var lease = await ReadAsync(cancellationToken);
@@ -80,7 +82,7 @@ internal sealed class OperatorLease(
             : $" Its Lease was renewed {age} ago by {lease.HolderIdentity}";
     }
 
-    /// <returns>Null where there is none of this name.</returns>
+    /// <returns>The Lease, or null if it does not exist.</returns>
     private async Task<V1Lease?> FindAsync(string name, CancellationToken cancellationToken)
     {
         try
@@ -99,7 +101,10 @@ internal sealed class OperatorLease(
         }
     }
 
-    /// <summary>Names other operators of the namespace. Empty where there are none, or they may not be listed.</summary>
+    /// <summary>
+    /// Returns a message suffix that lists other operators in the namespace. The suffix is empty if no operators are found or the request
+    /// is rejected.
+    /// </summary>
     private async Task<string> ListOthersAsync(CancellationToken cancellationToken)
     {
         try
@@ -113,7 +118,7 @@ internal sealed class OperatorLease(
         }
         catch (HttpOperationException)
         {
-            // It only completes the message about the Lease that is missing.
+            // Ignore the error, because the list is only a hint in the message about the missing Lease.
             return "";
         }
     }

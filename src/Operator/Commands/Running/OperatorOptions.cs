@@ -4,10 +4,10 @@ using GitOpsOperator.Operator.Hosting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>The flags by which a command finds the operator that runs.</summary>
+/// <summary>Defines the flags that a command uses to locate the running operator.</summary>
 internal sealed class OperatorOptions
 {
-    /// <summary>As deploy/ has it.</summary>
+    /// <summary>The default namespace of the operator, which matches the manifests in <c>deploy/</c>.</summary>
     public const string Namespace = "gitops-operator-system";
 
     private const string ServerVariable = "GITOPS_OPERATOR_SERVER";
@@ -44,32 +44,38 @@ internal sealed class OperatorOptions
         command.Options.Add(_context);
     }
 
-    /// <summary>Adds what says which operator it is, for commands that have the other flags by themselves.</summary>
+    /// <summary>
+    /// Adds only the flags that identify the operator. Use this for commands that already have the kubeconfig and context flags.
+    /// </summary>
     public void AddPlaceTo(Command command)
     {
         command.Options.Add(_operator);
         command.Options.Add(_server);
     }
 
-    /// <summary>Whether anybody says which operator is meant.</summary>
+    /// <summary>Returns whether a flag or an environment variable explicitly identifies the operator.</summary>
     public bool IsNamed(ParseResult parsed) =>
         parsed.GetResult(_operator) is { Implicit: false }
         || parsed.GetResult(_server) is { Implicit: false }
         || EnvironmentSetting.Read("GITOPS_OPERATOR") is not null
         || EnvironmentSetting.Read(ServerVariable) is not null;
 
-    /// <summary>The operator that the flags name, with all of its shards.</summary>
-    /// <param name="timeout">How long each answer is waited for. Null for the usual time.</param>
+    /// <summary>Returns a client for all shards of the operator that the flags identify.</summary>
+    /// <param name="timeout">The timeout for each request, or null for the default.</param>
     public OperatorShards FindAll(ParseResult parsed, TimeSpan? timeout = null) => new(Find(parsed, timeout: timeout));
 
-    /// <param name="id">The id in the usual namespace, for where nobody names an operator; null for <c>default</c>.</param>
-    /// <param name="kubeconfig">Of a configuration, for where the flags name none.</param>
-    /// <param name="timeout">How long each answer is waited for. Null for the usual time.</param>
+    /// <param name="id">
+    /// An operator ID in the default namespace, for when the user did not specify an operator. Null uses the value of <c>--operator</c>.
+    /// </param>
+    /// <param name="kubeconfig">
+    /// The kubeconfig from a configuration file. It applies only if no flag or environment variable sets a kubeconfig.
+    /// </param>
+    /// <param name="timeout">The timeout for each request, or null for the default.</param>
     public RunningOperator Find(ParseResult parsed, string? id = null, string? kubeconfig = null, TimeSpan? timeout = null) =>
         new(
             id is null ? parsed.GetRequiredValue(_operator) : $"{Namespace}/{id}",
             parsed.GetValue(_server) ?? (EnvironmentSetting.Read(ServerVariable) is { } server ? new Uri(server) : null),
-            // By name: commands have these two flags from here or from the options of the configuration.
+            // Look up these two flags by name, because either this class or ConfigurationOptions may have added them.
             parsed.GetValue<string?>(_kubeconfig.Name)
                 ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG")
                 ?? kubeconfig

@@ -5,25 +5,27 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>An operator that runs, whether it is one or several that share the work.</summary>
+/// <summary>A client for all shards of a running operator. An unsharded operator is treated as a single shard.</summary>
 internal sealed class OperatorShards(RunningOperator named) : IDisposable
 {
     private IReadOnlyList<(Shard Shard, RunningOperator Operator)>? _all;
 
-    /// <summary>Namespace and id, as it was named.</summary>
+    /// <summary>The operator's name as the user specified it, in the form <c>NAMESPACE/ID</c>.</summary>
     public string Name => named.Name;
 
-    /// <summary>The id that its objects bear.</summary>
-    /// <exception cref="CommandException">It was not named by namespace and id.</exception>
+    /// <summary>The operator ID that labels the managed objects.</summary>
+    /// <exception cref="CommandException">The operator's name is not in the form <c>NAMESPACE/ID</c>.</exception>
     public string Id => named.Id;
 
-    /// <summary>What it plans by, as YAML: all shards have the same settings. Null where it is older than that question.</summary>
-    /// <exception cref="CommandException">It does not answer; the message says what is known of it.</exception>
+    /// <summary>
+    /// Returns the planning settings as YAML. They are identical for all shards. Returns null if the operator is too old to serve them.
+    /// </summary>
+    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
     public async Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) =>
         await (await FindAllAsync(cancellationToken))[0].ReadSettingsAsync(cancellationToken);
 
-    /// <summary>What each shard knows.</summary>
-    /// <exception cref="CommandException">One does not answer; the message says what is known of it.</exception>
+    /// <summary>Returns the status of each shard.</summary>
+    /// <exception cref="CommandException">A shard does not respond. The message includes its last known state.</exception>
     public async Task<IReadOnlyList<(RunningOperator Operator, OperatorStatusDto Status)>> ReadAsync(CancellationToken cancellationToken)
     {
         var known = new List<(RunningOperator, OperatorStatusDto)>();
@@ -35,14 +37,14 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
         return known;
     }
 
-    /// <summary>Returns the clusters that are known, for a command that can do without. None where one does not answer.</summary>
+    /// <summary>Returns the operator's cluster reports on a best-effort basis. The list is empty if any shard does not respond.</summary>
     public async Task<IReadOnlyCollection<ClusterReportDto>> ReadClustersAsync(CancellationToken cancellationToken) =>
         ListClusters(await ReadIfAnsweredAsync(cancellationToken));
 
     public static IReadOnlyCollection<ClusterReportDto> ListClusters(IEnumerable<OperatorStatusDto> statuses) =>
         [.. statuses.SelectMany(status => status.Clusters ?? [])];
 
-    /// <summary>Returns the status of each shard, or an empty list if any shard does not answer.</summary>
+    /// <summary>Returns the status of each shard, or an empty list if any shard does not respond.</summary>
     public async Task<IReadOnlyCollection<OperatorStatusDto>> ReadIfAnsweredAsync(CancellationToken cancellationToken)
     {
         try
@@ -51,13 +53,13 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
         }
         catch (CommandException)
         {
-            // Which was said when the settings were asked for.
+            // The failure was already reported when the command requested the settings.
             return [];
         }
     }
 
-    /// <summary>What all shards know together.</summary>
-    /// <exception cref="CommandException">One does not answer; the message says what is known of it.</exception>
+    /// <summary>Returns the merged status of all shards.</summary>
+    /// <exception cref="CommandException">A shard does not respond. The message includes its last known state.</exception>
     public async Task<OperatorStatusDto> ReadTogetherAsync(CancellationToken cancellationToken)
     {
         var all = (await ReadAsync(cancellationToken)).Select(one => one.Status).ToList();
@@ -81,23 +83,25 @@ internal sealed class OperatorShards(RunningOperator named) : IDisposable
         return together;
     }
 
-    /// <summary>The one that looks after a cluster.</summary>
-    /// <exception cref="CommandException">It has never run, or its Lease may not be read.</exception>
+    /// <summary>Returns the shard that manages a cluster.</summary>
+    /// <exception cref="CommandException">The operator has never run, or the user lacks permission to read its Lease.</exception>
     public async Task<RunningOperator> FindAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
         await FindAllAsync(cancellationToken);
         return _all!.First(one => one.Shard.Has(cluster)).Operator;
     }
 
-    /// <exception cref="CommandException">It has never run, or its Lease may not be read.</exception>
+    /// <exception cref="CommandException">The operator has never run, or the user lacks permission to read its Lease.</exception>
     public async Task<IReadOnlyList<RunningOperator>> FindAllAsync(CancellationToken cancellationToken)
     {
         _all ??= await named.FindShardsAsync(cancellationToken);
         return [.. _all.Select(one => one.Operator)];
     }
 
-    /// <summary>Returns the ConfigMap that all shards obey, however many they are. Null if there is one operator alone.</summary>
-    /// <exception cref="CommandException">It has never run, or its Lease may not be read.</exception>
+    /// <summary>
+    /// Returns the ConfigMap that all shards watch, regardless of the shard count. Returns null if the operator is not sharded.
+    /// </summary>
+    /// <exception cref="CommandException">The operator has never run, or the user lacks permission to read its Lease.</exception>
     public async Task<OperatorConfigMap?> FindCommonConfigMapAsync(CancellationToken cancellationToken) =>
         (await FindAllAsync(cancellationToken)).Count > 1 ? named.ConfigMapOf(status: null) : null;
 

@@ -4,7 +4,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>What containers have written, line by line. Of several pods each line says of which it is.</summary>
+/// <summary>Prints container logs line by line. If there are several pods, each line starts with the pod's name.</summary>
 internal sealed class PodLogs(IKubernetes client, TextWriter output)
 {
     /// <summary>The annotation that names a pod's main container, as for <c>kubectl logs</c>.</summary>
@@ -14,10 +14,10 @@ internal sealed class PodLogs(IKubernetes client, TextWriter output)
 
     public bool Previous { get; init; }
 
-    /// <summary>Lines of each pod; null for all.</summary>
+    /// <summary>The number of most recent lines to print for each pod, or null for all lines.</summary>
     public int? Tail { get; init; }
 
-    /// <summary>Null for the one that does the pod's work.</summary>
+    /// <summary>The name of the container, or null for the pod's main container.</summary>
     public string? Container { get; init; }
 
     public async Task WriteAsync(IReadOnlyList<V1Pod> pods, CancellationToken cancellationToken)
@@ -28,7 +28,7 @@ internal sealed class PodLogs(IKubernetes client, TextWriter output)
             return;
         }
 
-        // One after the other, so that what a pod has written stays together.
+        // Read the pods sequentially so that their logs are not interleaved.
         foreach (var pod in pods)
         {
             await WriteAsync(pod, isOnly: pods.Count == 1, cancellationToken);

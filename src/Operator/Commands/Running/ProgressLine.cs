@@ -3,8 +3,10 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>What a command waits for: one line that changes on a terminal, and a line for each change elsewhere.</summary>
-/// <param name="width">Of the terminal; null where there is none.</param>
+/// <summary>
+/// Displays the progress of a waiting command. On a terminal, it updates a single line. Otherwise, it prints a new line for each change.
+/// </summary>
+/// <param name="width">The width of the terminal, or null if the output is not a terminal.</param>
 internal sealed class ProgressLine(TextWriter output, int? width, TimeProvider time)
 {
     private const string ClearLine = "\r\u001b[K";
@@ -33,7 +35,7 @@ internal sealed class ProgressLine(TextWriter output, int? width, TimeProvider t
         _last = text;
     }
 
-    /// <summary>What is written next begins a line.</summary>
+    /// <summary>Clears the progress line so that the next output starts at the beginning of a line.</summary>
     public void End()
     {
         if (width is not null && _last is not null)

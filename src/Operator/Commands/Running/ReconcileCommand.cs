@@ -10,16 +10,16 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary><c>reconcile</c>: has the operator that runs poll and look now.</summary>
+/// <summary>Implements <c>reconcile</c>, which makes the running operator poll its repositories and reconcile immediately.</summary>
 internal static class ReconcileCommand
 {
-    /// <summary>Marks arguments that complete to names of repositories and clusters.</summary>
+    /// <summary>The argument name that enables shell completion of repository and cluster names.</summary>
     public const string Target = "target";
 
-    /// <summary>The operator itself ends a request after 30 s.</summary>
+    /// <summary>How long to wait for the result. This exceeds the operator's own 30-second limit for a request.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(45);
 
-    /// <summary>How long clusters may take for their first look at what was read.</summary>
+    /// <summary>How long to wait for the operator to observe the clusters after the poll.</summary>
     private static readonly TimeSpan TimeToLook = TimeSpan.FromSeconds(10);
 
     public static Command Create()
@@ -68,7 +68,7 @@ internal static class ReconcileCommand
         return ExitRule.Worst(codes);
     }
 
-    /// <param name="target">A repository's name, or a cluster; null for all repositories.</param>
+    /// <param name="target">The name of a repository or cluster, or null for all repositories.</param>
     public static async Task<ExitCode> RunAsync(RunningOperator running, string? target, CancellationToken cancellationToken)
     {
         var status = await running.ReadAsync(cancellationToken);
@@ -96,7 +96,9 @@ internal static class ReconcileCommand
         return await PrintAsync(status, names, target, outcome);
     }
 
-    /// <summary>Prints what came of the request: what was read, and what of it no cluster can follow.</summary>
+    /// <summary>
+    /// Prints the result of the request, including the revisions that were read and any errors that prevent manifests from being applied.
+    /// </summary>
     private static async Task<ExitCode> PrintAsync(
         OperatorStatusDto status,
         List<string> names,

@@ -6,7 +6,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary><c>restart</c>: has the running operator restart the pods of a cluster, one after the other.</summary>
+/// <summary>Implements <c>restart</c>, which requests a rolling restart of a cluster's pods from the running operator.</summary>
 internal static class RestartCommand
 {
     public static Command Create()
@@ -52,7 +52,7 @@ internal static class RestartCommand
             return ExitCode.Blocked;
         }
 
-        // By the operator's clock: that of this machine may be ahead or behind.
+        // Use the operator's time, because the local clock may be ahead or behind.
         var now = status.At;
         await running
             .ConfigMapOf(status)
@@ -60,7 +60,8 @@ internal static class RestartCommand
         Console.WriteLine($"{cluster}: pods that were made before {RestartTime.Write(now)} are restarted, one after the other");
         var code = await ReconcileCommand.RunAsync(running, $"{cluster}", cancellationToken);
 
-        // Errors in documents are printed, and do not keep pods from being restarted. A job that tried again would restart them twice.
+        // Manifest errors are printed but do not prevent the restart. Report success, because a CI job that retried would restart the pods
+        // twice.
         return code == ExitCode.Blocked ? ExitCode.Success : code;
     }
 }

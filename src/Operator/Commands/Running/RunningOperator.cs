@@ -17,38 +17,44 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>
-/// The operator that runs, asked by a command: what it says is what it has seen, decided and waits for, and nobody else knows that as well.
-/// Its replica that is active is found by the Lease, and reached directly or through the API server.
+/// A client for the running operator, which is the authoritative source for its observations and decisions. The client finds the active
+/// replica through the Lease and connects to it directly or through the API server.
 /// </summary>
-/// <param name="named">Namespace and id.</param>
-/// <param name="server">Where it is asked; null to find it.</param>
+/// <param name="named">The operator's name, in the form <c>NAMESPACE/ID</c>.</param>
+/// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
 internal sealed partial class RunningOperator(string named, Uri? server, string kubeconfig, string? context, TimeProvider time)
     : IDisposable
 {
-    /// <summary>Between two questions of a command that waits.</summary>
+    /// <summary>The polling interval while a command waits.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The namespace and name of the Lease, if a configuration or the shards' common Lease gives them.</summary>
+    /// <summary>
+    /// The namespace and name of the Lease, if they are known from a configuration file or from the shards' common Lease.
+    /// </summary>
     private (string Namespace, string Name)? _leaseAt;
 
     private Kubernetes? _client;
     private OperatorConnection? _connection;
 
-    /// <summary>Namespace and id, as it was named.</summary>
+    /// <summary>The operator's name as the user specified it, in the form <c>NAMESPACE/ID</c>.</summary>
     public string Name => named;
 
-    /// <summary>Whether it is found through Kubernetes. Otherwise its address was given, and the kubeconfig may be another's.</summary>
+    /// <summary>
+    /// True if the operator is discovered through its Lease. If its URL was specified instead, the kubeconfig may point to a different
+    /// Kubernetes cluster.
+    /// </summary>
     public bool IsFoundByLease => server is null;
 
-    /// <summary>How long each answer is waited for, the API server's as well.</summary>
+    /// <summary>The timeout for each request to the operator or the API server.</summary>
     public TimeSpan AnswerTimeout { get; init; } = KubernetesAccess.Timeout;
 
-    /// <summary>The id that its objects bear: shards of one operator have the same.</summary>
-    /// <exception cref="CommandException">It was not named by namespace and id.</exception>
+    /// <summary>The operator ID that labels the managed objects. All shards of an operator have the same ID.</summary>
+    /// <exception cref="CommandException">The operator's name is not in the form <c>NAMESPACE/ID</c>.</exception>
     public string Id => ShardEnding().Replace(Parts.Id, "");
 
     /// <summary>
-    /// The Lease that its replicas share. An operator whose configuration gives the Lease a name of its own is also known by that name.
+    /// The Lease that the operator's replicas share. If the Lease has a custom name, users can specify that name instead of the operator
+    /// ID.
     /// </summary>
     public OperatorLease Lease =>
         field ??= _leaseAt is var (@namespace, name)
@@ -60,7 +66,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
             ? (@namespace, id)
             : throw new CommandException($"--operator: '{named}' is not NAMESPACE/ID, such as gitops-operator-system/default");
 
-    /// <summary>The one that a configuration is of.</summary>
+    /// <summary>Creates a client for the operator that a configuration describes.</summary>
     public static RunningOperator FromConfiguration(OperatorConfiguration configuration) =>
         new(
             (configuration.LeaderElection.Namespace is { Length: > 0 } said ? said : OperatorOptions.Namespace)
@@ -81,7 +87,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
                 : null,
         };
 
-    /// <summary>The client for the cluster in which the operator runs.</summary>
+    /// <summary>The API client for the Kubernetes cluster in which the operator runs.</summary>
     public Kubernetes Client => _client ??= new(KubernetesAccess.Configuration(kubeconfig, context));
 
     private OperatorConnection Connection =>
@@ -94,17 +100,22 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
             time
         );
 
-    /// <summary>Returns the ConfigMap through which the operator takes requests. An operator that answers names it itself.</summary>
+    /// <summary>
+    /// Returns the ConfigMap through which the operator receives requests. Uses the name from the status if available, and otherwise the
+    /// name of the Lease.
+    /// </summary>
     public OperatorConfigMap ConfigMapOf(OperatorStatusDto? status) =>
         status?.Operator?.ConfigMap?.Split('/') is [var @namespace, var name]
             ? new(Client, @namespace, name)
             : new(Client, Lease.Namespace, Lease.Name);
 
-    /// <summary>Asks until it says what is waited for, also while it starts or another replica takes over.</summary>
-    /// <param name="revision">A commit, of which each repository says whether it is followed; null for none.</param>
-    /// <param name="whenUnanswered">Called each time there was no answer.</param>
-    /// <returns>False where it has not said so in time.</returns>
-    /// <exception cref="CommandException">When the time was over it did not answer.</exception>
+    /// <summary>
+    /// Polls the operator's status until a condition is met. Polling continues while the operator starts or another replica takes over.
+    /// </summary>
+    /// <param name="revision">An optional commit. The status then reports whether each repository's tracked revision contains it.</param>
+    /// <param name="whenUnanswered">A callback that runs each time the operator does not respond.</param>
+    /// <returns>False if the condition was not met before the timeout.</returns>
+    /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
     public Task<bool> WaitAsync(
         Func<OperatorStatusDto, bool> condition,
         TimeSpan timeout,
@@ -113,7 +124,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         Action? whenUnanswered = null
     ) => RepeatAsync(async () => condition(await ReadAsync(cancellationToken, revision)), timeout, whenUnanswered, cancellationToken);
 
-    /// <param name="ask">Returns whether it was the answer that is waited for.</param>
+    /// <param name="ask">Sends one request and returns true if the wait is over.</param>
     private async Task<bool> RepeatAsync(
         Func<Task<bool>> ask,
         TimeSpan timeout,
@@ -151,8 +162,8 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         }
     }
 
-    /// <param name="revision">A commit, of which each repository says whether it is followed; null for none.</param>
-    /// <exception cref="CommandException">It does not answer; the message says what is known of it.</exception>
+    /// <param name="revision">An optional commit. The status then reports whether each repository's tracked revision contains it.</param>
+    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
     public async Task<OperatorStatusDto> ReadAsync(CancellationToken cancellationToken, string? revision = null)
     {
         var path = revision is null
@@ -175,25 +186,30 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         }
     }
 
-    /// <summary>Why a cluster is where it is, in the operator's words; null where it has not looked, or could not.</summary>
-    /// <exception cref="CommandException">It does not answer; the message says what is known of it.</exception>
+    /// <summary>
+    /// Returns the operator's explanation of a cluster's state, or null if the operator has not observed the cluster successfully.
+    /// </summary>
+    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
     public Task<string?> ExplainAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
         AskAsync(AnswerRoutes.PathOf(cluster, AnswerRoutes.Explanation), cancellationToken);
 
-    /// <summary>What it plans by, as YAML; null where it is older than that question.</summary>
-    /// <exception cref="CommandException">It does not answer; the message says what is known of it.</exception>
+    /// <summary>Returns the operator's planning settings as YAML, or null if the operator is too old to serve them.</summary>
+    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
     public Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) => AskAsync(AnswerRoutes.Settings, cancellationToken);
 
-    /// <summary>Returns what <c>plan</c> or <c>diff</c> prints of a cluster. Null if it has not looked, or is too old to say it.</summary>
+    /// <summary>
+    /// Returns the <c>plan</c> or <c>diff</c> output for a cluster. Returns null if the operator has not observed the cluster or is too old
+    /// to support the query.
+    /// </summary>
     /// <param name="question"><see cref="AnswerRoutes.Plan"/> or <see cref="AnswerRoutes.Drift"/>.</param>
-    /// <exception cref="CommandException">It does not answer; the message says what is known of it.</exception>
+    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
     public async Task<CommandAnswer?> AskAsync(ClusterKey cluster, string question, CancellationToken cancellationToken) =>
         await AskAsync(AnswerRoutes.PathOf(cluster, question), cancellationToken) is { } answer
             ? JsonSerializer.Deserialize<CommandAnswer>(answer, OperatorStatusDto.Json)
             : null;
 
-    /// <summary>The operators that share the work under this name: the shards, where there are some, else this one.</summary>
-    /// <exception cref="CommandException">It has never run, or its Lease may not be read.</exception>
+    /// <summary>Returns a client for each shard. For an unsharded operator, returns only this client.</summary>
+    /// <exception cref="CommandException">The operator has never run, or the user lacks permission to read its Lease.</exception>
     public async Task<IReadOnlyList<(Shard Shard, RunningOperator Operator)>> FindShardsAsync(CancellationToken cancellationToken)
     {
         if (server is not null)
@@ -206,7 +222,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         return [.. Shard.HoldingLease(lease.Spec?.HolderIdentity).Select(shard => (shard, shard.IsWhole ? this : FindShard(shard)))];
     }
 
-    /// <summary>Returns one of the operators that hold this Lease together. Its own Lease is named after the common one.</summary>
+    /// <summary>Creates a client for one shard. The name of the shard's Lease is derived from the name of the common Lease.</summary>
     private RunningOperator FindShard(Shard shard) =>
         new(shard.InstanceOf(named), null, kubeconfig, context, time)
         {
@@ -214,16 +230,19 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
             _leaseAt = (Lease.Namespace, shard.InstanceOf(Lease.Name)),
         };
 
-    /// <summary>Has the operator poll its repositories now, so that it knows what was pushed a moment ago.</summary>
-    /// <returns>False where it could not within a few seconds, or is older than that question.</returns>
-    /// <exception cref="CommandException">It does not answer; the message says what is known of it.</exception>
+    /// <summary>Requests an immediate poll of all repositories, so that the operator sees a commit that was just pushed.</summary>
+    /// <returns>False if the poll did not finish within a few seconds, or if the operator is too old to support the request.</returns>
+    /// <exception cref="CommandException">The operator does not respond. The message includes its last known state.</exception>
     public async Task<bool> PollAsync(CancellationToken cancellationToken) =>
         await AskForPollAsync(waited: TimeSpan.Zero, cancellationToken) == HttpStatusCode.OK;
 
-    /// <summary>Has the operator poll its repositories now, and waits until it has, however slow the git server is.</summary>
-    /// <param name="whenUnfinished">Called each time it has not.</param>
-    /// <returns>False where it has not in time. An operator that is older than that question is not waited for.</returns>
-    /// <exception cref="CommandException">When the time was over it did not answer.</exception>
+    /// <summary>Requests an immediate poll of all repositories and waits for it to finish, even if the Git server is slow.</summary>
+    /// <param name="whenUnfinished">A callback that runs after each check that finds the poll unfinished.</param>
+    /// <returns>
+    /// False if the poll did not finish before the timeout. If the operator is too old to support the request, returns true without
+    /// waiting.
+    /// </returns>
+    /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
     public Task<bool> WaitForPollAsync(TimeSpan timeout, Action whenUnfinished, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
@@ -241,7 +260,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         }
     }
 
-    /// <param name="waited">Time since it was asked first.</param>
+    /// <param name="waited">The time since the first request for this poll.</param>
     private Task<HttpStatusCode> AskForPollAsync(TimeSpan waited, CancellationToken cancellationToken) =>
         Connection.SendAsync(
             HttpMethod.Post,
@@ -250,7 +269,7 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
             cancellationToken
         );
 
-    /// <returns>Null where it has nothing of this path.</returns>
+    /// <returns>The response body, or null if the operator returns 404.</returns>
     private Task<string?> AskAsync(string path, CancellationToken cancellationToken) =>
         Connection.SendAsync(
             HttpMethod.Get,
@@ -268,8 +287,8 @@ internal sealed partial class RunningOperator(string named, Uri? server, string 
         _client?.Dispose();
     }
 
-    /// <summary>Those of all of its replicas.</summary>
-    /// <exception cref="CommandException">It runs in none, or they may not be seen.</exception>
+    /// <summary>Returns the pods of all replicas of the operator.</summary>
+    /// <exception cref="CommandException">The operator does not run in a pod, or the user lacks permission to list pods.</exception>
     public async Task<IReadOnlyList<V1Pod>> PodsAsync(CancellationToken cancellationToken)
     {
         var (lease, holder) = await Lease.ReadLeaseAndHolderAsync(cancellationToken);

@@ -9,7 +9,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary><c>status</c>: what the operator that runs knows of its clusters.</summary>
+/// <summary>Implements <c>status</c>, which prints the status of the clusters as the running operator reports it.</summary>
 internal static class StatusCommand
 {
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
@@ -97,7 +97,10 @@ internal static class StatusCommand
         };
     }
 
-    /// <summary>Names the repositories whose clusters may be missing: the operator has not read them since it was started.</summary>
+    /// <summary>
+    /// Prints a warning for each repository that the operator has not read since startup, because its clusters may be missing from the
+    /// output.
+    /// </summary>
     internal static async Task<ExitCode> CheckReadAsync(OperatorStatusDto status)
     {
         var unread = (status.Repositories ?? []).FindAll(repository => repository.Polled is null);
@@ -130,7 +133,7 @@ internal static class StatusCommand
             }
             catch (UnansweredException silent)
             {
-                // As while another replica takes over.
+                // This is expected while another replica takes over, so keep watching.
                 await Console.Error.WriteAsync(isAnswered ? $"{silent.Message}\n" : "");
                 isAnswered = false;
                 continue;

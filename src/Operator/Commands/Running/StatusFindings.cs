@@ -3,16 +3,19 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>The faults of documents as commands list them: with the name of their repository if the operator has several.</summary>
+/// <summary>
+/// Formats manifest errors and warnings for command output. Each line starts with the repository's name if the operator has several
+/// repositories.
+/// </summary>
 internal static class StatusFindings
 {
     public static bool HasSeveralRepositories(OperatorStatusDto status) => status.Repositories is { Count: > 1 };
 
-    /// <summary>Returns the findings in the documents of a repository.</summary>
+    /// <summary>Returns the validation errors and warnings for a repository's manifests.</summary>
     public static IEnumerable<string> ListFindings(OperatorStatusDto status, RepositoryStatusDto repository) =>
         (repository.Findings ?? []).Select(finding => Prefix(status, repository) + finding);
 
-    /// <summary>Returns the parts that the clusters of a repository go on without, each once.</summary>
+    /// <summary>Returns the distinct errors of selected resources that were excluded from a repository's clusters.</summary>
     public static List<string> ListLeftOut(
         OperatorStatusDto status,
         RepositoryStatusDto repository,
@@ -21,7 +24,8 @@ internal static class StatusFindings
         [
             .. clusters
                 .Where(cluster => (cluster.Repository ?? repository.Name) == repository.Name)
-                // Without documents every part is kept as it was, and the repository's error is the one reason.
+                // If the repository is unreadable, all selected resources keep their previous versions and only the repository's error is
+                // relevant.
                 .Where(cluster => cluster.Blocked?.Rule != ReconcileBlockers.DocumentUnread.Id)
                 .SelectMany(cluster => cluster.LeftOut ?? [])
                 .Distinct()

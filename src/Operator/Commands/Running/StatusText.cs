@@ -7,14 +7,14 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>What the operator knows, for people at a terminal.</summary>
+/// <summary>Formats the operator's status for a terminal.</summary>
 internal static class StatusText
 {
     private const int ShortCommit = 8;
 
     private static readonly TextCell Warning = new("Warning", TextColor.Yellow);
 
-    /// <summary>The conditions that tell what is kept of a cluster's data, each with the name of its row.</summary>
+    /// <summary>Maps the conditions that describe a cluster's retained data to their row labels.</summary>
     private static readonly Dictionary<string, string> KeptData = new()
     {
         ["SnapshotKept"] = "snapshots",
@@ -22,7 +22,10 @@ internal static class StatusText
         ["FormerVolumesKept"] = "old volumes",
     };
 
-    /// <summary>A line a cluster, those first that somebody should look at; and what is wrong with repositories and the operator.</summary>
+    /// <summary>
+    /// Formats a table with one row per cluster, starting with the clusters that need attention. Repository errors and a manual stop are
+    /// shown too.
+    /// </summary>
     public static string Format(OperatorStatusDto status, TerminalColors colors)
     {
         var text = new StringBuilder();
@@ -55,7 +58,7 @@ internal static class StatusText
         return text.ToString();
     }
 
-    /// <summary>All of one cluster on a page.</summary>
+    /// <summary>Formats the detailed status of one cluster.</summary>
     public static string Format(OperatorStatusDto status, ClusterReportDto cluster, TerminalColors colors)
     {
         var report = cluster.Read()!;
@@ -190,13 +193,17 @@ internal static class StatusText
             ];
     }
 
-    /// <summary>The error of a repository is printed once, below the table.</summary>
+    /// <summary>
+    /// Returns the text for the DOING column. It only refers to a repository's error, which is printed once below the table.
+    /// </summary>
     private static string DescribeDoing(ClusterReport report) =>
         report.Blocker?.Rule == ReconcileBlockers.DocumentUnread.Id
             ? $"{ReconcileBlockers.DocumentUnread.Id}: its repository cannot be read, see below"
             : report.DoingInTable;
 
-    /// <summary>Names the commit that is followed, which may be newer than the last one that changed the cluster's own document.</summary>
+    /// <summary>
+    /// Describes the repository and its tracked commit. That commit may be newer than the last commit that changed the cluster's manifest.
+    /// </summary>
     private static string? DescribeRepository(RepositoryStatusDto? repository)
     {
         if (repository is null)

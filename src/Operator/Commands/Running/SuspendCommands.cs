@@ -7,10 +7,12 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary><c>suspend</c> and <c>resume</c>: the stop switch, for all clusters of an operator.</summary>
+/// <summary>Implements <c>suspend</c> and <c>resume</c>, which set and clear the stop switch for all clusters of an operator.</summary>
 internal static class SuspendCommands
 {
-    /// <summary>For the operator to hear of it; its watch takes less than a second.</summary>
+    /// <summary>
+    /// How long to wait for the operator to acknowledge the request. Its watch normally delivers the change in less than a second.
+    /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     public static Command Suspend()
@@ -36,7 +38,7 @@ internal static class SuspendCommands
     public static Command Resume() =>
         Create("resume", "Let the running operator continue after suspend, or after it was stopped by hand.", null, _ => null);
 
-    /// <param name="value">Of the annotation; null to take it away.</param>
+    /// <param name="value">Returns the value of the annotation, or null to remove the annotation.</param>
     private static OperatorCommand Create(string name, string description, Option? option, Func<ParseResult, string?> value)
     {
         var options = new OperatorOptions();
@@ -62,14 +64,16 @@ internal static class SuspendCommands
         return command;
     }
 
-    /// <summary>Tells every shard, also where another one cannot be told.</summary>
+    /// <summary>
+    /// Sets or removes the stop annotation for every shard. A failure for one shard does not affect the remaining shards.
+    /// </summary>
     private static async Task<ExitCode> SetAsync(OperatorShards running, string? reason, CancellationToken cancellationToken)
     {
         var all = await running.FindAllAsync(cancellationToken);
         await ApiServerProbe.PrintApiAddressAsync(all[0].Client);
         var asking = all.Select(one => AskAsync(one, cancellationToken)).ToList();
 
-        // Only resume reports the state from before. A stop must not wait for a shard that is silent.
+        // Only resume needs to report the previous state. A suspend request must not wait for an unresponsive shard.
         if (reason is null)
         {
             await Task.WhenAll(asking);
@@ -89,7 +93,10 @@ internal static class SuspendCommands
         return ExitRule.Worst(answers.Select(answer => answer.Code));
     }
 
-    /// <summary>Tells the shards that are added later. Returns why that is refused, or nothing.</summary>
+    /// <summary>
+    /// Updates the common ConfigMap, which also applies to shards that are added later. Returns the error on failure, and otherwise an
+    /// empty array.
+    /// </summary>
     private static async Task<(ExitCode Code, string Text)[]> SetCommonAsync(
         OperatorShards running,
         string? reason,
@@ -144,7 +151,9 @@ internal static class SuspendCommands
         }
     }
 
-    /// <summary>Waits until the operator says that it has heard of it. Returns why it has not; null where it has.</summary>
+    /// <summary>
+    /// Waits for the operator to acknowledge the request. Returns null on success, and otherwise the reason for the failure.
+    /// </summary>
     private static async Task<string?> WaitAsync(RunningOperator running, string? expected, CancellationToken cancellationToken)
     {
         try
@@ -159,7 +168,10 @@ internal static class SuspendCommands
         }
     }
 
-    /// <summary>An operator that does not answer can be stopped, too.</summary>
+    /// <summary>
+    /// Returns the operator's status or an error message. The error is not thrown, because users must be able to suspend an unresponsive
+    /// operator.
+    /// </summary>
     private static async Task<(OperatorStatusDto? Status, string? Unanswered)> AskAsync(
         RunningOperator running,
         CancellationToken cancellationToken

@@ -4,10 +4,10 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>As kubectl has its tables: three spaces between columns, and the last as long as it is.</summary>
+/// <summary>Formats tables in the style of kubectl. Columns are separated by three spaces, and the last column is not padded.</summary>
 internal static class TextTable
 {
-    /// <param name="rows">The first has the heads.</param>
+    /// <param name="rows">The rows of the table, starting with the header row.</param>
     public static string Format(IReadOnlyList<TextCell[]> rows, TerminalColors colors)
     {
         var shown = rows.Select(row => row.Select(cell => cell with { Text = MarkdownText.Printable(cell.Text) }).ToArray()).ToList();
@@ -15,7 +15,7 @@ internal static class TextTable
         var text = new StringBuilder();
         foreach (var row in shown)
         {
-            // What is empty at the end of a line is left out.
+            // Omit empty cells at the end of the row.
             var last = Array.FindLastIndex(row, cell => cell.Text.Length > 0);
             var cells = row.Take(last + 1)
                 .Select((cell, column) => colors.Write(cell.Text, cell.Color) + (column < last ? Blanks(cell, column) : ""));
@@ -28,7 +28,7 @@ internal static class TextTable
     }
 }
 
-/// <summary>One text of a table.</summary>
+/// <summary>The text and color of a table cell.</summary>
 internal readonly record struct TextCell(string Text, TextColor Color = TextColor.None)
 {
     public static implicit operator TextCell(string text) => new(text);

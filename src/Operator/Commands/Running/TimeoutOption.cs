@@ -5,10 +5,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary><c>--timeout</c>, in seconds or as a duration.</summary>
+/// <summary>Creates the <c>--timeout</c> option, which accepts a number of seconds or a duration.</summary>
 internal static class TimeoutOption
 {
-    /// <summary>Creates the option of a command that only asks the operator.</summary>
+    /// <summary>Creates the option for a command that only queries the operator.</summary>
     public static Option<TimeSpan> CreateForAnswer() => Create(KubernetesAccess.Timeout, "How long to wait for an answer");
 
     public static Option<TimeSpan> Create(TimeSpan otherwise, string meaning = "How long to wait") =>

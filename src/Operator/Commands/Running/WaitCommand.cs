@@ -7,10 +7,10 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary><c>wait</c>: until a cluster is as a commit says.</summary>
+/// <summary>Implements <c>wait</c>, which blocks until a cluster matches its manifest in Git.</summary>
 internal static class WaitCommand
 {
-    /// <summary>How long an operator may leave the first question unanswered, as while it starts.</summary>
+    /// <summary>How long to wait for the first response from an operator that may still be starting.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     public static Command Create()
@@ -80,8 +80,8 @@ internal static class WaitCommand
         (string Text, long At)? lastAnswer = null;
         try
         {
-            // A commit that was just pushed may define a new cluster, and an operator that was just deployed may not answer yet. What else
-            // is wrong with the question is said as soon as it is certain.
+            // A newly pushed commit may define a new cluster, and a newly deployed operator may not respond yet. Other errors in the
+            // request are reported as soon as they are certain.
             var first = await ReadCertainAsync();
             var began = TimeProvider.System.GetTimestamp();
             var needsPoll = revision is null || WaitProgress.IsPast(first, revision);
@@ -125,7 +125,7 @@ internal static class WaitCommand
 
         return progress.Code;
 
-        // Whoever has just pushed waits for that, and the operator may have read the repository a moment before.
+        // Force a poll, because the user may have pushed just after the operator last read the repository.
         async Task<bool> PollAsync()
         {
             progress = WaitProgress.Polling(cluster.Cluster!.Value);

@@ -9,26 +9,29 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>How far a cluster is on its way to a commit.</summary>
-/// <param name="IsFinal">Waiting longer changes nothing.</param>
-/// <param name="Code">With which a command ends that waits no longer.</param>
-/// <param name="Remediation">What somebody can do; null where nobody has to.</param>
+/// <summary>Describes a cluster's progress toward a commit.</summary>
+/// <param name="IsFinal">True if waiting longer cannot change the result.</param>
+/// <param name="Code">The exit code if the command stops waiting now.</param>
+/// <param name="Remediation">The action that the user can take, or null if no action is needed.</param>
 internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, string? Remediation = null)
 {
-    /// <summary>Blockers that stay until a person commits something, beside those that need an approval.</summary>
+    /// <summary>Blockers that only a new commit can resolve. Blockers that need an approval are checked separately.</summary>
     private static readonly BlockerRule[] EndedByCommit = [ReconcileBlockers.DocumentUnusable, AdmissionBlockers.TooManyChanged];
 
-    /// <summary>The parts that the cluster goes on without, each with its fault.</summary>
+    /// <summary>The selected resources that were excluded from the cluster, each with its error.</summary>
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
-    /// <summary>Before the operator has said anything.</summary>
+    /// <summary>The progress before the operator's first response.</summary>
     public static WaitProgress Unanswered { get; } = new(false, ExitCode.Progressing, "the operator does not answer yet");
 
-    /// <summary>While the operator reads what was pushed last.</summary>
+    /// <summary>Returns the progress while the operator is polling its repositories.</summary>
     public static WaitProgress Polling(ClusterKey cluster) =>
         new(false, ExitCode.Progressing, $"{cluster}: the operator is still polling its repositories");
 
-    /// <summary>Whether it is known if there is such a cluster: it is there, or every repository was read.</summary>
+    /// <summary>
+    /// Returns whether the status is sufficient to decide if the cluster exists. This is true if the cluster is listed or every repository
+    /// was read successfully.
+    /// </summary>
     public static bool IsCertain(OperatorStatusDto status, ClusterKey cluster) =>
         IsKnown(status, cluster)
         || (status.Repositories ?? []) is { Count: > 0 } repositories
@@ -37,13 +40,16 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     public static bool IsKnown(OperatorStatusDto status, ClusterKey cluster) =>
         (status.Clusters ?? []).Exists(one => one.Cluster == cluster.ToString());
 
-    /// <summary>Returns whether a later commit is followed. The branch may have been reset to this one since the last poll.</summary>
+    /// <summary>
+    /// Returns whether the operator tracks a commit that is later than the given commit. The branch may have been reset to the given commit
+    /// since the last poll.
+    /// </summary>
     public static bool IsPast(OperatorStatusDto status, string revision) =>
         (status.Repositories ?? []).Exists(repository =>
             repository.HasRevision == true && repository.Revision?.StartsWith(revision, StringComparison.OrdinalIgnoreCase) == false
         );
 
-    /// <param name="revision">The commit; null for whatever is followed.</param>
+    /// <param name="revision">The commit to wait for, or null for the commit that the operator currently tracks.</param>
     public static WaitProgress FromStatus(OperatorStatusDto status, ClusterKey cluster, string? revision)
     {
         var written = (status.Clusters ?? []).FirstOrDefault(one => one.Cluster == cluster.ToString());
@@ -53,7 +59,8 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
             return new(false, ExitCode.Progressing, $"{cluster}: {revision} is not followed yet{(error is null ? "" : $": {error}")}");
         }
 
-        // A branch that was reset to the commit is refused, and the revision that stays in force contains the commit, too.
+        // If the branch was reset to the commit, the operator rejects the rewrite. The active revision still contains the commit, so the
+        // check above does not detect this case.
         if (FindUnread(status.Repositories ?? [], written) is { } unread && (revision is null || IsRewritten(unread)))
         {
             return new(false, ExitCode.Progressing, $"{cluster}: the repository {unread.Name} cannot be followed now: {unread.Error}");
@@ -73,8 +80,8 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
     }
 
     /// <summary>
-    /// Returns the repositories that have to follow the commit, and do not. That is the one that defines the cluster. Before one is known
-    /// to, it may be any entry of the configuration for the repository that has the commit.
+    /// Returns the relevant repositories that have not reached the commit yet. Normally, only the repository that defines the cluster is
+    /// relevant. If that repository is not known yet, all configured entries for the Git repository that contains the commit are relevant.
     /// </summary>
     private static List<RepositoryStatusDto> FindBehind(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster)
     {
@@ -89,7 +96,7 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         );
     }
 
-    /// <summary>Returns the cluster's repository if the operator does not know its newest commit. Null if it does.</summary>
+    /// <summary>Returns the cluster's repository if the operator failed to read its newest commit. Otherwise, returns null.</summary>
     private static RepositoryStatusDto? FindUnread(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster) =>
         repositories.Find(repository => repository.Name == cluster?.Repository && repository.Error is not null);
 
@@ -117,14 +124,14 @@ internal sealed record WaitProgress(bool IsFinal, ExitCode Code, string Text, st
         var isPassing = report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked && !needsCommit;
         if (isPassing && report.Conditions.FirstOrDefault(condition => condition is { Type: "Accepted", Status: false }) is { } refusal)
         {
-            // The cluster is busy with an older document, and will not follow the newest one afterwards either.
+            // The cluster is still applying an older manifest. The newest manifest was rejected, so waiting cannot help.
             return new(true, ExitCode.Blocked, text, refusal.Message);
         }
 
         return new(!isPassing, ExitRule.CodeFor(report), text, report.Blocker?.Remediation);
     }
 
-    /// <summary>Says what is wrong all the same, such as a replica that does not serve.</summary>
+    /// <summary>Returns a message suffix if a converged cluster is degraded, for example because a replica is unavailable.</summary>
     private static string FaultOf(ClusterReport report) =>
         report.Conditions.FirstOrDefault(condition => condition is { Type: "Degraded", Status: true }) is { Message: var fault }
             ? $"; {fault}"
