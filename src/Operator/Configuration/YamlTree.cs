@@ -5,8 +5,8 @@ using YamlDotNet.RepresentationModel;
 namespace GitOpsOperator.Operator.Configuration;
 
 /// <summary>
-/// Parses YAML into nodes and uses the last value of a duplicate key, which matches the result of deserializing into options.
-/// <see cref="YamlStream"/> is not used because it rejects duplicate keys.
+/// Parses YAML into nodes and uses the last value of a duplicate key. <see cref="YamlStream"/> is not used because it rejects duplicate
+/// keys.
 /// </summary>
 internal sealed class YamlTree
 {
