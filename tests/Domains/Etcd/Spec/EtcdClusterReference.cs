@@ -15,23 +15,32 @@ using GitOpsOperator.TestKit.Documents;
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 
 /// <summary>
-/// Writes docs/reference/etcd-cluster.md: the fields and their meaning as the table of fields has them, and what a change of each one
-/// does to a cluster that runs, as the planner says.
+/// Generates docs/reference/etcd-cluster.md. The descriptions come from the field table. The planner determines the effect of changing
+/// each field on a running cluster.
 /// </summary>
 internal static partial class EtcdClusterReference
 {
     private const string Base = "{size: 3, version: 3.5.33, storage: {size: 1Gi}}";
 
-    /// <summary>Values that are none of <see cref="EtcdDocumentWithEverything"/>, or that are the same there as before.</summary>
+    /// <summary>Changed values for fields that <see cref="EtcdDocumentWithEverything"/> omits or leaves at the base value.</summary>
     private static readonly Dictionary<string, JsonNode> Others = new(StringComparer.Ordinal)
     {
         ["version"] = "3.5.30",
         ["image.tag"] = "v3.5.33-amd64",
-        ["storage.ephemeral"] = true,
         ["tls.rotate"] = "2026-12-19",
         ["tls.client.mode"] = "Allowed",
         ["tls.certificates.memberSecret"] = "orders-members",
         ["tls.certificates.clientSecret"] = "orders-operator",
+    };
+
+    /// <summary>Effects that one sample plan cannot show, for example because they depend on the direction of the change.</summary>
+    private static readonly Dictionary<string, string> Effects = new(StringComparer.Ordinal)
+    {
+        ["storage.size"] = "A larger size expands the PVCs and causes a rolling restart. A smaller size replaces the members.",
+        ["storage.storageClassName"] = "Replaces the members one at a time",
+        ["storage.ephemeral"] = "A change to `false` replaces the members. A change to `true` is rejected (`storage-change`).",
+        ["hibernate"] = "Stops or starts all members",
+        ["rolloutPolicy"] = "A change to `Always` restarts members that have pending pod changes",
     };
 
     /// <summary>The schemas of the fields below <c>spec</c>.</summary>
@@ -48,25 +57,82 @@ internal static partial class EtcdClusterReference
     {
         var text = new StringBuilder(
             """
-            # EtcdCluster
+            # EtcdCluster reference
 
-            The fields below `spec` of a document of kind `EtcdCluster`, `apiVersion: gitops-operator.dev/v1alpha1`. `size`, `version` and
-            `storage` are needed; `gitops-operator validate` says what else is wrong with a document, and what it will cost later.
-            Where [deploy/definitions.yaml](../../deploy/definitions.yaml) is installed, `kubectl explain etcdcluster.spec` says the same.
+            An `EtcdCluster` manifest in Git defines one etcd cluster. This page lists its fields and validation rules. For step-by-step
+            instructions, see [Create an etcd cluster](../etcd/create.md).
 
-            The last column says what a change of the field does to a cluster that runs, as the plan of a pull request would. Restarts go
-            one by one, the leader last, and never cost the quorum of three members or more.
+            ## Example
 
-            This page is generated from the code: a test compares them.
+            This manifest defines a three-member cluster with mutual TLS, a nightly backup and weekly defragmentation:
 
-            | field | type | default | meaning | a change |
+            ```yaml
+            apiVersion: gitops-operator.dev/v1alpha1
+            kind: EtcdCluster
+            metadata:
+              name: orders
+              namespace: shop
+            spec:
+              size: 3
+              version: 3.6.17
+              storage:
+                size: 8Gi
+              resources:
+                requests: {cpu: 500m, memory: 1Gi}
+                limits: {memory: 4Gi}
+              options:
+                autoCompaction: {mode: periodic, retention: 1h}
+              tls: {}
+              backup:
+                schedule: "0 3 * * *"
+                keep: 7
+              maintenance:
+                schedule: "0 4 * * 0"
+            ```
+
+            Save the manifest as `clusters/orders.yaml`, and validate it before you commit it:
+
+            ```sh
+            gitops-operator validate clusters
+            ```
+
+            ```text
+            1 cluster in 1 file: 0 errors, 0 warnings
+            ```
+
+            ## Fields
+
+            All fields in the table belong under `spec`. Only `size`, `version` and `storage` are required. In object names such as
+            `NAME-client`, `NAME` stands for the cluster's `metadata.name`.
+            If the CRD is installed, you can also read the descriptions with `kubectl explain etcdcluster.spec`.
+
+            The last column shows what typically happens when you change the field on a running cluster. In a rolling restart, the operator
+            restarts one member at a time and the leader last. A cluster with three or more members keeps its quorum.
+            To see the exact steps for your change, read the [plan on your pull request](../git/pull-requests.md).
+
+            | Field | Type | Default | Description | Effect of a change |
             |---|---|---|---|---|
 
             """
         );
         Rows(text, "", Definition);
         text.Append(
-            "\n## What documents are held to\n\nThe id stands in brackets at the end of what `validate` says.\n\n| rule | |\n|---|---|\n"
+            """
+
+            ## Annotations
+
+            You can set the annotations `approve`, `tombstone` and `restart`, each with the prefix `gitops-operator.dev/`. The [status
+            reference](status.md) describes them.
+
+            ## Validation rules
+
+            Each error or warning from `gitops-operator validate` ends with a rule ID in brackets, such as `[size-even]`. For the rules that
+            can block a change to a running cluster, see the [rule reference](rules.md).
+
+            | Rule | Description |
+            |---|---|
+
+            """
         );
         foreach (var rule in DocumentRules.All.Concat(EtcdRules.All).OrderBy(rule => rule.Id, StringComparer.Ordinal))
         {
@@ -87,14 +153,22 @@ internal static partial class EtcdClusterReference
             var meaning = (@default.Success ? described[..@default.Index] : described).Trim();
             text.Append(
                 $"| `{path}` | {Type(field)} | {(@default.Success ? Quoted(@default.Groups[1].Value) : "")} | "
-                    + $"{meaning.Replace("|", "\\|", StringComparison.Ordinal)} | {(below ? "" : Change(path))} |\n"
+                    + $"{meaning.Replace("|", "\\|", StringComparison.Ordinal)} | {(below ? "" : Effect(path))} |\n"
             );
             if (below)
             {
                 Rows(text, path + ".", field["properties"]!);
             }
+            else if (path.StartsWith("auth.", StringComparison.Ordinal) && field["items"]?["properties"] is { } entry)
+            {
+                Rows(text, path + "[].", entry);
+            }
         }
     }
+
+    /// <summary>Returns the effect of changing a field. For fields of list entries, the row of the list shows the effect.</summary>
+    private static string Effect(string path) =>
+        path.Contains("[]", StringComparison.Ordinal) ? "" : Effects.GetValueOrDefault(path) ?? Change(path);
 
     private static string Quoted(string words) => words.Contains(' ', StringComparison.Ordinal) ? words : $"`{words}`";
 
@@ -109,7 +183,7 @@ internal static partial class EtcdClusterReference
             _ => (string)field["type"]!,
         };
 
-    /// <summary>What is planned when only this field is changed.</summary>
+    /// <summary>Plans a change of only this field and summarizes the plan.</summary>
     private static string Change(string path)
     {
         var @base = path.Split('.')[0] is "tls" or "auth" && path != "tls" ? BaseWithTls : Base;
@@ -174,11 +248,6 @@ internal static partial class EtcdClusterReference
             at[names[^1]] = value.DeepClone();
         }
 
-        if (path == "storage.ephemeral")
-        {
-            at.AsObject().Remove("size");
-        }
-
         return Outcome(changed, @base);
     }
 
@@ -200,11 +269,12 @@ internal static partial class EtcdClusterReference
         );
         return plan switch
         {
-            { Verdict: PlanVerdict.Refused } => $"is refused (`{plan.Stop!.Rule}`)",
-            { Summary: { Add: > 0 } or { Remove: > 0 } } => "adds or removes members, one by one",
-            { Summary.Restart: > 0 } => "restarts the members",
-            _ when plan.Steps.Any(step => step.Kind == nameof(EtcdStep.ApplyShared)) => "changes the Service",
-            _ => "restarts nothing",
+            { Verdict: PlanVerdict.Refused, Stop.Rule: "needs-approval" } => "Requires an [approval](../git/approvals.md)",
+            { Verdict: PlanVerdict.Refused } => $"Rejected (`{plan.Stop!.Rule}`)",
+            { Summary: { Add: > 0 } or { Remove: > 0 } } => "Adds or removes members one at a time",
+            { Summary.Restart: > 0 } => "Rolling restart",
+            _ when plan.Steps.Any(step => step.Kind == nameof(EtcdStep.ApplyShared)) => "Updates the Service",
+            _ => "No restart",
         };
     }
 
