@@ -7,31 +7,72 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 
-/// <summary>Writes docs/cli.md from the commands themselves: their descriptions, arguments, options and exit codes.</summary>
+/// <summary>Generates docs/cli.md from the descriptions, arguments, options and exit codes of the commands.</summary>
 internal static partial class CliReference
 {
-    /// <summary>Those that people type. The sandbox's are its own, with codes of their own.</summary>
+    /// <summary>The options that the page lists once. A command that describes one of them differently keeps its own row.</summary>
+    private static readonly string[] CommonOptions =
+    [
+        "--config",
+        "--kubeconfig",
+        "--context",
+        "--state-directory",
+        "--operator",
+        "--server",
+        "--namespace",
+        "--render",
+        "--color",
+    ];
+
+    /// <summary>The commands for users. Hidden commands are not documented.</summary>
     public static IEnumerable<Command> Commands => RootCommandFactory.Create(Modules.Create).Subcommands.Where(command => !command.Hidden);
 
     public static string Write()
     {
         var text = new StringBuilder(
             """
-            # The command line
+            # Command-line reference
 
-            `gitops-operator COMMAND --help` says the same as this page, which is generated from the code: a test compares them.
+            The `gitops-operator` program runs the operator. It also has commands to validate manifests, preview changes and inspect running
+            clusters. For example:
+
+            ```sh
+            gitops-operator validate clusters    # Check the manifests in a folder.
+            gitops-operator plan clusters        # Preview the steps that would apply them.
+            gitops-operator status etcd/orders   # Show the status of one cluster.
+            ```
+
+            Run `gitops-operator COMMAND --help` to read the help for a command in your terminal.
+
+            ## Common options
+
+            Several commands share the following options. The section for each command lists the common options that it accepts.
+
+            | Option | Description |
+            |---|---|
+
+            """
+        );
+        var options = Commands.SelectMany(command => command.Options).ToList();
+        var common = CommonOptions.Select(name => Row(options.First(option => option.Name == name))).ToList();
+        text.Append(string.Concat(common));
+        text.Append(
+            """
+
+            A flag takes precedence over its environment variable. By default, `--config` is `/etc/gitops-operator/config.yaml` and
+            `--operator` is `gitops-operator-system/default`.
+            If the operator restricts access with `http.viewers`, set the environment variable `GITOPS_OPERATOR_TOKEN` to a viewer token.
 
             ## Exit codes
 
-            One rule for all commands: **0 means that everything the command was asked about was read, compared and is in order.**
+            All commands use the same exit codes. Codes 0 to 2 have the same meaning as in `kubectl diff`.
 
-            - Anything that was not checked is listed on standard error, with the reason.
-            - Where several codes apply, the command ends with the first of these: 2, 4, 5, 1, 3.
-            - Commands that only show state, such as `status` and `explain`, exit with 0 however healthy the clusters are.
+            - Code 0 means that the command checked everything that you requested and found no problems.
+            - If a command cannot check something, it reports the item and the reason on standard error.
+            - If several codes apply, the command returns the first one in this order: 2, 4, 5, 1, 3.
+            - Commands that only display state, such as `status` and `explain`, return 0 even if a cluster is unhealthy.
 
-            Codes 0 to 2 mean the same as for `kubectl diff`.
-
-            | code | meaning | commands |
+            | Code | Meaning | Meaning for each command |
             |---|---|---|
 
             """
@@ -42,19 +83,19 @@ internal static partial class CliReference
                 .Cast<OperatorCommand>()
                 .Where(command => command.Exits.ContainsKey(code))
                 .Select(command => $"`{command.Name}` {command.Exits[code]}");
-            text.Append($"| {(int)code} | {Meaning(code)} | {(code == ExitCode.Error ? "every command" : string.Join("; ", users))} |\n");
+            text.Append($"| {(int)code} | {Meaning(code)} | {(code == ExitCode.Error ? "every command" : string.Join("<br>", users))} |\n");
         }
 
-        text.Append("\nA command that is killed by a signal exits with 128 plus the signal's number.\n");
+        text.Append("\nIf a signal kills a command, the exit code is 128 plus the signal number.\n");
         foreach (var command in Commands)
         {
-            Section(text, command);
+            Section(text, command, common);
         }
 
         return text.ToString();
     }
 
-    private static void Section(StringBuilder text, Command command)
+    private static void Section(StringBuilder text, Command command, List<string> common)
     {
         var arguments = command.Arguments.Select(argument =>
             argument.Arity.MinimumNumberOfValues == 0 ? $"[{Upper(argument.Name)}]" : Upper(argument.Name)
@@ -62,24 +103,31 @@ internal static partial class CliReference
         text.Append(
             $"\n## `{string.Join(' ', ["gitops-operator", command.Name, .. arguments])}`\n\n{((OperatorCommand)command).Text.Trim()}\n"
         );
-        if (command.Arguments.Count + command.Options.Count == 0)
+        var rows = command
+            .Arguments.Select(argument => $"| `{Upper(argument.Name)}` | {Cell(argument.Description)} |\n")
+            .Concat(command.Options.Select(Row).Where(row => !common.Contains(row)))
+            .ToList();
+        if (rows.Count > 0)
         {
-            return;
+            text.Append($"\n| Argument or option | Description |\n|---|---|\n{string.Concat(rows)}");
         }
 
-        text.Append("\n| argument or option | meaning |\n|---|---|\n");
-        foreach (var argument in command.Arguments)
+        if (command.Options.Any(option => option.Name == "--what-if"))
         {
-            text.Append($"| `{Upper(argument.Name)}` | {Cell(argument.Description)} |\n");
+            text.Append("\nThe value of `--what-if` is `member-lost`, `node-lost` or `zone-lost`.\n");
         }
 
-        foreach (var option in command.Options)
+        var accepted = command.Options.Where(option => common.Contains(Row(option))).Select(option => $"`{option.Name}`").ToList();
+        if (accepted.Count > 0)
         {
-            text.Append(
-                $"| {string.Join(", ", ((string[])[option.Name, .. option.Aliases]).Select(name => $"`{name}`"))} | "
-                    + $"{Cell(option.Description)} |\n"
-            );
+            text.Append($"\n[Common options](#common-options): {string.Join(", ", accepted)}.\n");
         }
+    }
+
+    private static string Row(Option option)
+    {
+        string[] names = [option.Name, .. option.Aliases];
+        return $"| {string.Join(", ", names.Select(name => $"`{name}`"))} | {Cell(option.Description)} |\n";
     }
 
     private static string Meaning(ExitCode code) => Blank().Replace(Comments[$"F:{typeof(ExitCode).FullName}.{code}"].Value, " ").Trim();

@@ -9,7 +9,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Documentation;
 
-/// <summary>Writes docs/configuration.md from the configuration's types: their names, defaults and doc comments.</summary>
+/// <summary>Generates docs/configuration.md from the names, defaults and doc comments of the configuration types.</summary>
 internal sealed class ConfigurationReference
 {
     private const string Root = "operator";
@@ -35,14 +35,45 @@ internal sealed class ConfigurationReference
         var reference = new ConfigurationReference();
         reference._text.Append(
             """
-            # Configuration
+            # Configuration reference
 
-            The operator reads one YAML file, named by `--config`; in `deploy/` it is `config.yaml`. A name that is not known here is
-            refused at the start, with its line; so is every value that cannot be used, all of them at once. Durations are written as
-            `30s`, `5m`, `1h`. The environment variables `GITOPS_OPERATOR_ID`, `GITOPS_OPERATOR_KUBECONFIG` and
-            `GITOPS_OPERATOR_STATE_DIRECTORY` win over the file, flags of a command over both.
+            The operator reads its configuration from one YAML file, which you specify with `--config`. If you install with Kustomize, edit
+            `deploy/config.yaml`. If you install with Helm, set the same options under the `config` value.
 
-            This page is generated from the code: a test compares them.
+            ## Example
+
+            This configuration reconciles the manifests in the `clusters` folder of a private repository. It also enables TLS and network
+            policies for etcd, and serves the metrics and the web UI on port 8080.
+
+            ```yaml
+            # config.yaml
+            repositories:
+              - name: platform
+                url: https://git.example.com/platform/desired-state.git
+                ref: refs/heads/main
+                path: clusters
+                tokenFile: /var/run/secrets/gitops-operator/git/token
+            etcd:
+              tls: true
+              networkPolicies: true
+            http:
+              listen: "*:8080"
+            ```
+
+            Write durations with a unit, such as `30s`, `5m` or `1h`. The operator does not start if the file contains an unknown option or
+            an invalid value. The error message identifies the option or its line.
+
+            ## Environment variables
+
+            The following environment variables override the file. Command-line flags override both the variables and the file.
+
+            | Variable | Overrides |
+            |---|---|
+            | `GITOPS_OPERATOR_ID` | `operatorId` |
+            | `GITOPS_OPERATOR_KUBECONFIG` | `kubeconfig` |
+            | `GITOPS_OPERATOR_STATE_DIRECTORY` | `stateDirectory` |
+            | `GITOPS_OPERATOR_ADDRESS` | `http.address` |
+            | `GITOPS_OPERATOR_SHARD` | `shard`, in the format `INDEX/OF`, such as `0/3` |
 
 
             """
@@ -59,8 +90,8 @@ internal sealed class ConfigurationReference
     private void Section(string path, Type type, object defaults)
     {
         _text.Append(
-            $"## {(path == Root ? "The file" : $"`{path}`")}\n\n{Comments.Summary(type)}\n\n| name | default | "
-                + "meaning |\n|---|---|---|\n"
+            $"## {(path == Root ? "Top-level options" : $"`{path}`")}\n\n{Comments.Summary(type)}\n\n| Option | Default | "
+                + "Description |\n|---|---|---|\n"
         );
         foreach (var property in type.GetProperties(BindingFlags.Public | BindingFlags.Instance).Where(property => property.CanWrite))
         {
@@ -96,7 +127,7 @@ internal sealed class ConfigurationReference
         return nested is null ? words : $"{words}{(words.Length > 0 ? " " : "")}See [`{below}`](#{Anchor(below)}).";
     }
 
-    /// <summary>As forges make them of headings.</summary>
+    /// <summary>Returns the anchor that Git providers generate for a heading.</summary>
     private static string Anchor(string heading) =>
         string.Concat(heading.Where(character => char.IsLetterOrDigit(character) || character == '-')).ToLowerInvariant();
 
