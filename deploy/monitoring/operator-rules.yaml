@@ -11,103 +11,106 @@ spec:
           for: 3m
           labels: {severity: critical}
           annotations:
-            summary: No replica of the GitOps operator is active.
-            description: Clusters keep running, but commits are not carried out and failed members are not replaced. Look at the pods' logs and at the Lease.
+            summary: No replica of GitOps Operator is active.
+            description: Clusters keep running, but the operator does not apply commits or replace failed members. Check the operator's pods, logs and Lease.
         - alert: GitOpsOperatorShardMissing
           # A shard without a running pod has no series that could be 0.
           expr: count by (operator_id) (count by (operator_id, shard) (gitops_operator_leader)) < max by (operator_id) (gitops_operator_shards)
           for: 3m
           labels: {severity: critical}
           annotations:
-            summary: A shard of the GitOps operator does not run.
-            description: Its clusters keep running, but nobody looks after them and their alerts are silent. Look at the pods of each shard.
+            summary: A shard of GitOps Operator is not running.
+            description: The clusters of this shard keep running, but they are not reconciled and the operator cannot alert on them. Check the pods of each shard.
         - alert: GitOpsOperatorTwoAct
-          # Each shard has one that is active (docs/sharding.md).
+          # Each shard has one active replica (docs/sizing.md).
           expr: sum by (operator_id, shard) (gitops_operator_leader) > 1
           for: 2m
           labels: {severity: critical}
           annotations:
-            summary: More than one replica of the GitOps operator is active.
-            description: Two operators with one id and different leases, or one without election. Stop one.
+            summary: More than one replica of GitOps Operator is active.
+            description: Two operators with the same ID use different Leases, or one runs without leader election. Stop one of them.
         - alert: GitOpsOperatorRepositoryNotFollowed
           expr: max by (repository) (gitops_operator_repository_error) == 1
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: The repository {{ $labels.repository }} cannot be followed.
-            description: New commits are not carried out; clusters stay as they are. The operator's log names the error.
+            summary: The operator cannot sync repository {{ $labels.repository }}.
+            description: New commits are not applied. Existing clusters keep running. Run "gitops-operator status" to see the error.
         - alert: GitOpsOperatorSyncStale
           expr: min by (repository) (gitops_operator_sync_age_seconds) > 900
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: The repository {{ $labels.repository }} was last seen {{ $value | humanizeDuration }} ago.
+            summary: The last successful poll of repository {{ $labels.repository }} was {{ $value | humanizeDuration }} ago.
+            description: New commits are not applied. Run "gitops-operator status" and check the operator's log for Git errors.
         - alert: GitOpsOperatorLiveStateStale
           expr: max by (domain) (gitops_operator_watch_staleness_seconds) > 300
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: Live state of {{ $labels.domain }} clusters has not been known to be fresh for {{ $value | humanizeDuration }}.
-            description: The API server does not answer the operator's watches.
+            summary: The operator's cached state of {{ $labels.domain }} clusters is {{ $value | humanizeDuration }} old.
+            description: The API server is not responding to the operator's watches, so reconciliation is paused. Check the API server and the network policies.
         - alert: GitOpsOperatorRefused
           expr: max by (domain, cluster_namespace, cluster, rule) (gitops_operator_cluster_blocked_info) == 1
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: What git wants of {{ $labels.cluster_namespace }}/{{ $labels.cluster }} is held up by {{ $labels.rule }}.
-            description: The status branch says why, and what to do.
+            summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} is blocked by rule {{ $labels.rule }}.
+            description: The operator cannot apply the desired state. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the cause and the fix.
         - alert: GitOpsOperatorMemberDown
           # By what the operator sees, so that it needs no series of the member itself.
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_members{healthy="false"}) > 0
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: "{{ $value }} of the members of {{ $labels.cluster_namespace }}/{{ $labels.cluster }} have not been healthy for ten minutes."
-            description: The status of the cluster names them, says what the operator does, and what you do (docs/troubleshooting.md).
+            summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has {{ $value }} unhealthy member(s).
+            description: At least one member has been unhealthy for 10 minutes. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the cause.
         - alert: GitOpsOperatorClientsNotServed
           expr: max by (domain, cluster_namespace, cluster, rule) (gitops_operator_cluster_blocked_info{rule=~"quorum-lost|no-space|corrupt"}) == 1
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: "{{ $labels.cluster_namespace }}/{{ $labels.cluster }} does not serve its clients, or takes no writes: {{ $labels.rule }}."
-            description: The status of the cluster says what to do (docs/troubleshooting.md).
+            summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} is unavailable or rejects writes ({{ $labels.rule }}).
+            description: The operator cannot recover the cluster automatically. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the recovery steps.
         - alert: GitOpsOperatorStatusNotWritten
           expr: max by (repository) (gitops_operator_repository_status_error) == 1
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: The status of the repository {{ $labels.repository }} is not written back.
-            description: Clusters are looked after as ever, and what git says of them is old. The operator's page and log have the error.
+            summary: The operator cannot update the status branch of repository {{ $labels.repository }}.
+            description: Clusters are still reconciled, but their status in Git is out of date. Check the operator's log or web UI for the error.
         - alert: GitOpsOperatorNotConverging
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_phase{phase="progressing"}) == 1
           for: 1h
           labels: {severity: warning}
           annotations:
-            summary: "{{ $labels.cluster_namespace }}/{{ $labels.cluster }} has been progressing for an hour."
+            summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has been progressing for more than an hour.
+            description: A change may be stuck. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see the current step.
         - alert: GitOpsOperatorDrift
           expr: max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_drifts) > 0
           for: 30m
           labels: {severity: info}
           annotations:
-            summary: "{{ $labels.cluster_namespace }}/{{ $labels.cluster }} differs from git in {{ $value }} places."
+            summary: Cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} has {{ $value }} difference(s) from Git.
+            description: The drift has lasted for 30 minutes. Run "gitops-operator diff" to see the changed fields.
         - alert: GitOpsOperatorCertificateNotRenewed
           expr: time() - max by (domain, cluster_namespace, cluster, certificate) (gitops_operator_cluster_certificate_renewal_timestamp_seconds) > 3600
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: The certificate in Secret {{ $labels.certificate }} of {{ $labels.cluster_namespace }}/{{ $labels.cluster }} was to be renewed {{ $value | humanizeDuration }} ago.
-            description: Members that start after it has expired are not let in. The status branch says what keeps the operator from renewing it.
+            summary: The certificate in Secret {{ $labels.certificate }} of cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} was due for renewal {{ $value | humanizeDuration }} ago.
+            description: New TLS connections will fail when the certificate expires. Run "gitops-operator status {{ $labels.domain }}/{{ $labels.cluster_namespace }}/{{ $labels.cluster }}" to see what blocks the renewal.
         - alert: GitOpsOperatorBackupLate
           expr: time() - max by (domain, cluster_namespace, cluster) (gitops_operator_cluster_backup_due_timestamp_seconds) > 3600
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: A backup of {{ $labels.cluster_namespace }}/{{ $labels.cluster }} was due {{ $value | humanizeDuration }} ago.
-            description: The condition BackedUp of the cluster says why there is none.
+            summary: A backup of cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} was due {{ $value | humanizeDuration }} ago.
+            description: Check the cluster's BackedUp condition for the cause.
         - alert: GitOpsOperatorPassesFail
           expr: sum by (domain) (increase(gitops_operator_passes_total{result="failed"}[15m])) > 10
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: Looks at {{ $labels.domain }} clusters fail again and again.
-            description: "{{ $value | humanize }} in 15 minutes; the operator's log has the errors."
+            summary: Reconciliation of {{ $labels.domain }} clusters fails repeatedly.
+            description: In the last 15 minutes, {{ $value | humanize }} reconciliation passes failed. Check the operator's log for the errors.

@@ -12,12 +12,16 @@ tests:
         alertname: EtcdMemberWithoutLeader
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, cluster: orders, pod: orders-0-0}
-            exp_annotations: {summary: orders-0-0 of shop/orders has no leader.}
+            exp_annotations:
+              summary: Member orders-0-0 of etcd cluster shop/orders has no leader.
+              description: Clients of this member cannot write. Check the member's log and its network connection to the other members.
       - eval_time: 13m
         alertname: EtcdNoLeader
         exp_alerts:
           - exp_labels: {severity: critical, namespace: shop, cluster: orders}
-            exp_annotations: {summary: No member of shop/orders has a leader; it takes no writes.}
+            exp_annotations:
+              summary: etcd cluster shop/orders has no leader.
+              description: The cluster cannot accept writes. Run "gitops-operator status etcd/shop/orders" to see which members are down.
   - interval: 1m
     input_series:
       - {series: 'etcd_server_leader_changes_seen_total{namespace="shop", cluster="orders", pod="orders-0-0"}', values: "0+1x40"}
@@ -33,25 +37,29 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, cluster: orders}
             exp_annotations:
-              summary: The leader of shop/orders has changed 15 times in 15 minutes.
-              description: Slow disks or a bad network, mostly.
+              summary: The leader of etcd cluster shop/orders changed 15 times in 15 minutes.
+              description: Frequent elections usually indicate slow disks or an unreliable network. Check the disk and network latency of the members.
       - eval_time: 30m
         alertname: EtcdDatabaseNearQuota
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, cluster: orders, pod: orders-0-0}
             exp_annotations:
-              summary: The database of shop/orders is at 90% of its quota.
-              description: At the quota it takes no more writes. Compact and defragment, or raise the quota.
+              summary: The database of etcd cluster shop/orders is at 90% of its quota.
+              description: etcd rejects writes when the database reaches the quota. Compact and defragment the database, or raise spec.options.quotaBackendBytes.
       - eval_time: 30m
         alertname: EtcdProposalsPending
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, cluster: orders, pod: orders-0-0}
-            exp_annotations: {summary: orders-0-0 of shop/orders has 60 proposals pending.}
+            exp_annotations:
+              summary: Member orders-0-0 of etcd cluster shop/orders has 60 pending proposals.
+              description: Writes arrive faster than the cluster can commit them. Check the disk latency, the network latency and the write load.
       - eval_time: 30m
         alertname: EtcdSlowDisk
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, cluster: orders, pod: orders-0-0}
-            exp_annotations: {summary: orders-0-0 of shop/orders takes 995ms to write to its disk.}
+            exp_annotations:
+              summary: Member orders-0-0 of etcd cluster shop/orders has a slow disk.
+              description: The 99th percentile of its WAL fsync latency is 995ms. Use faster storage, or reduce other load on the disk.
   # 600 of 1000, and 1 more every 4 minutes: 1440 more in four days.
   - interval: 4m
     input_series:
@@ -65,5 +73,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, cluster: orders}
             exp_annotations:
-              summary: At this rate the data of shop/orders reaches its quota within four days.
-              description: It takes no more writes then. See which keys grow, or raise spec.options.quotaBackendBytes and spec.storage.size.
+              summary: etcd cluster shop/orders is predicted to reach its quota within four days.
+              description: etcd rejects writes when the database reaches the quota. Find the keys that are growing, or raise spec.options.quotaBackendBytes and spec.storage.size.

@@ -13,8 +13,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: No replica of the GitOps operator is active.
-              description: Clusters keep running, but commits are not carried out and failed members are not replaced. Look at the pods' logs and at the Lease.
+              summary: No replica of GitOps Operator is active.
+              description: Clusters keep running, but the operator does not apply commits or replace failed members. Check the operator's pods, logs and Lease.
       - {eval_time: 10m, alertname: GitOpsOperatorTwoAct, exp_alerts: []}
   - interval: 1m
     input_series: []
@@ -24,8 +24,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: No replica of the GitOps operator is active.
-              description: Clusters keep running, but commits are not carried out and failed members are not replaced. Look at the pods' logs and at the Lease.
+              summary: No replica of GitOps Operator is active.
+              description: Clusters keep running, but the operator does not apply commits or replace failed members. Check the operator's pods, logs and Lease.
   - interval: 1m
     input_series:
       - {series: 'gitops_operator_leader{pod="a"}', values: "1x10"}
@@ -36,8 +36,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: More than one replica of the GitOps operator is active.
-              description: Two operators with one id and different leases, or one without election. Stop one.
+              summary: More than one replica of GitOps Operator is active.
+              description: Two operators with the same ID use different Leases, or one runs without leader election. Stop one of them.
   # Of three shards the last one goes. Another operator, with an id of its own, runs beside the default one.
   - interval: 1m
     input_series:
@@ -56,8 +56,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, operator_id: team-a}
             exp_annotations:
-              summary: A shard of the GitOps operator does not run.
-              description: Its clusters keep running, but nobody looks after them and their alerts are silent. Look at the pods of each shard.
+              summary: A shard of GitOps Operator is not running.
+              description: The clusters of this shard keep running, but they are not reconciled and the operator cannot alert on them. Check the pods of each shard.
   # Three operators share the clusters: of the first shard one replica is active, of the second none, of the third two.
   - interval: 1m
     input_series:
@@ -72,15 +72,15 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, shard: "2"}
             exp_annotations:
-              summary: More than one replica of the GitOps operator is active.
-              description: Two operators with one id and different leases, or one without election. Stop one.
+              summary: More than one replica of GitOps Operator is active.
+              description: Two operators with the same ID use different Leases, or one runs without leader election. Stop one of them.
       - eval_time: 5m
         alertname: GitOpsOperatorNobodyActs
         exp_alerts:
           - exp_labels: {severity: critical, shard: "1"}
             exp_annotations:
-              summary: No replica of the GitOps operator is active.
-              description: Clusters keep running, but commits are not carried out and failed members are not replaced. Look at the pods' logs and at the Lease.
+              summary: No replica of GitOps Operator is active.
+              description: Clusters keep running, but the operator does not apply commits or replace failed members. Check the operator's pods, logs and Lease.
   - interval: 1m
     input_series:
       - {series: 'gitops_operator_repository_error{pod="a", repository="platform"}', values: "0x5 1x20"}
@@ -93,15 +93,16 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, repository: platform}
             exp_annotations:
-              summary: The repository platform cannot be followed.
-              description: New commits are not carried out; clusters stay as they are. The operator's log names the error.
+              summary: The operator cannot sync repository platform.
+              description: New commits are not applied. Existing clusters keep running. Run "gitops-operator status" to see the error.
       - {eval_time: 20m, alertname: GitOpsOperatorSyncStale, exp_alerts: []}
       - eval_time: 30m
         alertname: GitOpsOperatorSyncStale
         exp_alerts:
           - exp_labels: {severity: warning, repository: platform}
             exp_annotations:
-              summary: The repository platform was last seen 25m 0s ago.
+              summary: The last successful poll of repository platform was 25m 0s ago.
+              description: New commits are not applied. Run "gitops-operator status" and check the operator's log for Git errors.
   - interval: 1m
     input_series:
       - {series: 'gitops_operator_cluster_blocked_info{pod="a", domain="etcd", cluster_namespace="shop", cluster="orders", rule="size-odd"}', values: "1x30"}
@@ -119,48 +120,52 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, domain: etcd, cluster_namespace: shop, cluster: orders, rule: size-odd}
             exp_annotations:
-              summary: What git wants of shop/orders is held up by size-odd.
-              description: The status branch says why, and what to do.
+              summary: Cluster shop/orders is blocked by rule size-odd.
+              description: The operator cannot apply the desired state. Run "gitops-operator status etcd/shop/orders" to see the cause and the fix.
       - eval_time: 70m
         alertname: GitOpsOperatorNotConverging
         exp_alerts:
           - exp_labels: {severity: warning, domain: etcd, cluster_namespace: shop, cluster: orders}
-            exp_annotations: {summary: shop/orders has been progressing for an hour.}
+            exp_annotations:
+              summary: Cluster shop/orders has been progressing for more than an hour.
+              description: A change may be stuck. Run "gitops-operator status etcd/shop/orders" to see the current step.
       - eval_time: 40m
         alertname: GitOpsOperatorDrift
         exp_alerts:
           - exp_labels: {severity: info, domain: etcd, cluster_namespace: shop, cluster: orders}
-            exp_annotations: {summary: shop/orders differs from git in 2 places.}
+            exp_annotations:
+              summary: Cluster shop/orders has 2 difference(s) from Git.
+              description: The drift has lasted for 30 minutes. Run "gitops-operator diff" to see the changed fields.
       - eval_time: 15m
         alertname: GitOpsOperatorLiveStateStale
         exp_alerts:
           - exp_labels: {severity: warning, domain: etcd}
             exp_annotations:
-              summary: Live state of etcd clusters has not been known to be fresh for 15m 0s.
-              description: The API server does not answer the operator's watches.
+              summary: The operator's cached state of etcd clusters is 15m 0s old.
+              description: The API server is not responding to the operator's watches, so reconciliation is paused. Check the API server and the network policies.
       - {eval_time: 69m, alertname: GitOpsOperatorBackupLate, exp_alerts: []}
       - eval_time: 80m
         alertname: GitOpsOperatorBackupLate
         exp_alerts:
           - exp_labels: {severity: warning, domain: etcd, cluster_namespace: shop, cluster: orders}
             exp_annotations:
-              summary: A backup of shop/orders was due 1h 10m 0s ago.
-              description: The condition BackedUp of the cluster says why there is none.
+              summary: A backup of cluster shop/orders was due 1h 10m 0s ago.
+              description: Check the cluster's BackedUp condition for the cause.
       - {eval_time: 69m, alertname: GitOpsOperatorCertificateNotRenewed, exp_alerts: []}
       - eval_time: 80m
         alertname: GitOpsOperatorCertificateNotRenewed
         exp_alerts:
           - exp_labels: {severity: warning, domain: etcd, cluster_namespace: shop, cluster: orders, certificate: orders-tls-0}
             exp_annotations:
-              summary: The certificate in Secret orders-tls-0 of shop/orders was to be renewed 1h 10m 0s ago.
-              description: Members that start after it has expired are not let in. The status branch says what keeps the operator from renewing it.
+              summary: The certificate in Secret orders-tls-0 of cluster shop/orders was due for renewal 1h 10m 0s ago.
+              description: New TLS connections will fail when the certificate expires. Run "gitops-operator status etcd/shop/orders" to see what blocks the renewal.
       - eval_time: 30m
         alertname: GitOpsOperatorPassesFail
         exp_alerts:
           - exp_labels: {severity: warning, domain: etcd}
             exp_annotations:
-              summary: Looks at etcd clusters fail again and again.
-              description: 30 in 15 minutes; the operator's log has the errors.
+              summary: Reconciliation of etcd clusters fails repeatedly.
+              description: In the last 15 minutes, 30 reconciliation passes failed. Check the operator's log for the errors.
   - interval: 1m
     input_series:
       - {series: 'gitops_operator_cluster_members{domain="etcd", cluster_namespace="shop", cluster="orders", healthy="false", pod="a"}', values: "1x30"}
@@ -174,19 +179,19 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, domain: etcd, cluster_namespace: shop, cluster: orders}
             exp_annotations:
-              summary: 1 of the members of shop/orders have not been healthy for ten minutes.
-              description: The status of the cluster names them, says what the operator does, and what you do (docs/troubleshooting.md).
+              summary: Cluster shop/orders has 1 unhealthy member(s).
+              description: At least one member has been unhealthy for 10 minutes. Run "gitops-operator status etcd/shop/orders" to see the cause.
       - eval_time: 3m
         alertname: GitOpsOperatorClientsNotServed
         exp_alerts:
           - exp_labels: {severity: critical, domain: etcd, cluster_namespace: shop, cluster: orders, rule: quorum-lost}
             exp_annotations:
-              summary: "shop/orders does not serve its clients, or takes no writes: quorum-lost."
-              description: The status of the cluster says what to do (docs/troubleshooting.md).
+              summary: Cluster shop/orders is unavailable or rejects writes (quorum-lost).
+              description: The operator cannot recover the cluster automatically. Run "gitops-operator status etcd/shop/orders" to see the recovery steps.
       - eval_time: 12m
         alertname: GitOpsOperatorStatusNotWritten
         exp_alerts:
           - exp_labels: {severity: warning, repository: platform}
             exp_annotations:
-              summary: The status of the repository platform is not written back.
-              description: Clusters are looked after as ever, and what git says of them is old. The operator's page and log have the error.
+              summary: The operator cannot update the status branch of repository platform.
+              description: Clusters are still reconciled, but their status in Git is out of date. Check the operator's log or web UI for the error.

@@ -21,7 +21,8 @@ spec:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcdnoleader
             {{- end }}
-            summary: No member of {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} has a leader; it takes no writes.
+            summary: etcd cluster {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} has no leader.
+            description: The cluster cannot accept writes. Run "gitops-operator status etcd/{{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }}" to see which members are down.
         - alert: EtcdMemberWithoutLeader
           expr: etcd_server_has_leader == 0
           for: 2m
@@ -30,7 +31,8 @@ spec:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcdmemberwithoutleader
             {{- end }}
-            summary: "{{`{{`}} $labels.pod }} of {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} has no leader."
+            summary: Member {{`{{`}} $labels.pod }} of etcd cluster {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} has no leader.
+            description: Clients of this member cannot write. Check the member's log and its network connection to the other members.
         - alert: EtcdLeaderChangesOften
           expr: max by (namespace, cluster) (increase(etcd_server_leader_changes_seen_total[15m])) >= 4
           for: 5m
@@ -39,8 +41,8 @@ spec:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcdleaderchangesoften
             {{- end }}
-            summary: The leader of {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} has changed {{`{{`}} $value | humanize }} times in 15 minutes.
-            description: Slow disks or a bad network, mostly.
+            summary: The leader of etcd cluster {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} changed {{`{{`}} $value | humanize }} times in 15 minutes.
+            description: Frequent elections usually indicate slow disks or an unreliable network. Check the disk and network latency of the members.
         - alert: EtcdSlowDisk
           expr: histogram_quantile(0.99, sum by (namespace, cluster, pod, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m]))) > 0.5
           for: 10m
@@ -49,7 +51,8 @@ spec:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcdslowdisk
             {{- end }}
-            summary: "{{`{{`}} $labels.pod }} of {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} takes {{`{{`}} $value | humanizeDuration }} to write to its disk."
+            summary: Member {{`{{`}} $labels.pod }} of etcd cluster {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} has a slow disk.
+            description: The 99th percentile of its WAL fsync latency is {{`{{`}} $value | humanizeDuration }}. Use faster storage, or reduce other load on the disk.
         - alert: EtcdDatabaseNearQuota
           expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.85
           for: 10m
@@ -58,8 +61,8 @@ spec:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcddatabasenearquota
             {{- end }}
-            summary: The database of {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} is at {{`{{`}} $value | humanizePercentage }} of its quota.
-            description: At the quota it takes no more writes. Compact and defragment, or raise the quota.
+            summary: The database of etcd cluster {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} is at {{`{{`}} $value | humanizePercentage }} of its quota.
+            description: etcd rejects writes when the database reaches the quota. Compact and defragment the database, or raise spec.options.quotaBackendBytes.
         - alert: EtcdDatabaseFullSoon
           # What keys hold, not the file: compaction and defragmentation are no help against it.
           expr: |
@@ -73,8 +76,8 @@ spec:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcddatabasefullsoon
             {{- end }}
-            summary: At this rate the data of {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} reaches its quota within four days.
-            description: It takes no more writes then. See which keys grow, or raise spec.options.quotaBackendBytes and spec.storage.size.
+            summary: etcd cluster {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} is predicted to reach its quota within four days.
+            description: etcd rejects writes when the database reaches the quota. Find the keys that are growing, or raise spec.options.quotaBackendBytes and spec.storage.size.
         - alert: EtcdProposalsPending
           expr: etcd_server_proposals_pending > 50
           for: 10m
@@ -83,5 +86,6 @@ spec:
             {{- with $.Values.monitoring.runbookUrl }}
             runbook_url: {{ . }}#etcdproposalspending
             {{- end }}
-            summary: "{{`{{`}} $labels.pod }} of {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} has {{`{{`}} $value }} proposals pending."
+            summary: Member {{`{{`}} $labels.pod }} of etcd cluster {{`{{`}} $labels.namespace }}/{{`{{`}} $labels.cluster }} has {{`{{`}} $value }} pending proposals.
+            description: Writes arrive faster than the cluster can commit them. Check the disk latency, the network latency and the write load.
 {{- end }}
