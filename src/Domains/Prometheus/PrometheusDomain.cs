@@ -26,7 +26,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Domains.Prometheus;
 
-/// <summary>Prometheus, as servers or as agents: what watches, observes, decides on and changes it, put together.</summary>
+/// <summary>Connects the components that watch, observe, plan and update Prometheus servers or agents.</summary>
 public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, PrometheusLive>
 {
     private readonly PrometheusMode _mode;
@@ -38,7 +38,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     private readonly KubeletService? _kubelets;
     private readonly BindingWriter _bindings;
 
-    /// <param name="clusters">The kind of its clusters' documents.</param>
+    /// <param name="clusters">The manifest kind that this domain manages: Prometheus or PrometheusAgent.</param>
     public PrometheusDomain(DomainServices services, PrometheusOptions options, DocumentKind clusters)
         : base(
             services,
@@ -93,7 +93,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         _kubelets is null ? [_bindings.RunAsync] : [_bindings.RunAsync, _kubelets.RunAsync];
 
     /// <summary>
-    /// Compares the Prometheus' own document only. Earlier monitors and rules are not kept, and their changes restart nothing.
+    /// Returns true if the Prometheus spec differs from the last spec that converged. Monitors and rules are not compared, because their
+    /// earlier manifests are not stored and their changes restart no pods.
     /// </summary>
     public override bool IsChange(ClusterDocument document)
     {
@@ -105,7 +106,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
             && reached != PrometheusRendering.DesiredHash(desired);
     }
 
-    /// <summary>The plan, and of each monitor and rule of git and the cluster whether it is selected, and why.</summary>
+    /// <summary>Returns the plan, preceded by the selection result of each monitor and rule from Git and from the cluster.</summary>
     protected override string Explain(PrometheusDesired desired, PrometheusLive live) =>
         string.Join('\n', [.. PrometheusExplanation.Lines(live.Rendered), "", base.Explain(desired, live)]);
 
@@ -117,7 +118,10 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         return base.DisposeAsync();
     }
 
-    /// <summary>A monitor whose document cannot be read now is kept as it last was: a slip in one file must not lose its targets.</summary>
+    /// <summary>
+    /// Keeps the previous version of each monitor or rule whose manifest is now unreadable, so that a mistake in one file does not drop its
+    /// targets.
+    /// </summary>
     internal static PrometheusDocument KeepingBroken(PrometheusDocument document, PrometheusDocument? before) =>
         before is null ? document : (PrometheusDocument)document.After(before);
 
@@ -156,13 +160,14 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         var labels = followed.SortedLabels;
         var annotations = followed.SortedAnnotations;
 
-        // The stored kind may have been edited, and a policy judges the images and privileges of these two kinds only.
+        // Derive the kind from the key, because the stored kind may have been edited. Policies check images and privileges only for these
+        // two kinds.
         var kind = cluster.Domain == MonitoringKind.PrometheusAgent.Domain ? MonitoringKind.PrometheusAgent : MonitoringKind.Prometheus;
         var prometheus = new MonitoringDocument(cluster, location, followed.BlobId, labels, annotations, kind.Name, followed.ParsedSpec);
         return new(cluster, location, followed.BlobId, labels, annotations, prometheus, []) { Unread = UnreadFiles.All };
     }
 
-    /// <summary>As long as it is controlled, what it selects from in the cluster is watched.</summary>
+    /// <summary>Watches the cluster resources that the Prometheus can select for as long as the operator manages it.</summary>
     protected override IDisposable WatchReferences(PrometheusDesired desired) => _observation.WatchReferences(desired.Document);
 
     /// <inheritdoc/>
@@ -192,7 +197,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     /// <inheritdoc/>
     protected override ClusterReport Report(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision, string? note)
     {
-        // The other operator writes the same of a Prometheus that it looks after.
+        // While prometheus-operator manages the Prometheus, it writes the bindings itself.
         if (live.OtherOperator is null && live.Rendered.Files is not null)
         {
             _bindings.Offer(desired.Cluster, live.Rendered.Selection);
@@ -209,7 +214,9 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     protected override PlanForecast Plan(PrometheusDesired desired, PrometheusLive live) =>
         PrometheusForecast.Unfold(desired.For(live), live);
 
-    /// <summary>Documents and configurations are left out: they are large, and may hold secrets.</summary>
+    /// <summary>
+    /// Captures the facts of a reconcile pass. Manifests and configurations are omitted, because they are large and may contain secrets.
+    /// </summary>
     protected override object Facts(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
         PrometheusFacts.Capture(desired.For(live), live, decision, PrometheusHashes.Rendered);
 }

@@ -7,7 +7,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus;
 
-/// <summary>Prometheus on Kubernetes, from prometheus-operator's own documents.</summary>
+/// <summary>The module that manages Prometheus on Kubernetes from unmodified prometheus-operator manifests.</summary>
 public sealed class PrometheusModule : IDomainModule
 {
     private readonly PrometheusOptions _options = new();

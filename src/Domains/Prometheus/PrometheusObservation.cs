@@ -7,7 +7,7 @@ using GitOpsOperator.Drift.Cache;
 
 namespace GitOpsOperator.Domains.Prometheus;
 
-/// <summary>A whole observation: the live state, with what git's documents come to and what differs from that.</summary>
+/// <summary>Performs a complete observation. It reads the live state, renders the files from Git and detects drift.</summary>
 internal sealed class PrometheusObservation(
     PrometheusObserver observer,
     PrometheusAssembly assembly,
@@ -16,7 +16,7 @@ internal sealed class PrometheusObservation(
     ClusterObjects objects
 )
 {
-    /// <summary>Has watched what a document may select from, so that a change there is noticed, until the hold is disposed of.</summary>
+    /// <summary>Watches the cluster resources that a Prometheus can select until the returned object is disposed.</summary>
     public IDisposable WatchReferences(PrometheusDocument document) => objects.Watch(document.TakesFromCluster);
 
     public async Task<PrometheusLive> ObserveAsync(PrometheusDesired desired, CancellationToken cancellationToken)
@@ -26,7 +26,7 @@ internal sealed class PrometheusObservation(
         desired = desired.For(live);
         await objects.WaitFreshAsync(desired.Document.TakesFromCluster, cancellationToken);
 
-        // Shards that were removed are kept, and need a configuration that lets them scrape nothing.
+        // Removed shards are retained, so they need a configuration without scrape jobs.
         var shards = Math.Max(desired.Shards, live.Shards.Select(shard => shard.Index + 1).DefaultIfEmpty(0).Max());
         var rendered = live with { Rendered = await assembly.RenderAsync(desired.Document, shards, live, cancellationToken) };
         rendered = ProcessOutput.Mask(rendered, view, desired);

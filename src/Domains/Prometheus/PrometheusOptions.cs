@@ -2,34 +2,38 @@ using GitOpsOperator.Drift.Cache;
 
 namespace GitOpsOperator.Domains.Prometheus;
 
-/// <summary>What the management of Prometheus needs from outside git.</summary>
+/// <summary>The operator settings for managing Prometheus.</summary>
 public sealed class PrometheusOptions
 {
     internal const string EnabledVariable = "GITOPS_OPERATOR_PROMETHEUS";
 
     /// <summary>
-    /// Whether documents of <c>monitoring.coreos.com</c> are taken. It needs the rights in deploy/prometheus, since configurations lie in
-    /// Secrets. That component sets the environment variable <c>GITOPS_OPERATOR_PROMETHEUS</c> to <c>true</c>, which is the default then.
+    /// Whether the operator manages <c>monitoring.coreos.com</c> manifests. This requires the permissions in deploy/prometheus, because
+    /// configurations are stored in Secrets. That Kustomize component sets the environment variable <c>GITOPS_OPERATOR_PROMETHEUS</c> to
+    /// <c>true</c>, which changes the default to <c>true</c>.
     /// </summary>
     public bool Enabled { get; set; } = Environment.GetEnvironmentVariable(EnabledVariable) == "true";
 
-    /// <summary>Folder with <c>VERSION/promtool</c>, which reads rules and configurations before a Prometheus gets them.</summary>
+    /// <summary>
+    /// The folder that contains <c>VERSION/promtool</c>. The operator uses promtool to validate rules and configurations before it applies
+    /// them.
+    /// </summary>
     public string Promtool { get; set; } = "/usr/local/lib/promtool";
 
     /// <summary>
-    /// Whether a Prometheus selects also from the monitors and rules that the cluster itself has, such as those that charts install, beside
-    /// those of git. The annotation <c>gitops-operator.dev/objects-from: Git</c> on a Prometheus takes it out of this.
+    /// Whether a Prometheus also selects monitors and rules from the Kubernetes cluster, such as those that Helm charts install. To
+    /// restrict one Prometheus to Git, annotate it with <c>gitops-operator.dev/objects-from: Git</c>.
     /// </summary>
     public bool ObjectsFromCluster { get; set; }
 
     /// <summary>
-    /// A Service that is kept with the addresses of all kubelets, as <c>NAMESPACE/NAME</c>: what prometheus-operator does with
-    /// <c>--kubelet-service</c>, and what the monitor of kube-prometheus selects as <c>kube-system/kubelet</c>. It needs the rights in
-    /// deploy/prometheus/kubelet.yaml. Default: there is none.
+    /// The Service in which the operator maintains the addresses of all kubelets, as <c>NAMESPACE/NAME</c>. It is the equivalent of
+    /// prometheus-operator's <c>--kubelet-service</c> flag. kube-prometheus expects <c>kube-system/kubelet</c>. This requires the
+    /// permissions in deploy/prometheus/kubelet.yaml. By default, no Service is maintained.
     /// </summary>
     public string KubeletService { get; set; } = "";
 
-    /// <summary>Null where there is none.</summary>
+    /// <summary>The parsed name of the kubelet Service, or null if the setting is empty or invalid.</summary>
     internal ObjectKey? KubeletServiceKey =>
         KubeletService.Split('/') is [{ Length: > 0 } space, { Length: > 0 } name] ? new(space, name) : null;
 

@@ -5,18 +5,20 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Has promtool read a configuration, and finds the monitors that it refuses it for, so that they can be left out and the others go on:
-/// whoever may write a monitor would decide on everybody's otherwise. One with many jobs is read in parts, each of which is known until one
-/// of its own jobs changes.
+/// Validates a configuration with promtool and identifies the monitors that make it invalid. The caller can exclude those monitors, so that
+/// one invalid monitor does not block all the others. A configuration with many jobs is validated in batches. The result for a batch is
+/// cached until one of its jobs changes.
 /// </summary>
 internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput input)
 {
-    /// <summary>Promtool takes a tenth of a second for so many, and a third of that to start.</summary>
+    /// <summary>
+    /// The target number of jobs in a batch. promtool validates 500 jobs in about 100 ms and needs about a third of that time to start.
+    /// </summary>
     private const int JobsOfOnePart = 500;
 
     /// <returns>
-    /// What promtool has against it, without secrets, and what is wrong with each monitor, by <c>Kind namespace/name</c>: none where the
-    /// fault is in no monitor's jobs.
+    /// promtool's error with secrets masked, and the error of each invalid monitor, keyed by <c>Kind namespace/name</c>. The dictionary is
+    /// empty if no monitor caused the error.
     /// </returns>
     public async Task<(PromtoolFault? Fault, Dictionary<string, string> Monitors)> ReadAsync(
         ConfigMapping configuration,
@@ -31,7 +33,8 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         var global = configuration["global"]!;
         if (fault is not null ? await AskAsync(global, [], cancellationToken) is not null : !isDivided)
         {
-            // Nothing is wrong, or it is with what is part of each reading, so that every monitor would seem bad.
+            // Either the configuration is valid, or the global section is invalid. Every batch includes the global section, so a search
+            // would blame every monitor.
             return (fault, monitors);
         }
 
@@ -49,7 +52,8 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     }
 
     /// <summary>
-    /// A monitor is in the same part whatever happens to others, unless their number doubles. Jobs of one name are in one part.
+    /// Splits the jobs into batches by hash. A monitor remains in the same batch until the total number of jobs doubles. Jobs with the same
+    /// name are always in the same batch.
     /// </summary>
     private static IEnumerable<ConfigNode[]> PartsOf(ConfigNode[] jobs)
     {
@@ -64,7 +68,9 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
                 .Select(some => (some.Key!, some.ToArray())),
         ];
 
-    /// <summary>Half by half: of hundreds, a few bad ones are found with a few dozen readings.</summary>
+    /// <summary>
+    /// Finds the invalid monitors by bisection. A few dozen promtool runs are enough to find a few invalid monitors among hundreds.
+    /// </summary>
     private async Task SearchAsync(
         ConfigNode global,
         (string Monitor, ConfigNode[] Jobs)[] monitors,

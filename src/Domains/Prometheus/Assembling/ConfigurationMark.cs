@@ -2,19 +2,22 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
-/// <summary>How a configuration names its own digest, in words that do nothing and that a process gives back as it has read them.</summary>
+/// <summary>
+/// Embeds the digest of a configuration in a setting that has no effect. Prometheus reports the setting unchanged, so the operator can
+/// determine which configuration is loaded.
+/// </summary>
 internal static class ConfigurationMark
 {
     private const string RuleFolder = "/etc/prometheus/rules";
 
-    /// <param name="scraping">Among how many shards targets are divided; 0 where this one has none.</param>
+    /// <param name="scraping">The number of shards that share the targets, or 0 if this shard scrapes no targets.</param>
     public static void AddTo(ConfigMapping configuration, string digest, int scraping, bool isAgent)
     {
         var marker = PrometheusMarkers.Configuration(digest, scraping);
         if (isAgent)
         {
-            // Agents refuse rule_files. A job without targets asks nobody, with whatever parameters; how long a scrape of all takes is told
-            // by the other jobs.
+            // Agents reject rule_files, so the marker is a parameter of a job. The job has no targets and sends no requests. Its interval
+            // is short so that only the real jobs determine the longest scrape interval.
             SequenceIn(configuration, "scrape_configs")
                 .Add(
                     new ConfigMapping

@@ -4,10 +4,10 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Monitors that a configuration would be refused for. Each stays as it was last at work, or is left out if it was not, or if that is
-/// refused as well.
+/// Tracks the monitors that would make a configuration invalid. Each of them falls back to its last known good version. A monitor is
+/// excluded if it has no such version or if that version is also invalid.
 /// </summary>
-/// <param name="former">Monitors as they were last at work, by <c>Kind namespace/name</c>.</param>
+/// <param name="former">The last known good version of each monitor, keyed by <c>Kind namespace/name</c>.</param>
 internal sealed class FaultyMonitors(RenderingInput input, ImmutableDictionary<string, KeptMonitor> former)
 {
     private readonly HashSet<string> _known =
@@ -19,16 +19,19 @@ internal sealed class FaultyMonitors(RenderingInput input, ImmutableDictionary<s
     private ImmutableDictionary<string, string> _kept = ImmutableDictionary<string, string>.Empty;
     private ImmutableDictionary<string, string> _leftOut = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>Those that stay as they were, each with its fault.</summary>
+    /// <summary>The monitors that keep their last known good version, each with its validation error.</summary>
     public ImmutableDictionary<string, string> Kept => _kept;
 
     public ImmutableDictionary<string, string> LeftOut => _leftOut;
 
-    /// <summary>What is to be rendered.</summary>
+    /// <summary>The rendering input after the exclusions and fallbacks are applied.</summary>
     public RenderingInput Rest => input.Without(_leftOut.Keys).With(_kept.Keys.Select(name => former[name]));
 
-    /// <summary>Adds what was found now. Returns whether anything is to be rendered differently for it.</summary>
-    /// <param name="faults">By monitor. A job of additionalScrapeConfigs may be named like one, and does not go with it.</param>
+    /// <summary>Records new validation errors. Returns true if they change the rendering input.</summary>
+    /// <param name="faults">
+    /// The error of each monitor. Unknown monitors are ignored, because a job in <c>additionalScrapeConfigs</c> can have a name that
+    /// resembles a monitor's job.
+    /// </param>
     public bool Add(IEnumerable<(string Monitor, string Fault)> faults)
     {
         var isAny = false;

@@ -9,8 +9,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// From what git says to the files that pods read: selects, has promtool read every rule by itself, so that a bad one keeps nothing else
-/// out, renders with the values that the cluster has, and has promtool read the whole.
+/// Builds the files that Prometheus pods load from the manifests in Git. The assembly selects monitors and rules, then validates each
+/// PrometheusRule separately so that an invalid one does not block the others. It then renders the configuration with values from the
+/// cluster and validates the result with promtool.
 /// </summary>
 internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? referenced, ISelectableObjects? cluster, TimeProvider time)
 {
@@ -22,9 +23,11 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
     private readonly IncompleteParts _incomplete = new(time);
 
-    /// <param name="shards">How many are to have a configuration.</param>
-    /// <param name="live">Null where nobody looked.</param>
-    /// <param name="former">The settings whose values are taken instead of those in the cluster. Null for the cluster's.</param>
+    /// <param name="shards">The number of shards that need a configuration.</param>
+    /// <param name="live">The observed state, or null if the cluster was not observed.</param>
+    /// <param name="former">
+    /// Earlier settings whose stored values replace the values in the cluster. Null to read the values from the cluster.
+    /// </param>
     public Task<RenderedFiles> RenderAsync(
         PrometheusDocument document,
         int shards,
@@ -34,7 +37,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     ) => RenderOnceAsync(document, shards, live, former, None, cancellationToken);
 
     /// <param name="replaced">
-    /// What takes the place of monitors that are too large, or that a running Prometheus refuses, by <c>Kind namespace/name</c>.
+    /// Replacements for monitors that are too large or that a running Prometheus rejects, keyed by <c>Kind namespace/name</c>.
     /// </param>
     private async Task<RenderedFiles> RenderOnceAsync(
         PrometheusDocument document,
@@ -170,7 +173,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             ? new(files, null, selection.All, notes)
             : await RenderOnceAsync(document, shards, live, former, replaced.AddRange(suspects), cancellationToken);
 
-        // Rules are files of their own. They go on also where the Prometheus' former settings are not known, or are refused as well.
+        // Rules are stored in separate files, so they can be updated even if the previous Prometheus settings are unknown or also invalid.
         RenderedFiles Refuse(string why) =>
             new(null, why, selection.All, notes)
             {
@@ -185,8 +188,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             };
     }
 
-    /// <summary>Returns why the files are too large. Null if they are not.</summary>
-    /// <param name="excess">Bytes by which the configuration exceeds what a Secret can contain.</param>
+    /// <summary>Returns a message that explains which size limit the files exceed, or null if they fit.</summary>
+    /// <param name="excess">The number of bytes by which the configuration exceeds the capacity of a Secret.</param>
     private static string? RefuseSize(long excess, long allBytes, int shards, bool canDivide)
     {
         if (excess > 0)
@@ -207,7 +210,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         return null;
     }
 
-    /// <summary>Returns the monitors that a running Prometheus has refused as they are now.</summary>
+    /// <summary>Returns the monitors whose current version was rejected by a running Prometheus.</summary>
     private static IEnumerable<KeyValuePair<string, Replacement>> SuspectsIn(PrometheusFiles files, PrometheusLive? live)
     {
         if (live is null || live.Suspects.ByName.IsEmpty)
@@ -224,7 +227,10 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
     private static long SizeOf(MarkedRules rules) => rules.Files.Sum(file => (long)file.Value.Length);
 
-    /// <summary>Defers the text for people. It is a method of its own, so that the closure keeps nothing else alive.</summary>
+    /// <summary>
+    /// Defers rendering of the text that is displayed to users. This is a separate method so that the closure captures only these three
+    /// arguments.
+    /// </summary>
     private static Lazy<string?> ShownLater(ConfigMapping? tree, bool isDivided, SpecNode spec) =>
         new(() => tree is null ? null : Show(tree, isDivided, spec));
 
@@ -233,7 +239,9 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             ? JobText.Join(tree.Without("scrape_configs"), (ConfigSequence)tree["scrape_configs"]!, spec)
             : ShardConfiguration.TextOf(tree, 0, spec);
 
-    /// <summary>A shard that there is to be no more is kept for its history, and scrapes nothing.</summary>
+    /// <summary>
+    /// Renders the configuration of one shard and embeds its digest. A removed shard that is retained for its data gets no scrape jobs.
+    /// </summary>
     private static MarkedText Mark(
         ConfigMapping configuration,
         int shard,
@@ -256,6 +264,6 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         return new(digest, ConfigWriter.Write(mapping)) { Assets = assets };
     }
 
-    /// <param name="Former">The monitor as it was last at work. Null if it is left out.</param>
+    /// <param name="Former">The last known good version of the monitor, or null if the monitor is excluded.</param>
     private sealed record Replacement(KeptMonitor? Former, string Why);
 }

@@ -9,10 +9,13 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 /// <summary>Finds the monitors whose certificates do not fit into the Secret of a configuration.</summary>
 internal static class LargeMonitors
 {
-    /// <summary>Returns the monitors that give way to save so many bytes (<see cref="SecretSpaceAllocation"/>).</summary>
-    /// <param name="files">Certificates and keys by name.</param>
+    /// <summary>
+    /// Chooses the monitors to revert or exclude in order to free <c>excess</c> bytes (see <see cref="SecretSpaceAllocation"/>).
+    /// </summary>
+    /// <param name="files">The certificates and keys, keyed by file name.</param>
     /// <returns>
-    /// What is instead of each, by <c>Kind namespace/name</c>: how it was last at work, or null. Empty where something else is too large.
+    /// The last known good version of each chosen monitor, or null to exclude it, keyed by <c>Kind namespace/name</c>. The result is empty
+    /// if the monitors are not the cause of the excess.
     /// </returns>
     public static ImmutableDictionary<string, KeptMonitor?> Choose(
         long excess,
@@ -35,7 +38,8 @@ internal static class LargeMonitors
             .ChooseToGiveWay(contributions, excess)
             .ToImmutableDictionary(chosen => chosen.Name, chosen => chosen.HasGrown ? before.GetValueOrDefault(chosen.Name) : null);
 
-        // What others had at work already adds nothing, and a renewed certificate takes the place of the last one.
+        // A file that is already active for another monitor does not count as growth. Neither does a renewed certificate, which replaces
+        // the previous one.
         long BytesAtWork(string monitor, IEnumerable<Share> shared) =>
             Math.Max(Sum(shared), before.GetValueOrDefault(monitor)?.Assets.Values.Sum(BytesOf) ?? 0);
     }
@@ -45,7 +49,8 @@ internal static class LargeMonitors
     private static long BytesOf(string content) => Encoding.UTF8.GetByteCount(content);
 
     /// <summary>
-    /// Divides the size of each file among the monitors that need it. One that the Prometheus itself needs stays whoever goes.
+    /// Divides the size of each file among the monitors that use it. Files that the Prometheus resource itself uses are skipped, because
+    /// removing a monitor would not free them.
     /// </summary>
     private static IEnumerable<Share> SharesOf(IReadOnlyDictionary<string, string> files, IEnumerable<ValueUse> uses) =>
         from file in uses.Where(use => use.File is not null && files.ContainsKey(use.File)).GroupBy(use => use.File!)

@@ -5,14 +5,15 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// What is wrong with a monitor although Prometheus would read its jobs: it would scrape something else than was meant, or nothing. They
-/// are rules of prometheus-operator's own selection (pkg/prometheus/resource_selector.go).
+/// Detects monitors that Prometheus would load but that would scrape the wrong targets or no targets. The checks match those in
+/// prometheus-operator's pkg/prometheus/resource_selector.go.
 /// </summary>
 internal static class MonitorRules
 {
     /// <summary>
-    /// Kinds of discovery, and fields without which other targets would be found: a release that lacks one gets no such job at all
-    /// (https://github.com/prometheus/prometheus/blob/main/CHANGELOG.md). No field: the whole.
+    /// The minimum Prometheus version for each service discovery and for each field that affects which targets are discovered
+    /// (https://github.com/prometheus/prometheus/blob/main/CHANGELOG.md). On an older version, the entire job is rejected. An entry with a
+    /// null field applies to the whole service discovery.
     /// </summary>
     private static readonly (string Discovery, string? Field, PrometheusVersion Since)[] Needed =
     [
@@ -37,7 +38,7 @@ internal static class MonitorRules
         ("linodeSDConfigs", "region", PrometheusVersion.Parse("2.52.0")),
     ];
 
-    /// <summary>Actions of relabelings that the first releases of Prometheus 2 refuse.</summary>
+    /// <summary>The minimum version for each relabeling action that early Prometheus 2 releases reject.</summary>
     private static readonly Dictionary<string, PrometheusVersion> ActionsSince = new(StringComparer.OrdinalIgnoreCase)
     {
         ["lowercase"] = PrometheusVersion.Parse("2.36.0"),
@@ -49,7 +50,7 @@ internal static class MonitorRules
     private static readonly PrometheusVersion WorkloadIdentitySince = PrometheusVersion.Parse("3.11.0");
     private static readonly PrometheusVersion LoadBalancersSince = PrometheusVersion.Parse("3.2.0");
 
-    /// <returns>Sentences without a full stop, each with the field.</returns>
+    /// <returns>The error messages. Each message starts with the field path and has no trailing period.</returns>
     public static IEnumerable<string> FaultsOf(RenderingInput input, MonitorObject monitor)
     {
         var classes = input.Spec["scrapeClasses"].Items.Select(known => known["name"].Text).ToArray();
@@ -83,7 +84,7 @@ internal static class MonitorRules
         }
     }
 
-    /// <summary>What holds wherever a field of that name may stand.</summary>
+    /// <summary>Recursively checks the fields that can appear at any depth of a spec.</summary>
     private static IEnumerable<string> Within(string path, SpecNode node, PrometheusVersion version)
     {
         if (node["proxyFromEnvironment"].Boolean == true && node["proxyUrl"].NonEmptyText is not null)

@@ -7,12 +7,14 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Makes the files of a Prometheus in each form that may have to be loaded: as git says, for the pods that run while a change of them
-/// waits, and with its former settings while the new ones are refused.
+/// Builds up to three variants of the files of a Prometheus. The first matches the manifests in Git. The second is compatible with the
+/// running pods while a pod change is pending. The third uses the previous settings while the new settings are rejected.
 /// </summary>
-/// <param name="referenced">Null where there is no cluster to look into: then every value that is named counts as there.</param>
-/// <param name="cluster">Monitors, rules and namespaces' labels beside git; null where there is no cluster to look into.</param>
-/// <param name="time">By which monitors stay for some minutes whose Secrets are missing.</param>
+/// <param name="referenced">
+/// Reads Secrets and ConfigMaps. Null if no cluster is available, in which case every referenced value is assumed to exist.
+/// </param>
+/// <param name="cluster">The monitors, rules and namespace labels in the Kubernetes cluster. Null if no cluster is available.</param>
+/// <param name="time">The clock that measures the grace period of monitors whose Secrets are missing.</param>
 public sealed class PrometheusAssembly(
     PromtoolCheck promtool,
     IReferencedObjects? referenced,
@@ -25,8 +27,8 @@ public sealed class PrometheusAssembly(
     public Task<RenderedFiles> RenderAsync(PrometheusDocument document, int shards, CancellationToken cancellationToken) =>
         RenderAsync(document, shards, live: null, cancellationToken);
 
-    /// <param name="shards">How many are to have a configuration: those that scrape and those that are only kept.</param>
-    /// <param name="live">What there is of it; null where nobody looked.</param>
+    /// <param name="shards">The number of shards that need a configuration, including retained shards that no longer scrape.</param>
+    /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     public async Task<RenderedFiles> RenderAsync(
         PrometheusDocument document,
         int shards,
@@ -62,8 +64,8 @@ public sealed class PrometheusAssembly(
         };
     }
 
-    /// <summary>Returns null where there is no configuration for what runs.</summary>
-    /// <param name="desired">For the document as it is.</param>
+    /// <summary>Returns files that the running pods can load, or null if no such files can be rendered.</summary>
+    /// <param name="desired">The files for the unmodified manifest.</param>
     private async Task<PrometheusFiles?> ForWhatRunsAsync(
         PrometheusFiles desired,
         PrometheusDocument document,
@@ -83,7 +85,8 @@ public sealed class PrometheusAssembly(
         var mounted = PrometheusLayout.Mounted(live);
         if (files.Jobs.Length > mounted.JobSecrets && live.Confirmed is { Shards: [{ ScrapingShards: > 0 }, ..] } confirmed)
         {
-            // Jobs wait for pods that have room for them, and rules do not.
+            // The running pods do not mount enough job Secrets. Keep the current jobs until the pods are replaced, but update the rules
+            // now.
             files = confirmed with
             {
                 Rules = [.. files.Rules.Take(confirmed.Rules.Length)],
@@ -94,7 +97,10 @@ public sealed class PrometheusAssembly(
         return WithMountedRules(files, mounted).WithNewShardsOf(desired);
     }
 
-    /// <summary>Returns git's monitors and rules with the settings that were last at work. Null where pods cannot get such files.</summary>
+    /// <summary>
+    /// Renders the monitors and rules from Git with the last known good Prometheus settings. Returns null if those settings are unknown, if
+    /// rendering fails, or if the pods do not mount enough job Secrets.
+    /// </summary>
     private async Task<RenderedFiles?> FallbackAsync(PrometheusDocument document, PrometheusLive live, CancellationToken cancellationToken)
     {
         if (live.Confirmed is not { Own: { } own } confirmed)
@@ -114,7 +120,7 @@ public sealed class PrometheusAssembly(
             : null;
     }
 
-    /// <summary>Rules in further ConfigMaps wait for pods that mount those. All others are loaded at once.</summary>
+    /// <summary>Omits the rule ConfigMaps that the running pods do not mount yet. The remaining rules can be loaded immediately.</summary>
     private static PrometheusFiles WithMountedRules(PrometheusFiles files, FileLayout mounted) =>
         files.Rules.Length > mounted.RuleMaps ? files with { Rules = files.Rules[..mounted.RuleMaps] } : files;
 

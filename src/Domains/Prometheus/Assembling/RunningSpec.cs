@@ -7,12 +7,12 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// The spec of a Prometheus with the release, the shards and the retention that run now. Files for it can be loaded while a change of these
-/// still waits. Pure.
+/// Derives a Prometheus spec that uses the running version, shard count and retention. Pods can load the files for this spec while a change
+/// to those settings is pending. This class has no side effects.
 /// </summary>
 internal static class RunningSpec
 {
-    /// <summary>Returns null where the document asks for nothing else than what runs.</summary>
+    /// <summary>Returns the adjusted spec, or null if no adjustment is needed.</summary>
     public static SpecNode? Find(SpecNode spec, PrometheusLive live)
     {
         if (live.Confirmed is not { Shards: [var first, ..] } || (live.VersionLeftServing ?? live.Version) is not { } runs)
@@ -31,7 +31,7 @@ internal static class RunningSpec
         {
             changed["shards"] = first.ScrapingShards;
 
-            // Fewer shards than git's zones need would leave a zone to nobody.
+            // Keep the old strategy too. The old shard count may be too low for the zones in Git, which would leave a zone unscraped.
             if (live.Confirmed.Own?.Spec["shardingStrategy"] is { } strategy)
             {
                 changed["shardingStrategy"] = strategy.Exists ? JsonNode.Parse(strategy.ToString()) : null;
@@ -47,7 +47,10 @@ internal static class RunningSpec
         return changed.Count == 0 ? null : spec.With(changed);
     }
 
-    /// <summary>From this release on retention is loaded with the configuration, and what goes by it does not come back.</summary>
+    /// <summary>
+    /// Returns the longest current retention that exceeds the desired retention, or null. Newer Prometheus versions apply retention on a
+    /// configuration reload, and the deleted data cannot be recovered.
+    /// </summary>
     private static Retention? LongestKept(SpecNode spec, PrometheusLive live) =>
         live
             .Shards.SelectMany(shard => shard.Replicas)

@@ -5,8 +5,8 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
-/// <summary>Whether each monitor and rule is part of the files of a Prometheus, and why.</summary>
-/// <param name="atWork">What was last at work; null where nothing was.</param>
+/// <summary>Records whether each monitor and rule is included in the files of a Prometheus, and why.</summary>
+/// <param name="atWork">The last known good files, or null if no files have been loaded yet.</param>
 internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCandidates candidates, PrometheusFiles? atWork)
 {
     private const string Unreadable = "its document cannot be read now; see the findings";
@@ -15,10 +15,10 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
 
     public ImmutableArray<SelectedObject> All => [.. _objects];
 
-    /// <summary>What the authors of objects should know.</summary>
+    /// <summary>Messages for the authors of the excluded resources.</summary>
     public IEnumerable<string> Notes => _objects.Select(item => item.LeftOut).OfType<string>();
 
-    /// <summary>The file of each object that is in. Of one that cannot be read now it is as it was.</summary>
+    /// <summary>The source file of each included resource. A resource whose manifest is unreadable keeps its previous path.</summary>
     public ImmutableSortedDictionary<string, string> Sources
     {
         get
@@ -38,7 +38,7 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
         }
     }
 
-    /// <param name="rules">What is wrong with rules.</param>
+    /// <param name="rules">The validation results for the PrometheusRules.</param>
     public void Judge(MonitoringDocument item, SelectionResult verdict, ValidatedRuleFiles rules) =>
         _objects.Add(Evaluate(item, verdict, rules));
 
@@ -59,16 +59,16 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
         return document.BrokenObjects.Contains(item.Key) ? AsItWas(name, place, Unreadable) : new(name, place, true, verdict.Reason);
     }
 
-    /// <summary>Adds objects that are in although their documents cannot be read.</summary>
-    /// <param name="names">As <c>Kind namespace/name</c>.</param>
+    /// <summary>Adds resources that remain included although their manifests are unreadable.</summary>
+    /// <param name="names">The resource names, in the format <c>Kind namespace/name</c>.</param>
     public void KeepUnread(IEnumerable<string> names) =>
         _objects.AddRange(names.Select(name => AsItWas(name, atWork?.Sources?.GetValueOrDefault(name) ?? "in git", Unreadable)));
 
-    /// <param name="reasons">Why objects stay as they were last at work, by name.</param>
+    /// <param name="reasons">The reason that each resource keeps its last known good version, keyed by name.</param>
     public void Keep(IEnumerable<KeyValuePair<string, string>> reasons) =>
         Change(reasons, (item, reason) => AsItWas(item.Name, item.Place, reason));
 
-    /// <param name="reasons">Why objects are no part of the files, by name.</param>
+    /// <param name="reasons">The reason that each resource is excluded, keyed by name.</param>
     public void LeaveOut(IEnumerable<KeyValuePair<string, string>> reasons) => Change(reasons, LeftOut);
 
     private void Change(IEnumerable<KeyValuePair<string, string>> reasons, Func<SelectedObject, string, SelectedObject> change)

@@ -4,10 +4,12 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// A rendering without the monitors that would have had it refused: each is judged by itself, and the others go on. One that was at work
-/// stays as it was, as if the API server had refused the change.
+/// A rendered configuration in which invalid monitors do not block the valid ones. An invalid monitor keeps its last known good version, as
+/// if the API server had rejected the change. If it has no such version, it is excluded.
 /// </summary>
-/// <param name="Fault">What promtool still has against the whole, without secrets; null where nothing, or there is none.</param>
+/// <param name="Fault">
+/// promtool's remaining error for the whole configuration, with secrets masked. Null if there is no error or promtool is unavailable.
+/// </param>
 internal sealed record SoundRendering(RenderingWithValues Rendering, PromtoolFault? Fault)
 {
     public static async Task<SoundRendering> RenderAsync(
@@ -47,7 +49,7 @@ internal sealed record SoundRendering(RenderingWithValues Rendering, PromtoolFau
         }
     }
 
-    /// <summary>Monitors that could not even be rendered, with the reason.</summary>
+    /// <summary>Returns the monitors that failed to render, each with the reason.</summary>
     private static Dictionary<string, string> Refused(RenderingResult result) =>
         result
             .Notes.Where(note => note.Refuses)

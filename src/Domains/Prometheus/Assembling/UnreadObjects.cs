@@ -7,14 +7,14 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Monitors and rules that are at work although their documents cannot be read, and that this process has never read: it was started
-/// since. They stay as they were last at work.
+/// The active monitors and rules whose manifests have been unreadable since this operator process started. They keep their last known good
+/// version.
 /// </summary>
 internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, ImmutableArray<ClusterKey> Rules)
 {
     private static readonly UnreadObjects None = new([], []);
 
-    /// <param name="known">Objects whose documents have been read.</param>
+    /// <param name="known">The resources whose manifests were read successfully.</param>
     public static UnreadObjects Recover(PrometheusDocument document, IEnumerable<MonitoringDocument> known, PrometheusFiles? atWork)
     {
         if (atWork is null || (document.BrokenObjects.IsEmpty && document.Unread.IsEmpty))
@@ -49,7 +49,7 @@ internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, Immut
     public static string NameOf(ClusterKey key) =>
         $"{MonitoringKind.All.First(kind => kind.Domain == key.Domain).Name} {key.Namespace}/{key.Name}";
 
-    /// <param name="name"><c>Kind namespace/name</c>.</param>
+    /// <param name="name">The resource name, in the format <c>Kind namespace/name</c>.</param>
     private static ClusterKey KeyOf(string name)
     {
         var parts = name.Split(' ', '/');
@@ -57,8 +57,8 @@ internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, Immut
     }
 
     /// <summary>
-    /// An earlier release has written down only the names of files, in which namespace and name are joined. Whichever way they are divided,
-    /// the file is the same.
+    /// Returns the keys of the active PrometheusRules. If the files have no recorded sources, the keys are derived from file names, which
+    /// join namespace and name with a hyphen. The split can be ambiguous, but every possible split maps back to the same file.
     /// </summary>
     private static IEnumerable<ClusterKey> RulesOf(PrometheusFiles files, string @namespace)
     {

@@ -9,27 +9,29 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Rule files of which promtool has read each by itself. One that it refuses stays as it was last at work, as if the API server had refused
-/// the change: a slip in one expression must not silence the alerts beside it. What was last at work lies in Kubernetes, so that a
-/// restarted operator has it too.
+/// Rule files that promtool has validated individually. A rejected file keeps its last known good version, so that a mistake in one
+/// expression does not disable the other alerts in that file. The last known good versions are stored in Kubernetes and survive an operator
+/// restart.
 /// </summary>
-/// <param name="Files">Text by the file's name.</param>
-/// <param name="Faults">What is wrong with a rule, and whether an earlier form of it is in force.</param>
-/// <param name="Unread">Rules whose documents cannot be read and nobody here has read before, that are in force as they were.</param>
+/// <param name="Files">The content of each rule file, keyed by file name.</param>
+/// <param name="Faults">The error of each invalid PrometheusRule, and whether an earlier version remains active.</param>
+/// <param name="Unread">
+/// The PrometheusRules whose manifests this process has never been able to read. Their last known good versions remain active.
+/// </param>
 internal sealed record ValidatedRuleFiles(
     ImmutableSortedDictionary<string, string> Files,
     IReadOnlyDictionary<MonitoringDocument, (string Fault, bool IsKept)> Faults,
     ImmutableArray<ClusterKey> Unread
 )
 {
-    /// <summary>What was left out of rules for an older release.</summary>
+    /// <summary>Warnings about rule fields that were omitted because the Prometheus version does not support them.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];
 
     /// <summary>The size limit of one PrometheusRule. It leaves room for the file's name and the marker.</summary>
     private const int MaxBytes = PrometheusLimits.MaxRuleMapBytes - (4 << 10);
 
-    /// <param name="selected">Of any kind.</param>
-    /// <param name="live">What there is of the Prometheus; null where nobody looked.</param>
+    /// <param name="selected">The selected resources. Kinds other than PrometheusRule are ignored.</param>
+    /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     public static async Task<ValidatedRuleFiles> SelectAsync(
         RenderingInput input,
         IEnumerable<MonitoringDocument> selected,
@@ -92,7 +94,7 @@ internal sealed record ValidatedRuleFiles(
                     : (rule, text, null);
             }
 
-            // Another release may refuse what was taken before.
+            // Validate the previous file too, because a different Prometheus version may reject it.
             var kept = FormerOf(rule.Key, names[rule]);
             return (rule, kept is not null && await FaultOfAsync(kept) is null ? kept : null, $"promtool refuses it: {fault}");
         }

@@ -16,8 +16,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Domains.Prometheus.Bindings;
 
 /// <summary>
-/// Tells whoever has put a monitor or rule into the cluster what has become of it, in that object's status. Best effort: where it may not
-/// be written, or the definition has no place for it, everything else works as ever.
+/// Writes the selection result to the status of monitors and rules that users created in the Kubernetes cluster. The writes are best
+/// effort. Reconciliation is unaffected if the operator lacks permission or the CRD has no <c>status.bindings</c> field.
 /// </summary>
 public sealed partial class BindingWriter(
     IKubernetes client,
@@ -27,19 +27,21 @@ public sealed partial class BindingWriter(
     ILogger<BindingWriter> logger
 )
 {
-    /// <summary>After which a kind is tried again whose status could not be written: somebody may have given the right.</summary>
+    /// <summary>
+    /// The delay before retrying a kind whose status could not be written. An administrator may grant the permission in the meantime.
+    /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<ClusterKey, ImmutableArray<SelectedObject>> _pending = [];
     private readonly ChangeSignal _changes = new();
 
-    /// <summary>The last write failed, which was told.</summary>
+    /// <summary>True if the last write failed and the failure was already logged.</summary>
     private bool _failing;
 
-    /// <summary>Kinds whose status cannot be written, and since when.</summary>
+    /// <summary>The kinds whose status cannot be written, each with the timestamp of the last rejection.</summary>
     private readonly Dictionary<string, long> _refused = [];
 
-    /// <summary>What a Prometheus has judged; from any thread.</summary>
+    /// <summary>Queues the selection result of a Prometheus for writing. This method is thread-safe.</summary>
     public void Offer(ClusterKey prometheus, ImmutableArray<SelectedObject> selection)
     {
         _pending[prometheus] = selection;
@@ -63,10 +65,12 @@ public sealed partial class BindingWriter(
         }
     }
 
-    /// <summary>Writes what is said otherwise now. What another has changed meanwhile is looked at with the next pass.</summary>
+    /// <summary>
+    /// Writes the bindings that have changed. A write that conflicts with another writer is retried on the next reconcile pass.
+    /// </summary>
     internal async Task WriteAsync(ClusterKey prometheus, ImmutableArray<SelectedObject> selection, CancellationToken cancellationToken)
     {
-        // An object of the cluster that git has, too, was not looked at.
+        // If a resource exists both in Git and in the cluster, only the Git version was evaluated.
         var judged = selection.Where(item => item.Place == SelectableObjects.Place).ToLookup(item => item.Name);
         foreach (var (kind, item) in objects.Items)
         {
@@ -116,10 +120,10 @@ public sealed partial class BindingWriter(
 
     private bool IsRefused(string kind) => _refused.TryGetValue(kind, out var since) && time.GetElapsedTime(since) < Patience;
 
-    /// <returns>Why no status of this kind can be written; null where it can.</returns>
+    /// <returns>The reason that the status of this kind cannot be written, or null if it is writable.</returns>
     private async Task<string?> PatchAsync(string kind, CustomObject item, JsonArray bindings, CancellationToken cancellationToken)
     {
-        // Only over the version that was seen, since others write theirs into the same list.
+        // Other controllers write to the same list, so the patch requires the observed resourceVersion.
         var patch = new JsonObject
         {
             ["metadata"] = new JsonObject { ["resourceVersion"] = item.Metadata.ResourceVersion, ["uid"] = item.Metadata.Uid },

@@ -7,20 +7,23 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Bindings;
 
 /// <summary>
-/// What the status of a monitor or rule says of each Prometheus that selects it, in the shape that prometheus-operator has given it
-/// (https://prometheus-operator.dev/docs/api-reference/api/#monitoring.coreos.com/v1.WorkloadBinding). Pure.
+/// Computes <c>status.bindings</c> of a monitor or rule, which has an entry for each Prometheus that selects the resource. The format is
+/// defined by prometheus-operator (https://prometheus-operator.dev/docs/api-reference/api/#monitoring.coreos.com/v1.WorkloadBinding). This
+/// class has no side effects.
 /// </summary>
 public static class WorkloadBindings
 {
     private const string Group = "monitoring.coreos.com";
     private const string Accepted = "Accepted";
 
-    /// <summary>prometheus-operator's word for whatever is wrong with a selected object.</summary>
+    /// <summary>The condition reason that prometheus-operator uses for every error in a selected resource.</summary>
     private const string Invalid = "InvalidConfiguration";
 
-    /// <summary>The bindings of an object once one Prometheus has been judged; null where they say so already.</summary>
-    /// <param name="selected">Null where that Prometheus does not select it.</param>
-    /// <param name="generation">Of the object that was judged.</param>
+    /// <summary>
+    /// Returns the bindings of a resource with the entry for one Prometheus updated, or null if the entry is already up to date.
+    /// </summary>
+    /// <param name="selected">The selection result, or null if this Prometheus does not select the resource.</param>
+    /// <param name="generation">The generation of the resource that was evaluated.</param>
     public static JsonArray? Next(JsonObject? status, ClusterKey prometheus, SelectedObject? selected, long generation, DateTimeOffset now)
     {
         var bindings = status?["bindings"] as JsonArray ?? [];

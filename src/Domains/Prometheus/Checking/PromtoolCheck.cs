@@ -6,20 +6,21 @@ using GitOpsOperator.Reconcile.Checking;
 namespace GitOpsOperator.Domains.Prometheus.Checking;
 
 /// <summary>
-/// Has Prometheus' own promtool read what Prometheus will be given: <c>FOLDER/VERSION/promtool</c>, of the same version where there is one,
-/// else of the nearest of the same major version. The same content is read once.
+/// Validates configuration and rule files with <c>FOLDER/VERSION/promtool</c>. If no promtool matches the Prometheus version exactly, the
+/// nearest one with the same major version is used. Results are cached by content.
 /// </summary>
 public sealed class PromtoolCheck : IDisposable
 {
     /// <summary>
-    /// The largest object that Kubernetes holds takes about a second; some expressions that anybody may write take for ever.
+    /// The time and memory limits for one resource. The largest Kubernetes object takes about a second, but some user-written expressions
+    /// never finish.
     /// </summary>
     private static readonly ReadingCost OfOneObject = new(TimeSpan.FromSeconds(5), 256L << 20);
 
-    /// <summary>Ten thousand jobs take a few seconds.</summary>
+    /// <summary>The time and memory limits for a whole configuration. Ten thousand jobs take a few seconds.</summary>
     private static readonly ReadingCost OfAll = new(TimeSpan.FromSeconds(20), 384L << 20);
 
-    /// <summary>Those that promtool knows as well; of any other it only complains.</summary>
+    /// <summary>The feature flags that promtool supports. promtool prints a warning for any other flag.</summary>
     private static readonly string[] PromqlFeatures =
     [
         "promql-binop-fill-modifiers",
@@ -31,10 +32,12 @@ public sealed class PromtoolCheck : IDisposable
 
     private const int MaxRemembered = 20_000;
 
-    /// <summary>So many rule files are given to one process.</summary>
+    /// <summary>The maximum number of rule files for one promtool process.</summary>
     private const int AtOnce = 200;
 
-    /// <summary>Characters of rule files that are given to one process, unless one file has more.</summary>
+    /// <summary>
+    /// The maximum total length, in characters, of the rule files for one promtool process. A single file may exceed this limit.
+    /// </summary>
     private const int LengthAtOnce = 8 << 20;
 
     private readonly ConcurrentDictionary<(PrometheusVersion, string), PromtoolFault?> _known = [];
@@ -42,7 +45,9 @@ public sealed class PromtoolCheck : IDisposable
     private readonly string _folder;
     private readonly PrometheusVersion[] _versions;
 
-    /// <param name="folder">May be missing: then nothing is checked beforehand, and the running Prometheus is the only judge.</param>
+    /// <param name="folder">
+    /// The folder that contains the promtool versions. If it does not exist, only the running Prometheus validates the files.
+    /// </param>
     public PromtoolCheck(string folder)
     {
         _folder = folder;
@@ -55,19 +60,23 @@ public sealed class PromtoolCheck : IDisposable
 
     public void Dispose() => _few.Dispose();
 
-    /// <summary>The promtool that reads for a version; null where there is none of its major version.</summary>
+    /// <summary>
+    /// Returns the promtool version that validates files for a Prometheus version, or null if no promtool has the same major version.
+    /// </summary>
     public PrometheusVersion? Reader(PrometheusVersion version)
     {
         var ofMajor = _versions.Where(candidate => candidate.Major == version.Major).ToArray();
         return ofMajor.Length == 0 ? null : ofMajor.Where(candidate => candidate >= version).DefaultIfEmpty(ofMajor[^1]).First();
     }
 
-    /// <summary>Whether it may not know all that this version does.</summary>
+    /// <summary>
+    /// Returns true if the available promtool is from an older minor release and may not support every feature of this version.
+    /// </summary>
     public bool IsOlder(PrometheusVersion version) =>
         Reader(version) is { } reader && (reader.Major, reader.Minor).CompareTo((version.Major, version.Minor)) < 0;
 
-    /// <param name="features">What <c>--enable-feature</c> of that Prometheus has: some functions are only there with one.</param>
-    /// <returns>What is wrong with a rule file; null where nothing is, or nobody can say.</returns>
+    /// <param name="features">The <c>--enable-feature</c> values of the Prometheus. Some PromQL functions require a feature flag.</param>
+    /// <returns>The error in the rule file, or null if the file is valid or no promtool is available.</returns>
     public Task<PromtoolFault?> RulesAsync(
         PrometheusVersion version,
         string text,
@@ -76,7 +85,7 @@ public sealed class PromtoolCheck : IDisposable
     ) => CheckAsync(version, [text], () => text, OfRules(features), OfOneObject, cancellationToken);
 
     /// <summary>
-    /// Has many rule files read at once, since a start of promtool takes longer than most of them; those without a fault are known then.
+    /// Validates many rule files in batches and caches the valid ones. Starting promtool takes longer than validating a typical file.
     /// </summary>
     public async Task ReadAheadAsync(
         PrometheusVersion version,
@@ -98,7 +107,7 @@ public sealed class PromtoolCheck : IDisposable
         }
     }
 
-    /// <summary>Divides texts so that one run neither has many of them nor needs much room for their files.</summary>
+    /// <summary>Splits the texts into batches that limit both the number of files and their total size.</summary>
     internal static IEnumerable<string[]> Divide(IEnumerable<string> texts)
     {
         var some = new List<string>();
@@ -123,8 +132,9 @@ public sealed class PromtoolCheck : IDisposable
     }
 
     /// <summary>
-    /// Half by half, until those with a fault are alone: they are read by themselves, for its words. Together they may take no more than
-    /// one alone, so that one that takes for ever is soon found; those that are only large are read in smaller parts.
+    /// Validates a batch and bisects it on failure. Invalid files are later validated individually to obtain their error messages. A batch
+    /// has the same limits as a single file, so a file that never finishes is found quickly. A batch that is merely too large succeeds
+    /// after it is split.
     /// </summary>
     private async Task ReadTogetherAsync(PrometheusVersion reader, string[] texts, string[] command, CancellationToken cancellationToken)
     {
@@ -153,9 +163,9 @@ public sealed class PromtoolCheck : IDisposable
         }
     }
 
-    /// <param name="content">Tells the text from others; one that is known need not be put together.</param>
-    /// <param name="isAgent">It is for an agent, which takes less than a server.</param>
-    /// <returns>What is wrong with a configuration; null where nothing is, or nobody can say.</returns>
+    /// <param name="content">The strings that identify the configuration in the cache. On a cache hit, the full text is not built.</param>
+    /// <param name="isAgent">True to validate for agent mode, which accepts fewer settings than server mode.</param>
+    /// <returns>The error in the configuration, or null if the configuration is valid or no promtool is available.</returns>
     public Task<PromtoolFault?> ConfigurationAsync(
         PrometheusVersion version,
         IEnumerable<string> content,
@@ -218,7 +228,7 @@ public sealed class PromtoolCheck : IDisposable
         await _few.WaitAsync(cancellationToken);
         try
         {
-            // Another may have had it read while this one waited.
+            // Another caller may have validated the same content while this call waited for the semaphore.
             if (_known.TryGetValue(key, out known))
             {
                 return known;

@@ -3,24 +3,26 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Domains.Prometheus.Checking;
 
-/// <summary>What promtool has against a file.</summary>
-/// <param name="Text">In its words, on one line.</param>
+/// <summary>An error that promtool reported for a file.</summary>
+/// <param name="Text">promtool's message, on one line.</param>
 /// <param name="IsUnknown">
-/// It names something that it does not know, and the Prometheus that gets the file may: that is newer, or was built with more kinds of
-/// discovery. So it is no fault, as far as anybody can say.
+/// True if the result is inconclusive. For example, promtool may not recognize a field or function that the target Prometheus supports,
+/// because that Prometheus is newer or was built with more service discoveries.
 /// </param>
 public sealed partial record PromtoolFault(string Text, bool IsUnknown = false)
 {
     internal static PromtoolFault Parse(string text, bool isOlder) =>
         new(PlaceOfRule().Replace(text, ""), Discovery().IsMatch(text) || (isOlder && Unknown().IsMatch(text)));
 
-    /// <summary>The rule that it names: the name of its group, and its index there from 0. Null if it names none.</summary>
+    /// <summary>
+    /// The group name and zero-based index of the rule that the message identifies, or null if the message identifies no rule.
+    /// </summary>
     public (string Group, int Index)? Rule =>
         NamedRule().Match(Text) is { Success: true } named
             ? (Escaped().Replace(named.Groups[1].Value, "$1"), int.Parse(named.Groups[2].Value, CultureInfo.InvariantCulture) - 1)
             : null;
 
-    /// <summary>A line of the rendered file, which no author has.</summary>
+    /// <summary>Matches a position in the rendered file, which does not correspond to any line in the user's manifest.</summary>
     [GeneratedRegex("""the file: (?:[0-9]+:[0-9]+: )*(?=group ")""", RegexOptions.CultureInvariant)]
     private static partial Regex PlaceOfRule();
 
@@ -30,7 +32,7 @@ public sealed partial record PromtoolFault(string Text, bool IsUnknown = false)
     [GeneratedRegex(@"\\(.)", RegexOptions.CultureInvariant)]
     private static partial Regex Escaped();
 
-    /// <summary>As the YAML library and the parser of expressions say it.</summary>
+    /// <summary>Matches the messages of the YAML library and the PromQL parser for unknown fields and functions.</summary>
     [GeneratedRegex("not found in type|unknown function", RegexOptions.CultureInvariant)]
     private static partial Regex Unknown();
 

@@ -11,8 +11,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
 /// <summary>
-/// <c>validate PATH</c>: has promtool read the expressions and templates of each PrometheusRule, for the version of every Prometheus that
-/// selects it.
+/// Checks the expressions and templates of each PrometheusRule with promtool for <c>validate PATH</c>. A rule is checked against the
+/// version of every Prometheus that selects it.
 /// </summary>
 internal sealed class ExpressionCheck : IDocumentCheck
 {
@@ -68,7 +68,10 @@ internal sealed class ExpressionCheck : IDocumentCheck
         );
     }
 
-    /// <summary>Returns the finding at the expression of the rule that promtool names, or else at the document.</summary>
+    /// <summary>
+    /// Creates a finding that points to the expression of the rule that promtool identified. If promtool identified no rule, the finding
+    /// points to the manifest.
+    /// </summary>
     internal static Finding Describe(MonitoringDocument document, PromtoolFault fault)
     {
         var finding = new Finding(
@@ -94,7 +97,10 @@ internal sealed class ExpressionCheck : IDocumentCheck
             : finding;
     }
 
-    /// <summary>Versions, each with the features that it runs with; the default where nobody here selects the rule.</summary>
+    /// <summary>
+    /// Returns the version and feature flags of each Prometheus that selects the rule. If no Prometheus selects it, returns the default
+    /// version.
+    /// </summary>
     private static IEnumerable<(PrometheusVersion Version, IEnumerable<string> Features)> ReadersOf(
         MonitoringDocument rule,
         MonitoringDocument[] servers

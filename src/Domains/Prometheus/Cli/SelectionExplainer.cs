@@ -10,7 +10,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
 /// <summary>
-/// <c>explain prometheus/NAME PATH</c>: which monitors and rules a Prometheus selects, and why not the others. Needs no cluster.
+/// Implements <c>explain prometheus/NAME PATH</c>, which lists the monitors and rules that a Prometheus selects and explains why the others
+/// are not selected. The command does not need a cluster.
 /// </summary>
 internal sealed class SelectionExplainer : IDocumentExplainer
 {

@@ -2,7 +2,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>How Prometheus proves to others who it is, and through which proxy it goes. Credentials come from Secrets.</summary>
+/// <summary>Renders the authentication and proxy settings of Prometheus' HTTP clients. Credentials come from Secrets.</summary>
 internal static class AccessSettings
 {
     public static void AddBasicAuth(this ConfigMapping target, RenderingContext context, string space, SpecNode basicAuth)
@@ -20,11 +20,11 @@ internal static class AccessSettings
         }
     }
 
-    /// <param name="authorization">May name a file of the pod (<c>credentialsFile</c>).</param>
+    /// <param name="authorization">The authorization settings, which may refer to a file in the pod (<c>credentialsFile</c>).</param>
     public static void AddAuthorization(this ConfigMapping target, RenderingContext context, string space, SpecNode authorization) =>
         target.AddAuthorization(context, space, authorization, authorization["credentials"], authorization["credentialsFile"].NonEmptyText);
 
-    /// <summary>A job's own first; what it leaves open comes from its scrape class.</summary>
+    /// <summary>Adds the authorization of a job. The scrape class supplies defaults for the settings that the job omits.</summary>
     public static void AddJobAuthorization(
         this ConfigMapping target,
         RenderingContext context,
@@ -76,7 +76,7 @@ internal static class AccessSettings
         }
     }
 
-    /// <param name="owner">The mapping that holds the proxy's fields beside others.</param>
+    /// <param name="owner">The mapping that contains the proxy fields.</param>
     public static void AddProxy(this ConfigMapping target, RenderingContext context, string space, SpecNode owner)
     {
         target.Copy("proxy_url", owner["proxyUrl"]);
@@ -129,7 +129,7 @@ internal static class AccessSettings
         target.Add("sigv4", rendered);
     }
 
-    /// <summary>The token of the deprecated <c>bearerTokenSecret</c>.</summary>
+    /// <summary>Adds the token from the deprecated <c>bearerTokenSecret</c> field.</summary>
     public static void AddBearerToken(this ConfigMapping target, RenderingContext context, string space, SpecNode selector)
     {
         if (selector["name"].NonEmptyText is not null && context.Secret(space, selector) is { } token)

@@ -1,6 +1,9 @@
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>The jobs that <c>additionalScrapeConfigs</c> holds, in Prometheus' own words: taken as they are, but for sharding.</summary>
+/// <summary>
+/// Renders the jobs in <c>additionalScrapeConfigs</c>, which use the native Prometheus format. The only modification is the addition of
+/// sharding rules.
+/// </summary>
 internal static class AdditionalJobs
 {
     private const string Rules = "relabel_configs";

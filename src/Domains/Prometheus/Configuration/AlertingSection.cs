@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary><c>alerting</c>: where alerts go. Alertmanagers are found behind their Service.</summary>
+/// <summary>Renders the <c>alerting</c> section. Prometheus discovers Alertmanagers through their Service.</summary>
 internal static class AlertingSection
 {
     public static void AddTo(ConfigMapping configuration, RenderingContext context)
@@ -21,7 +21,7 @@ internal static class AlertingSection
         var rules = new ConfigSequence();
         if (GlobalSection.ReplicaLabel(context.Spec) is { Length: > 0 } replica)
         {
-            // Replicas send the same alert, which Alertmanager sees only without the label that tells them apart.
+            // All replicas send the same alert. Alertmanager can deduplicate the alerts only if the replica label is dropped.
             rules.Add(new ConfigMapping { { "action", "labeldrop" }, { "regex", Literal(replica) } });
         }
 
@@ -93,6 +93,6 @@ internal static class AlertingSection
         return rules;
     }
 
-    /// <summary>The name as a regular expression of Go (RE2) that matches it alone.</summary>
+    /// <summary>Escapes a name so that it matches literally in a Go (RE2) regular expression.</summary>
     private static string Literal(string name) => Regex.Replace(name, @"[\\.+*?()|\[\]{}^$]", @"\$0");
 }

@@ -2,7 +2,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Puts fields of a document into a configuration where the version knows them.</summary>
+/// <summary>Copies manifest fields into a configuration if the Prometheus version supports them.</summary>
 internal static class ConfigAdditions
 {
     public static void Copy(this ConfigMapping target, RenderingContext context, VersionGate gate, SpecNode value)

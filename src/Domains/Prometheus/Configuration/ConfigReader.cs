@@ -1,10 +1,10 @@
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Reads the parts of a configuration that users write in Prometheus' own words, in Secrets.</summary>
+/// <summary>Parses the configuration fragments that users store in Secrets in the native Prometheus format.</summary>
 internal static class ConfigReader
 {
     /// <param name="field">
-    /// The document's field that points to the text, for notes. The text itself may hold passwords: it is never shown.
+    /// The manifest field that refers to the text. Messages show this field instead of the text, which may contain passwords.
     /// </param>
     public static IEnumerable<ConfigMapping> ReadMappings(RenderingContext context, string field, string? text)
     {
@@ -29,7 +29,7 @@ internal static class ConfigReader
         }
     }
 
-    /// <summary>A whole configuration; null where it cannot be read.</summary>
+    /// <summary>Parses a complete configuration. Returns null if the text is invalid.</summary>
     public static ConfigNode? Read(string text)
     {
         try

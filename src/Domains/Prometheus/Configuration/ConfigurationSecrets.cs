@@ -5,9 +5,9 @@ using GitOpsOperator.Reconcile.Checking;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// What in a configuration nobody but Prometheus is to read: the fields that Prometheus itself hides when it shows its configuration (its
-/// type Secret, https://prometheus.io/docs/prometheus/latest/configuration/configuration/), and those that documents take from Secrets
-/// beside them, such as user names.
+/// Masks the sensitive values in a configuration. These include the fields of type Secret, which Prometheus itself hides
+/// (https://prometheus.io/docs/prometheus/latest/configuration/configuration/). They also include other fields that manifests read from
+/// Secrets, such as user names.
 /// </summary>
 public static partial class ConfigurationSecrets
 {
@@ -32,16 +32,16 @@ public static partial class ConfigurationSecrets
         "username",
     }.ToFrozenSet(StringComparer.Ordinal);
 
-    /// <summary>Below these every value may be one.</summary>
+    /// <summary>The sections in which every value is treated as sensitive.</summary>
     private static readonly FrozenSet<string> Sections = new[] { "headers", "http_headers", "proxy_connect_header" }.ToFrozenSet(
         StringComparer.Ordinal
     );
 
-    /// <summary>The same, with a mark for each value that is secret.</summary>
+    /// <summary>Returns a copy of the node in which every sensitive value is replaced with a placeholder.</summary>
     public static ConfigNode Mask(ConfigNode node) => Mask(node, within: false);
 
-    /// <summary>Somebody's words about a configuration, without the secrets that are in it.</summary>
-    /// <param name="configuration">As it was written.</param>
+    /// <summary>Masks the sensitive values of a configuration in a message that may quote it.</summary>
+    /// <param name="configuration">The unmasked configuration text.</param>
     public static string MaskIn(string words, string configuration)
     {
         if (ConfigReader.Read(configuration) is not { } node)
@@ -103,7 +103,9 @@ public static partial class ConfigurationSecrets
         }
     }
 
-    /// <summary>Parameters of a job are lists, also where one of them is a token.</summary>
+    /// <summary>
+    /// Returns true if a field is sensitive. Lists count too, because a job's <c>params</c> are lists and may contain a token.
+    /// </summary>
     private static bool IsSecret(string key, ConfigNode value) =>
         Sections.Contains(key) || (value is ConfigScalar or ConfigSequence && Fields.Contains(key));
 

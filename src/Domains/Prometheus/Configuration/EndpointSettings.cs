@@ -2,7 +2,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>What endpoints of ServiceMonitors and PodMonitors have in common.</summary>
+/// <summary>Renders the endpoint settings that ServiceMonitors and PodMonitors share.</summary>
 internal static class EndpointSettings
 {
     public static void AddRequest(ConfigMapping job, SpecNode endpoint)
@@ -22,7 +22,7 @@ internal static class EndpointSettings
         job.AddBodySizeLimit(context, monitor["bodySizeLimit"]);
     }
 
-    /// <summary>Keeps the container's port of that name or number.</summary>
+    /// <summary>Returns a relabeling rule that keeps only targets with the given container port name or number.</summary>
     public static IEnumerable<ConfigNode> TargetPort(SpecNode port)
     {
         if (port.NonEmptyText is { } name)
@@ -35,7 +35,9 @@ internal static class EndpointSettings
         }
     }
 
-    /// <summary>One Service or pod may have several endpoints: the label <c>endpoint</c> tells them apart.</summary>
+    /// <summary>
+    /// Returns a relabeling rule that sets the <c>endpoint</c> label, which distinguishes the endpoints of one Service or pod.
+    /// </summary>
     public static IEnumerable<ConfigNode> EndpointName(SpecNode endpoint)
     {
         if ((endpoint["port"].NonEmptyText ?? endpoint["targetPort"].ScalarText) is { Length: > 0 } name)

@@ -6,12 +6,12 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// What each document gives to the files of a Prometheus, as a digest: monitors by <c>Kind namespace/name</c>, rules by the name of their
-/// file.
+/// Computes a digest of each resource's contribution to the files of a Prometheus. Monitors are keyed by <c>Kind namespace/name</c>, and
+/// rules are keyed by file name.
 /// </summary>
 internal static class FileParts
 {
-    /// <summary>Files are taken apart once.</summary>
+    /// <summary>Caches the digests, so that each set of files is parsed only once.</summary>
     private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableSortedDictionary<string, string>> Known = [];
 
     public static ImmutableSortedDictionary<string, string> GetDigests(PrometheusFiles files) => Known.GetValue(files, Read);
@@ -34,7 +34,10 @@ internal static class FileParts
     private static string DigestOf(IEnumerable<ConfigMapping> parts, IEnumerable<KeyValuePair<string, string>> assets) =>
         Digests.Combine([.. parts.Select(ConfigWriter.Write), .. assets.SelectMany(asset => new[] { asset.Key, asset.Value })]);
 
-    /// <summary>Names of rule files and of jobs beside the configuration follow from the others.</summary>
+    /// <summary>
+    /// Returns the digest of the Prometheus resource's own settings. The lists of rule files and job files are excluded, because they
+    /// depend on the selected resources.
+    /// </summary>
     private static string DigestOfOwn(MarkedText configuration)
     {
         var root = ConfigParser.Parse(configuration.Text) as ConfigMapping ?? [];

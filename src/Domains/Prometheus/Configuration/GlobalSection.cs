@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary><c>global</c>, <c>runtime</c> and <c>rule_files</c>.</summary>
+/// <summary>Renders the <c>global</c>, <c>runtime</c> and <c>rule_files</c> sections.</summary>
 internal static partial class GlobalSection
 {
     public const string PodNamePlaceholder = "$(POD_NAME)";
@@ -44,7 +44,7 @@ internal static partial class GlobalSection
         }
     }
 
-    /// <summary>Without a selector no rules are read at all.</summary>
+    /// <summary>Adds <c>rule_files</c>. Without a <c>ruleSelector</c>, Prometheus loads no rules.</summary>
     public static void AddRuleFiles(ConfigMapping configuration, RenderingContext context)
     {
         if (context.Spec["ruleSelector"].Exists)
@@ -56,7 +56,9 @@ internal static partial class GlobalSection
         }
     }
 
-    /// <summary>An external label of the author's never hides those that tell Prometheus, its replicas and their zones apart.</summary>
+    /// <summary>
+    /// Renders the external labels. A user-defined label cannot override the labels that identify the Prometheus, the replica and the zone.
+    /// </summary>
     private static ConfigMapping ExternalLabels(RenderingContext context)
     {
         var labels = new SortedDictionary<string, string>(StringComparer.Ordinal);
@@ -89,11 +91,12 @@ internal static partial class GlobalSection
     }
 
     /// <summary>
-    /// Version 2 expands variables in labels only for the operator, which asks it to. A dollar that begins no variable stays one.
+    /// Escapes each dollar sign that does not start a variable. Prometheus 2 expands variables in external labels only because the operator
+    /// enables that feature, so literal dollar signs must be preserved.
     /// </summary>
     private static string WithLiteralDollars(string value) => LiteralDollar().Replace(value, "$$$$");
 
-    /// <summary>Empty where replicas are not to be told apart.</summary>
+    /// <summary>Returns the name of the replica label, or an empty string if the label is disabled.</summary>
     public static string ReplicaLabel(SpecNode spec) => spec["replicaExternalLabelName"].Text ?? "prometheus_replica";
 
     private static void AddLogFile(this ConfigMapping global, RenderingContext context, VersionGate gate, SpecNode file)

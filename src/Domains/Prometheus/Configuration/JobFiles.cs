@@ -11,25 +11,31 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Jobs in files of their own, where one Secret cannot hold them all. A kubelet brings each Secret up to date at its own time, and
-/// Prometheus refuses a job that two files have. So the jobs of a monitor are in the same file for as long as there are as many files.
+/// Distributes jobs across separate files when they do not fit into one Secret. The kubelet updates each mounted Secret independently, and
+/// Prometheus rejects a job that appears in two files. A monitor's jobs therefore remain in the same file unless the number of files
+/// changes.
 /// </summary>
 public static class JobFiles
 {
-    /// <summary>The folder of these files in a pod.</summary>
+    /// <summary>The folder in which a pod mounts the job files.</summary>
     public const string Folder = "/etc/prometheus/jobs";
 
-    /// <summary>What each file was made of.</summary>
+    /// <summary>The jobs from which each file was built.</summary>
     private static readonly ConditionalWeakTable<MarkedJobs, JobText[]> JobsOf = [];
 
-    /// <summary>The files that a configuration names: those of an earlier division are not among them.</summary>
+    /// <summary>
+    /// Returns the glob pattern for the job files. The pattern includes the file count, so it does not match files from an earlier
+    /// distribution.
+    /// </summary>
     public static string Pattern(int count) => string.Create(CultureInfo.InvariantCulture, $"{Folder}/*-of-{count}.yaml");
 
     public static string NameOf(int index, int count) => string.Create(CultureInfo.InvariantCulture, $"{index}-of-{count}.yaml");
 
-    /// <param name="atLeast">How many files there are already; 0 where none.</param>
-    /// <param name="before">Files whose jobs are still the same are taken from there.</param>
-    /// <returns>None where the jobs of one monitor are more than a Secret can hold.</returns>
+    /// <param name="atLeast">The current number of job files, or 0 if no job files exist.</param>
+    /// <param name="before">The previous files. A file is reused if its jobs have not changed.</param>
+    /// <returns>
+    /// The job files, or an empty array if the jobs do not fit, for example because one monitor's jobs exceed the capacity of a Secret.
+    /// </returns>
     internal static ImmutableArray<MarkedJobs> Distribute(ConfigSequence jobs, int atLeast, ImmutableArray<MarkedJobs> before)
     {
         var texts = jobs.OfType<ConfigMapping>().Select(JobText.Render).ToList();
@@ -58,9 +64,9 @@ public static class JobFiles
         return [];
     }
 
-    /// <summary>As the pods of a shard read it.</summary>
-    /// <param name="spec">Of the Prometheus.</param>
-    /// <param name="generation">In which it is written; null for the first.</param>
+    /// <summary>Returns the content of a job file for one shard.</summary>
+    /// <param name="spec">The Prometheus spec.</param>
+    /// <param name="generation">The generation in which the file is written, or null for the first generation.</param>
     public static string Write(MarkedJobs jobs, int index, int shard, SpecNode spec, string? generation) =>
         ShardConfiguration.ForShard(
             jobs.Text.Replace(
@@ -72,7 +78,10 @@ public static class JobFiles
             spec
         );
 
-    /// <summary>A job without targets, which Prometheus lists as it does the others: it has read the file, and which one it was.</summary>
+    /// <summary>
+    /// Builds a job file that starts with a marker job without targets. Prometheus lists the marker with its other jobs, which shows which
+    /// version of the file is loaded.
+    /// </summary>
     private static MarkedJobs Mark(int index, JobText[] jobs)
     {
         var text = string.Concat(jobs.Select(job => job.Text));
@@ -82,7 +91,7 @@ public static class JobFiles
         return marked;
     }
 
-    /// <summary>The same for all jobs of a monitor.</summary>
+    /// <summary>Returns a hash that is identical for all jobs of one monitor.</summary>
     internal static uint HashOf(string job) =>
         BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(RenderingWithValues.MonitorOf(job) ?? job)));
 }

@@ -5,7 +5,9 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>A job as an item of <c>scrape_configs</c>. Of one that is rendered once it is written once.</summary>
+/// <summary>
+/// A job serialized as an item of <c>scrape_configs</c>. The text is cached, so each rendered job is serialized only once.
+/// </summary>
 internal sealed class JobText
 {
     private const string List = "scrape_configs";
@@ -22,23 +24,25 @@ internal sealed class JobText
         Place = JobFiles.HashOf(NameOf(job));
     }
 
-    /// <summary>The job's text, with placeholders for what differs between shards.</summary>
+    /// <summary>The job's text, with placeholders for the values that differ between shards.</summary>
     public string Text { get; }
 
     public int Bytes { get; }
 
-    /// <summary>The same for all jobs of a monitor, so that they stay together wherever jobs are divided.</summary>
+    /// <summary>
+    /// The hash that assigns the job to a file or batch. All jobs of a monitor have the same hash, so they are never separated.
+    /// </summary>
     public uint Place { get; }
 
-    /// <summary>Empty where it has none.</summary>
+    /// <summary>Returns the job's name, or an empty string if the job has no name.</summary>
     public static string NameOf(ConfigNode job) =>
         job is ConfigMapping mapping && mapping["job_name"] is ConfigScalar name ? name.Text : "";
 
     public static JobText Render(ConfigNode job) => Known.GetValue(job, node => new(node));
 
-    /// <summary>A configuration as the first shard reads it, with these jobs at its end.</summary>
-    /// <param name="rest">All but its jobs.</param>
-    /// <param name="spec">Of the Prometheus.</param>
+    /// <summary>Returns the configuration text for the first shard, with the given jobs appended.</summary>
+    /// <param name="rest">The configuration without its jobs.</param>
+    /// <param name="spec">The Prometheus spec.</param>
     public static string Join(ConfigMapping rest, IEnumerable<ConfigNode> jobs, SpecNode spec)
     {
         var text = new StringBuilder(ShardConfiguration.TextOf(rest, 0, spec)).Append(List).Append(":\n");
@@ -50,7 +54,7 @@ internal sealed class JobText
         return text.ToString();
     }
 
-    /// <summary>What tells <see cref="Join"/> of these from that of others, without putting it together.</summary>
+    /// <summary>Returns strings that uniquely identify the result of <see cref="Join"/> without building the full text.</summary>
     public static IEnumerable<string> IdentityOf(ConfigMapping rest, IEnumerable<ConfigNode> jobs, SpecNode spec) =>
         jobs.Select(job => Render(job).OfFirstShard(spec).Digest).Prepend(ShardConfiguration.TextOf(rest, 0, spec));
 

@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>A monitor whose document cannot be read, by the jobs that were last at work.</summary>
-/// <param name="Kind">Such as <c>ServiceMonitor</c>.</param>
-/// <param name="Name"><c>namespace/name</c>.</param>
-/// <param name="Assets">Files beside the configuration that the jobs name, with their content.</param>
+/// <summary>The last known good jobs of a monitor whose current manifest cannot be used.</summary>
+/// <param name="Kind">The monitor's kind, such as <c>ServiceMonitor</c>.</param>
+/// <param name="Name">The monitor's name, in the format <c>namespace/name</c>.</param>
+/// <param name="Assets">The names and contents of the certificate and key files that the jobs refer to.</param>
 public sealed record KeptMonitor(
     string Kind,
     string Name,
@@ -15,6 +15,6 @@ public sealed record KeptMonitor(
 {
     public string FullName => $"{Kind} {Name}";
 
-    /// <summary>The same for people to see.</summary>
+    /// <summary>Returns a copy with secrets masked, for display to users.</summary>
     public KeptMonitor Masked() => this with { Jobs = [.. Jobs.Select(job => (ConfigMapping)ConfigurationSecrets.Mask(job))] };
 }

@@ -2,16 +2,19 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary><c>kubernetes_sd_configs</c> of a monitor.</summary>
+/// <summary>Renders the <c>kubernetes_sd_configs</c> of a monitor.</summary>
 internal static class KubernetesDiscovery
 {
     public const string EndpointSlice = "endpointslice";
     private const string Endpoints = "endpoints";
 
-    /// <summary>Upstream's, for what differs between the pods of a DaemonSet.</summary>
+    /// <summary>prometheus-operator's placeholder for the node name, which differs between the pods of a DaemonSet.</summary>
     public const string NodePlaceholder = "$(NODE_NAME)";
 
-    /// <summary>What is watched to find the addresses behind a Service; EndpointSlices only where asked for and served.</summary>
+    /// <summary>
+    /// Returns the discovery role that finds the endpoints of a Service. EndpointSlices are used only if the manifest requests them and
+    /// both the API server and Prometheus support them.
+    /// </summary>
     public static string EndpointRole(RenderingContext context, SpecNode desired)
     {
         var role = desired.Exists ? desired : context.Spec["serviceDiscoveryRole"];
@@ -21,11 +24,11 @@ internal static class KubernetesDiscovery
             : Endpoints;
     }
 
-    /// <summary>The prefix of the labels that tell of an endpoint.</summary>
+    /// <summary>Returns the prefix of the meta labels that describe an endpoint.</summary>
     public static string EndpointLabel(string role) => $"__meta_kubernetes_{(role == EndpointSlice ? EndpointSlice : "endpoint")}";
 
-    /// <param name="owner">The namespace that is watched where nothing else is said: the monitor's.</param>
-    /// <param name="secrets">The namespace of the Secrets; null where it is the owner's.</param>
+    /// <param name="owner">The monitor's namespace, which is watched by default.</param>
+    /// <param name="secrets">The namespace of the Secrets, or null to use the monitor's namespace.</param>
     public static ConfigMapping Discover(
         RenderingContext context,
         string role,
@@ -61,7 +64,7 @@ internal static class KubernetesDiscovery
         }
     }
 
-    /// <summary>Has the API server select, which sends Prometheus less to watch.</summary>
+    /// <summary>Adds selectors that the API server evaluates, which reduces the number of objects that Prometheus watches.</summary>
     public static void AddSelectors(this ConfigMapping discovery, RenderingContext context, SpecNode monitor, params string[] roles)
     {
         var query = ObjectSelection.ByApiServer(monitor) ? ObjectSelection.AsQuery(monitor["selector"]) : null;

@@ -4,16 +4,20 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Decides what becomes of monitors that refer to a Secret or ConfigMap which is missing, or which the API server does not show. They stay
-/// as they were last at work: those that lack something for some minutes, the others until it can be read.
+/// Handles monitors that refer to a missing or unreadable Secret or ConfigMap. If the object is missing, the monitor keeps its last known
+/// good version for a grace period of a few minutes. If the API server denies access, the monitor keeps that version until the object is
+/// readable.
 /// </summary>
-/// <param name="AtWork">What was last at work; null where nothing was.</param>
+/// <param name="AtWork">The last known good files, or null if no files have been loaded yet.</param>
 internal sealed record LackingMonitors(ClusterKey Prometheus, PrometheusFiles? AtWork, IncompleteParts Incomplete)
 {
-    /// <summary>Notes what a monitor lacks now.</summary>
-    /// <param name="monitor"><c>Kind namespace/name</c>.</param>
-    /// <param name="lack">Null where it has all that it refers to.</param>
-    /// <returns>The monitor as it stays, with the reason. Null where it does not, or lacks nothing.</returns>
+    /// <summary>Records whether the values that a monitor refers to are available.</summary>
+    /// <param name="monitor">The monitor's name, in the format <c>Kind namespace/name</c>.</param>
+    /// <param name="lack">The problem with the monitor's references, or null if all values are available.</param>
+    /// <returns>
+    /// The last known good version to keep, with the reason. Null if all values are available, the grace period has expired, or no earlier
+    /// version exists.
+    /// </returns>
     public (KeptMonitor Monitor, string Why)? Judge(string monitor, Lack? lack)
     {
         var isMissing = lack is { IsMissing: true };
@@ -30,6 +34,6 @@ internal sealed record LackingMonitors(ClusterKey Prometheus, PrometheusFiles? A
     }
 }
 
-/// <summary>What a monitor refers to and does not get.</summary>
-/// <param name="IsMissing">Otherwise whether it exists is not known.</param>
+/// <summary>Describes a value that a monitor refers to but that is unavailable.</summary>
+/// <param name="IsMissing">True if the value is missing. False if the operator cannot determine whether it exists.</param>
 internal sealed record Lack(string Reason, bool IsMissing);

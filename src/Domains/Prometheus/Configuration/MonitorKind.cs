@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <param name="Resource">As in the path of the Kubernetes API.</param>
+/// <param name="Resource">The plural resource name, as used in Kubernetes API paths.</param>
 internal sealed record MonitorKind(string Resource)
 {
     public const string Group = "monitoring.coreos.com";

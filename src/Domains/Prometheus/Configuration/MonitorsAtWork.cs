@@ -4,15 +4,15 @@ using GitOpsOperator.Domains.Prometheus.Live;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Reads monitors from files that were last at work, so that one which cannot be rendered now may stay as it was.</summary>
+/// <summary>Extracts monitors from the last known good files, so that a monitor that fails to render can keep its previous jobs.</summary>
 internal static class MonitorsAtWork
 {
     private static readonly ImmutableDictionary<string, KeptMonitor> None = ImmutableDictionary<string, KeptMonitor>.Empty;
 
-    /// <summary>Files are taken apart once.</summary>
+    /// <summary>Caches the monitors, so that each set of files is parsed only once.</summary>
     private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableDictionary<string, KeptMonitor>> Known = [];
 
-    /// <summary>Returns the monitors by <c>Kind namespace/name</c>.</summary>
+    /// <summary>Returns the monitors, keyed by <c>Kind namespace/name</c>.</summary>
     public static ImmutableDictionary<string, KeptMonitor> FromFiles(PrometheusFiles? files) =>
         files is null ? None : Known.GetValue(files, one => Read(one).ToImmutableDictionary(monitor => monitor.FullName));
 

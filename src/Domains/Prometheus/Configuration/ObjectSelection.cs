@@ -2,15 +2,13 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>
-/// A label selector as rules upon the labels of what service discovery found, or as the selector that discovery itself asks with.
-/// </summary>
+/// <summary>Converts a label selector to relabeling rules or to a selector string for the API server.</summary>
 internal static class ObjectSelection
 {
-    /// <summary>Whether a monitor has the API server select instead of relabelling.</summary>
+    /// <summary>Returns true if the monitor filters targets on the API server instead of with relabeling rules.</summary>
     public static bool ByApiServer(SpecNode monitor) => monitor["selectorMechanism"].NonEmptyText is not (null or "RelabelConfig");
 
-    /// <param name="kind"><c>service</c>, <c>pod</c> or <c>ingress</c>, as in the names of Prometheus' labels.</param>
+    /// <param name="kind">The kind as it appears in Prometheus meta labels: <c>service</c>, <c>pod</c> or <c>ingress</c>.</param>
     public static IEnumerable<ConfigNode> AsRules(string kind, SpecNode selector)
     {
         foreach (var (label, value) in selector["matchLabels"].SortedFields)
@@ -43,7 +41,7 @@ internal static class ObjectSelection
         string Presence(string label) => $"__meta_kubernetes_{kind}_labelpresent_{Relabeling.LabelName(label)}";
     }
 
-    /// <summary>As the API server takes it: <c>app=web,tier in (a,b)</c>, ordered by label.</summary>
+    /// <summary>Formats a selector for the API server, sorted by label. An example is <c>app=web,tier in (a,b)</c>.</summary>
     public static string AsQuery(SpecNode selector)
     {
         var equal = selector["matchLabels"].SortedFields.Select(pair => (Label: pair.Key, Query: $"{pair.Key}={pair.Value.Text}"));

@@ -2,7 +2,9 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary><c>otlp</c>: how metrics that are pushed by OpenTelemetry's protocol become series.</summary>
+/// <summary>
+/// Renders the <c>otlp</c> section, which controls how metrics received over the OpenTelemetry protocol are converted to series.
+/// </summary>
 internal static class OtlpSection
 {
     public static void AddTo(ConfigMapping configuration, RenderingContext context)
@@ -31,7 +33,10 @@ internal static class OtlpSection
         }
     }
 
-    /// <summary>What would make Prometheus name series otherwise than the author meant is refused, not left out.</summary>
+    /// <summary>
+    /// Rejects unsupported or conflicting settings. Omitting them instead would make Prometheus name series differently than the user
+    /// intended.
+    /// </summary>
     private static void Check(RenderingContext context, SpecNode settings)
     {
         var strategy = settings["translationStrategy"].Text;

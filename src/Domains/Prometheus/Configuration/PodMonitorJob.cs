@@ -2,7 +2,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>One job per endpoint of a PodMonitor: the pods that it selects.</summary>
+/// <summary>Renders one job for each endpoint of a PodMonitor. Each job scrapes the selected pods.</summary>
 internal static class PodMonitorJob
 {
     public static IEnumerable<ConfigNode> Render(RenderingContext context, MonitorObject monitor) =>

@@ -2,7 +2,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>A Probe's job: the prober is scraped, and told the target as a parameter.</summary>
+/// <summary>Renders the job of a Probe. Prometheus scrapes the prober and passes the target as a URL parameter.</summary>
 internal static class ProbeJob
 {
     private const string Target = "__param_target";
@@ -34,7 +34,7 @@ internal static class ProbeJob
             rules.Add(Relabeling.Constant("job", name));
         }
 
-        // A Probe with both has its static targets probed.
+        // If a Probe defines both static targets and ingresses, only the static targets are probed.
         if (spec["targets"]["staticConfig"] is { Exists: true } targets)
         {
             AddStaticTargets(job, rules, context, probe, targets, scrapeClass);
@@ -55,7 +55,7 @@ internal static class ProbeJob
         return job;
     }
 
-    /// <summary>The field <c>module</c> wins over a parameter of that name.</summary>
+    /// <summary>Adds the URL parameters. The <c>module</c> field takes precedence over a parameter with the same name.</summary>
     private static void AddParameters(ConfigMapping job, SpecNode spec)
     {
         var parameters = new ConfigMapping();

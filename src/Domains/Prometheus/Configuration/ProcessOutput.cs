@@ -5,7 +5,8 @@ using GitOpsOperator.Drift.Cache;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// What a process says of its configuration, which may quote it, without the secrets of every configuration that it may be about.
+/// Masks secrets in Prometheus output, which may quote the configuration. The secrets of every configuration that the process may have
+/// loaded are masked.
 /// </summary>
 internal static class ProcessOutput
 {
@@ -20,7 +21,7 @@ internal static class ProcessOutput
         return texts.OfType<string>().DefaultIfEmpty("").Distinct().Aggregate(words, ConfigurationSecrets.MaskIn);
     }
 
-    /// <summary>The same for all that the containers of a Prometheus have said.</summary>
+    /// <summary>Masks secrets in the readiness and startup error messages of all replicas.</summary>
     public static PrometheusLive Mask(PrometheusLive live, KubernetesView view, PrometheusDesired desired)
     {
         return live with
@@ -50,7 +51,7 @@ internal static class ProcessOutput
         string? Masked(string? words, ShardLive shard) => words is null ? null : Mask(words, view, desired, live, shard.Index);
     }
 
-    /// <summary>As it lies in Kubernetes; null where it does not.</summary>
+    /// <summary>Returns the configuration that is stored in the shard's Secret, or null if it does not exist.</summary>
     private static string? Published(KubernetesView view, PrometheusDesired desired, int shard)
     {
         var secret = view.Secrets?.Find(desired.Cluster.Namespace, desired.Names.Configuration(shard));

@@ -4,15 +4,15 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Renders <c>prometheus.yml</c> as prometheus-operator does, so that whoever comes from there keeps jobs, targets and series: the rules
-/// are those of its version 0.87 (https://github.com/prometheus-operator/prometheus-operator), with fields of later versions added. Pure:
-/// the same input gives the same text.
+/// Renders <c>prometheus.yml</c> in the same way as prometheus-operator, so that users who migrate keep their jobs, targets and series. The
+/// output follows prometheus-operator 0.87 (https://github.com/prometheus-operator/prometheus-operator) and adds fields from later
+/// versions. The same input always produces the same text.
 /// </summary>
 public static class PrometheusConfiguration
 {
     /// <summary>
-    /// Renders the configuration with upstream's placeholders for what differs between pods: <c>$(SHARD)</c> and <c>$(POD_NAME)</c>.
-    /// <see cref="ShardConfiguration"/> turns it into the file of one shard.
+    /// Renders the configuration with prometheus-operator's <c>$(SHARD)</c> and <c>$(POD_NAME)</c> placeholders for the values that differ
+    /// between pods. <see cref="ShardConfiguration"/> converts the result to the file for one shard.
     /// </summary>
     public static RenderingResult Render(RenderingInput input)
     {

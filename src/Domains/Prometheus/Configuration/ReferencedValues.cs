@@ -2,17 +2,20 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>The values of Secrets and ConfigMaps that documents refer to, as read from the cluster. Never printed.</summary>
+/// <summary>The Secret and ConfigMap values that manifests refer to, as read from the cluster. These values are never printed.</summary>
 public sealed class ReferencedValues
 {
     public static readonly ReferencedValues None = new(_ => null);
 
-    /// <summary>As if all were there: where one that is missing ends the question for others, this is how all of them are found.</summary>
+    /// <summary>
+    /// Returns a placeholder for every value. Rendering with this instance finds all references, including those that would be skipped
+    /// after a missing value.
+    /// </summary>
     public static readonly ReferencedValues Assumed = new(_ => ConfigurationSecrets.Mark);
 
     private readonly Func<ValueReference, string?> _find;
 
-    /// <summary>Names of files by their content; null where it is not known.</summary>
+    /// <summary>The file name for each distinct content, or null if the contents are unknown.</summary>
     private readonly Dictionary<string, string>? _files;
 
     public ReferencedValues(ImmutableDictionary<ValueReference, string> values)
@@ -23,8 +26,10 @@ public sealed class ReferencedValues
 
     public string? Find(ValueReference reference) => _find(reference);
 
-    /// <summary>Returns the file that holds a value. What many namespaces name, such as a CA, is stored once.</summary>
-    /// <param name="own">Its name where no other has the content.</param>
+    /// <summary>
+    /// Returns the name of the file that stores a value. Identical content, such as a CA that many namespaces use, is stored only once.
+    /// </summary>
+    /// <param name="own">The file name to use if no other file has the same content.</param>
     public string FileOf(ValueReference reference, string own)
     {
         if (Original is not null)
@@ -41,10 +46,12 @@ public sealed class ReferencedValues
         return _files[content];
     }
 
-    /// <summary>The same with a mark in place of each value that is of a Secret, for what people are shown.</summary>
+    /// <summary>Returns a copy in which each Secret value is replaced with a placeholder, for display to users.</summary>
     public ReferencedValues Masked() => new(Mask) { Original = this };
 
-    /// <summary>Files have the names that they have with the values.</summary>
+    /// <summary>
+    /// The unmasked values, which a masked copy uses to produce the same file names. Null if this instance is not masked.
+    /// </summary>
     private ReferencedValues? Original { get; init; }
 
     private string? Mask(ValueReference reference)
@@ -59,16 +66,16 @@ public sealed class ReferencedValues
 }
 
 /// <summary>One key of a Secret or ConfigMap.</summary>
-/// <param name="IsSecret">Otherwise it is of a ConfigMap.</param>
+/// <param name="IsSecret">True for a Secret, and false for a ConfigMap.</param>
 public readonly record struct ValueReference(bool IsSecret, string Namespace, string Name, string Key)
 {
-    /// <summary>The name under which its value is stored with the files that were last at work.</summary>
+    /// <summary>The name under which the value is stored with the last known good files.</summary>
     public string StoredName => $"{(IsSecret ? "secret" : "configmap")}/{Namespace}/{Name}/{Key}";
 
     public override string ToString() => $"{(IsSecret ? "Secret" : "ConfigMap")} {Namespace}/{Name}, key {Key}";
 }
 
 /// <summary>One use of a value by a job, whether or not the value exists.</summary>
-/// <param name="Job">The job or section that needs it.</param>
-/// <param name="File">File beside the configuration that is to hold it; null where it stands in the configuration.</param>
+/// <param name="Job">The job or section that needs the value.</param>
+/// <param name="File">The name of the file that stores the value, or null if the value is inlined in the configuration.</param>
 public sealed record ValueUse(string Job, ValueReference Reference, string? File);

@@ -3,14 +3,16 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Rules that rewrite and choose targets and samples.</summary>
+/// <summary>Builds the relabeling rules that rewrite and filter targets and samples.</summary>
 internal static partial class Relabeling
 {
-    /// <summary>The job's name is kept where a user's rule can read it after <c>job</c> has become something else.</summary>
+    /// <summary>
+    /// A rule that copies the job name to a temporary label, so that user rules can still read it after <c>job</c> is overwritten.
+    /// </summary>
     public static ConfigMapping RememberJobName =>
         new() { { "source_labels", Labels("job") }, { "target_label", "__tmp_prometheus_job_name" } };
 
-    /// <summary>A pod that has ended has no metrics any more.</summary>
+    /// <summary>A rule that drops terminated pods, which no longer serve metrics.</summary>
     public static ConfigMapping DropEndedPods =>
         new()
         {
@@ -19,7 +21,7 @@ internal static partial class Relabeling
             { "regex", "(Failed|Succeeded)" },
         };
 
-    /// <summary>What a document's list of rules says.</summary>
+    /// <summary>Converts the relabeling rules of a manifest to the Prometheus format.</summary>
     public static ConfigSequence OfDocument(SpecNode rules) => new(rules.Items.Select(OfDocumentRule));
 
     public static ConfigSequence Labels(params IEnumerable<string> labels) => ConfigSequence.OfTexts(labels);
@@ -46,13 +48,15 @@ internal static partial class Relabeling
             { "replacement", "${1}" },
         };
 
-    /// <summary>A label of Kubernetes onto the target, under the name that Prometheus gives it.</summary>
+    /// <summary>
+    /// Returns rules that copy Kubernetes labels to the target. The label names are sanitized in the same way as in Prometheus.
+    /// </summary>
     public static IEnumerable<ConfigNode> CopyLabels(string kind, IEnumerable<string> labels) =>
         labels.Select(label => CopyIfSet(LabelName(label), $"__meta_kubernetes_{kind}_label_{LabelName(label)}"));
 
     /// <summary>
-    /// The namespace is forced upon a monitor's rules as the last one, so that no rule of the monitor can undo it; unless the monitor is
-    /// among those that <c>excludedFromEnforcement</c> names.
+    /// Appends the rule that enforces the namespace label. The rule comes last so that the monitor's own rules cannot override it. Monitors
+    /// listed in <c>excludedFromEnforcement</c> are exempt.
     /// </summary>
     public static ConfigSequence WithEnforcedNamespace(
         RenderingContext context,
@@ -88,8 +92,8 @@ internal static partial class Relabeling
         return rendered;
     }
 
-    /// <summary>Returns the label that says the namespace of all that an object yields. Null where it is free to.</summary>
-    /// <param name="spec">Of the Prometheus.</param>
+    /// <summary>Returns the name of the namespace label that is enforced for a resource, or null if no label is enforced.</summary>
+    /// <param name="spec">The Prometheus spec.</param>
     public static string? EnforcedLabel(SpecNode spec, string @namespace, string name, MonitorKind kind)
     {
         var isExcluded = spec["excludedFromEnforcement"]

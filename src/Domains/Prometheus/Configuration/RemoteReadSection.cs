@@ -2,7 +2,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary><c>remote_read</c>: other stores that queries reach through this Prometheus.</summary>
+/// <summary>Renders the <c>remote_read</c> section, which lets queries read from remote storage.</summary>
 internal static class RemoteReadSection
 {
     public static void AddTo(ConfigMapping configuration, RenderingContext context)

@@ -2,7 +2,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary><c>remote_write</c>: where samples are sent as well.</summary>
+/// <summary>Renders the <c>remote_write</c> section, which sends samples to remote storage.</summary>
 internal static class RemoteWriteSection
 {
     public static void AddTo(ConfigMapping configuration, RenderingContext context)
@@ -48,7 +48,7 @@ internal static class RemoteWriteSection
         return rendered;
     }
 
-    /// <summary>Also of <c>remote_read</c>.</summary>
+    /// <summary>Adds the authentication, TLS and proxy settings. The <c>remote_read</c> section also uses this method.</summary>
     public static void AddAccess(ConfigMapping rendered, RenderingContext context, string space, SpecNode target)
     {
         rendered.AddBasicAuth(context, space, target["basicAuth"]);
@@ -131,7 +131,7 @@ internal static class RemoteWriteSection
         rendered.Add("queue_config", queue);
     }
 
-    /// <param name="hasOwn">Messages carry metadata with their samples, so that it is not sent again.</param>
+    /// <param name="hasOwn">True if the message format includes metadata with the samples, so that metadata is not sent separately.</param>
     private static void AddMetadata(ConfigMapping rendered, RenderingContext context, SpecNode settings, bool hasOwn)
     {
         if (settings.Exists && context.Admits(VersionGates.RemoteWrite.MetadataConfig))

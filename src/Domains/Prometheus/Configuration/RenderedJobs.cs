@@ -6,12 +6,14 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Jobs of monitors as one Prometheus was last given them. A monitor's own document and that of the Prometheus are all that they are made
-/// of, so of ten thousand monitors only those that have changed are rendered again. They are kept for as long as the documents are.
+/// Caches the rendered jobs of one Prometheus. A cached job depends only on the manifests of its monitor and of the Prometheus, so only
+/// changed monitors are rendered again. An entry lives as long as its monitor's manifest is in memory.
 /// </summary>
 internal sealed class RenderedJobs
 {
-    /// <summary>The number of Prometheus whose jobs are cached. Jobs of further ones are rendered again, which only takes longer.</summary>
+    /// <summary>
+    /// The maximum number of Prometheus instances whose jobs are cached. Exceeding the limit only makes rendering slower.
+    /// </summary>
     private const int Most = 32;
 
     private static readonly Lock Change = new();
@@ -31,19 +33,21 @@ internal sealed class RenderedJobs
             var known = _known.Find(one => one.Basis == basis);
             known = known.Jobs is null ? (basis, new()) : known;
 
-            // The one that was asked for last is forgotten last.
+            // Move the entry to the front, so that the least recently used entry is evicted first.
             _known = [known, .. _known.Where(one => one.Basis != basis).Take(Most - 1)];
             return known.Jobs;
         }
     }
 
-    /// <summary>What is wrong with a monitor for this Prometheus; empty where nothing is. It is looked for once.</summary>
+    /// <summary>
+    /// Returns the cached validation errors of a monitor for this Prometheus, or an empty string if the monitor is valid.
+    /// </summary>
     public string FaultsOf(MonitorObject monitor, Func<MonitorObject, IEnumerable<string>> find) =>
         _faults.GetValue(monitor, one => string.Join("; ", find(one)));
 
     /// <summary>
-    /// The files that these jobs are in, where one Secret cannot hold them. One whose jobs are the same as last time is not put together
-    /// again, for as long as anybody has it.
+    /// Distributes the jobs across files when they do not fit into one Secret. A previous file is reused if its jobs are unchanged and it
+    /// is still in memory.
     /// </summary>
     /// <inheritdoc cref="JobFiles.Distribute"/>
     public ImmutableArray<MarkedJobs> Divide(ConfigSequence jobs, int atLeast)
@@ -54,7 +58,10 @@ internal sealed class RenderedJobs
         return files;
     }
 
-    /// <summary>Renders what is not known. What needs a Secret is never kept: its value may be another one the next time.</summary>
+    /// <summary>
+    /// Returns the jobs of a monitor and renders them on a cache miss. Jobs that use a Secret or ConfigMap are never cached, because the
+    /// value can change.
+    /// </summary>
     public ImmutableArray<ConfigNode> Get(
         RenderingContext context,
         MonitorObject monitor,

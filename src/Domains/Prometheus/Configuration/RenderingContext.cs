@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>What every part of the rendering needs to know, and where it leaves its notes. One for one rendering.</summary>
+/// <summary>Holds the input of a single rendering and collects its warnings and errors.</summary>
 internal sealed class RenderingContext(RenderingInput input)
 {
     private readonly List<RenderingNote> _notes = [];
@@ -16,13 +16,13 @@ internal sealed class RenderingContext(RenderingInput input)
 
     public PrometheusVersion Version => input.Version;
 
-    /// <summary>The job or section that is being rendered, for notes.</summary>
+    /// <summary>The job or section that is being rendered. Warnings and errors are attributed to it.</summary>
     public string Job { get; set; } = "";
 
-    /// <summary>At least 1.</summary>
+    /// <summary>The number of shards, which is at least 1.</summary>
     public long Shards => Math.Max(1, Spec["shards"].WholeNumber ?? 1);
 
-    /// <summary>Null where targets are divided by their address alone.</summary>
+    /// <summary>The settings for zone-aware sharding, or null if targets are sharded by address only.</summary>
     public ZoneShards? Zones { get; } = ZoneShards.FromSpec(input.Spec);
 
     public bool IsRefused => _notes.Exists(note => note.Refuses);
@@ -31,7 +31,7 @@ internal sealed class RenderingContext(RenderingInput input)
 
     public ImmutableArray<ValueUse> Uses => [.. _uses];
 
-    /// <summary>How much was noted so far.</summary>
+    /// <summary>The number of notes and value uses recorded so far.</summary>
     public (int Notes, int Uses) Left => (_notes.Count, _uses.Count);
 
     public ImmutableArray<RenderingNote> NotesSince(int count) => [.. _notes.Skip(count)];
@@ -42,7 +42,7 @@ internal sealed class RenderingContext(RenderingInput input)
 
     public void Refuse(string message) => _notes.Add(new(Refuses: true, Job, message));
 
-    /// <summary>Whether this Prometheus knows it; a note tells where not.</summary>
+    /// <summary>Returns true if this Prometheus version supports a setting. Otherwise, records a warning and returns false.</summary>
     public bool Admits(VersionGate gate)
     {
         if (input.Options.IgnoreVersions || gate.Admits(Version))
@@ -58,12 +58,13 @@ internal sealed class RenderingContext(RenderingInput input)
 
     public string? ConfigMap(string space, SpecNode selector) => Value(isSecret: false, space, selector);
 
-    /// <summary>A field that names either: <c>{secret: …}</c> or <c>{configMap: …}</c>.</summary>
+    /// <summary>Returns the value of a field that has the form <c>{secret: …}</c> or <c>{configMap: …}</c>.</summary>
     public string? SecretOrConfigMap(string space, SpecNode choice) =>
         choice["secret"].Exists ? Secret(space, choice["secret"]) : ConfigMap(space, choice["configMap"]);
 
     /// <summary>
-    /// A file beside the configuration that holds a value; it is named as upstream does, so that a pod's mounts stay as they are.
+    /// Returns the name of the file that stores a value. The name follows prometheus-operator's convention, so that a pod's mounts do not
+    /// change during a migration.
     /// </summary>
     public string File(bool isSecret, string space, SpecNode selector)
     {

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Everything that the configuration of one Prometheus is made of. The same input always gives the same text.</summary>
+/// <summary>All inputs to the configuration of one Prometheus. The same input always produces the same text.</summary>
 public sealed record RenderingInput
 {
     public required string Namespace { get; init; }
@@ -15,13 +15,13 @@ public sealed record RenderingInput
 
     public required PrometheusVersion Version { get; init; }
 
-    /// <summary>What reads it refuses all that is about rules, alerts and history.</summary>
+    /// <summary>True for agent mode, in which Prometheus rejects settings for rules, alerting and local storage.</summary>
     public bool IsAgent { get; init; }
 
-    /// <summary>What reads it runs on each node, and finds the pods of that one.</summary>
+    /// <summary>True if an agent runs on every node and discovers only the pods of its own node.</summary>
     public bool OnEachNode { get; init; }
 
-    /// <summary>The monitors that were selected, by what orders their jobs: <c>namespace/name</c>.</summary>
+    /// <summary>The selected ServiceMonitors, keyed by <c>namespace/name</c>. The key determines the order of the jobs.</summary>
     public ImmutableSortedDictionary<string, MonitorObject> ServiceMonitors { get; init; } = MonitorObject.None;
 
     public ImmutableSortedDictionary<string, MonitorObject> PodMonitors { get; init; } = MonitorObject.None;
@@ -30,18 +30,23 @@ public sealed record RenderingInput
 
     public ImmutableSortedDictionary<string, MonitorObject> ScrapeConfigs { get; init; } = MonitorObject.None;
 
-    /// <summary>Monitors whose documents cannot be read, as they were last at work.</summary>
+    /// <summary>The last known good versions of the monitors whose current manifests cannot be used.</summary>
     public ImmutableArray<KeptMonitor> Kept { get; init; } = [];
 
-    /// <summary>The folders under <c>/etc/prometheus/rules</c> that rule files are mounted at.</summary>
+    /// <summary>The folders under <c>/etc/prometheus/rules</c> in which rule files are mounted.</summary>
     public ImmutableArray<string> RuleFolders { get; init; } = [];
 
     public ReferencedValues Values { get; init; } = ReferencedValues.None;
 
-    /// <summary>Values for the Prometheus' own sections as they were last at work. Null where they are read from the cluster.</summary>
+    /// <summary>
+    /// The last known good Secret and ConfigMap values for the Prometheus resource's own settings. Null to read the values from the
+    /// cluster.
+    /// </summary>
     public ImmutableSortedDictionary<string, string>? OwnValues { get; init; }
 
-    /// <summary>YAML lists that <c>additionalScrapeConfigs</c> and its like point to; null where there is none.</summary>
+    /// <summary>
+    /// The YAML list that <c>additionalScrapeConfigs</c> refers to, or null if there is no list. The next two properties work the same way.
+    /// </summary>
     public string? AdditionalScrapeConfigs { get; init; }
 
     public string? AdditionalAlertRelabelConfigs { get; init; }
@@ -50,7 +55,7 @@ public sealed record RenderingInput
 
     public RenderingOptions Options { get; init; } = new();
 
-    /// <summary>Those of every kind, as <c>Kind namespace/name</c>.</summary>
+    /// <summary>The monitors of all kinds, with names in the format <c>Kind namespace/name</c>.</summary>
     public IEnumerable<(string Name, MonitorObject Object)> Monitors =>
         [
             .. Named(ServiceMonitors, MonitoringKind.ServiceMonitor),
@@ -64,7 +69,7 @@ public sealed record RenderingInput
         MonitoringKind kind
     ) => monitors.Select(monitor => ($"{kind.Name} {monitor.Key}", monitor.Value));
 
-    /// <summary>Returns the same with monitors as they were last at work, instead of what they are now.</summary>
+    /// <summary>Returns a copy in which the given last known good monitors replace their current versions.</summary>
     public RenderingInput With(IEnumerable<KeptMonitor> monitors)
     {
         var former = monitors.ToImmutableArray();
@@ -72,7 +77,7 @@ public sealed record RenderingInput
         return without with { Kept = without.Kept.AddRange(former) };
     }
 
-    /// <param name="monitors">Those that go, as <c>Kind namespace/name</c>.</param>
+    /// <param name="monitors">The monitors to remove, in the format <c>Kind namespace/name</c>.</param>
     public RenderingInput Without(IEnumerable<string> monitors)
     {
         var gone = monitors.ToHashSet();
@@ -92,7 +97,7 @@ public sealed record RenderingInput
     }
 }
 
-/// <param name="Namespace">Where its Secrets are, and its targets where it does not say otherwise.</param>
+/// <param name="Namespace">The namespace of the monitor's Secrets, which is also the default namespace of its targets.</param>
 public sealed record MonitorObject(string Namespace, string Name, SpecNode Spec)
 {
     public static readonly ImmutableSortedDictionary<string, MonitorObject> None = ImmutableSortedDictionary.Create<string, MonitorObject>(
@@ -102,22 +107,23 @@ public sealed record MonitorObject(string Namespace, string Name, SpecNode Spec)
 
 public sealed record RenderingOptions
 {
-    /// <summary>The cluster serves EndpointSlices; without, they are not asked for whatever the document says.</summary>
+    /// <summary>True if the API server supports EndpointSlices. If false, Endpoints are used regardless of the manifest.</summary>
     public bool EndpointSlices { get; init; }
 
     /// <summary>
-    /// Each job keeps nothing on a shard beyond the count of shards, so that a removed shard can stay for queries and scrape nothing.
+    /// True if every job drops all targets on shards beyond the shard count. A removed shard can then serve queries without scraping.
     /// </summary>
     public bool OnlyActiveShardsScrape { get; init; }
 
     /// <summary>
-    /// Pods bear the zone of their node, as from Kubernetes 1.35 on; without, Prometheus has to ask for nodes, which needs the right to.
+    /// True if pods have a label with their node's zone, as in Kubernetes 1.35 and later. If false, Prometheus needs permission to read
+    /// nodes.
     /// </summary>
     public bool PodsHaveZones { get; init; }
 
-    /// <summary>Every field is rendered, whatever the version knows.</summary>
+    /// <summary>True to render every field, even if the Prometheus version does not support it.</summary>
     public bool IgnoreVersions { get; init; }
 
-    /// <summary>Certificates and keys stand in the configuration itself instead of in files beside it.</summary>
+    /// <summary>True to inline certificates and keys in the configuration instead of storing them in separate files.</summary>
     public bool InlineTls { get; init; }
 }

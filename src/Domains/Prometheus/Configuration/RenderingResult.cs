@@ -2,17 +2,17 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <param name="Configuration">Null where a note refuses it.</param>
+/// <param name="Configuration">The rendered configuration, or null if rendering failed.</param>
 public sealed record RenderingResult(ConfigMapping? Configuration, ImmutableArray<RenderingNote> Notes)
 {
-    /// <summary>The values that it needs, be they there or not.</summary>
+    /// <summary>The Secret and ConfigMap values that the configuration needs, whether or not they exist.</summary>
     public ImmutableArray<ValueUse> Uses { get; init; } = [];
 
-    /// <summary>The file; null where it was refused.</summary>
+    /// <summary>The configuration as YAML, or null if rendering failed.</summary>
     public string? Text => Configuration is null ? null : ConfigWriter.Write(Configuration);
 }
 
-/// <summary>Something that the author of a document has to know about what became of it.</summary>
-/// <param name="Refuses">No configuration came of it.</param>
-/// <param name="Job">The job or section that it is about.</param>
+/// <summary>A warning or error for the author of a manifest.</summary>
+/// <param name="Refuses">True for an error, which prevents the configuration from being rendered.</param>
+/// <param name="Job">The job or section that the message refers to.</param>
 public sealed record RenderingNote(bool Refuses, string Job, string Message);

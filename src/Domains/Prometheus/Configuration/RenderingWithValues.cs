@@ -9,14 +9,14 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// A rendering with the values that Secrets and ConfigMaps of the cluster have for it. A monitor of which one is missing stays as it was
-/// for some minutes, and is left out then, as upstream does; where the Prometheus itself names one that is missing, there is no
-/// configuration.
+/// A configuration rendered with the values of Secrets and ConfigMaps in the cluster. A monitor with a missing value keeps its last known
+/// good version for a few minutes. It is then excluded, as in prometheus-operator. If the Prometheus resource itself refers to a missing
+/// value, the configuration cannot be used.
 /// </summary>
-/// <param name="Shown">The same for people to see, without anything that is from a Secret.</param>
-/// <param name="Assets">The files beside the configuration, by name.</param>
-/// <param name="LeftOut">Why, by <c>Kind namespace/name</c>.</param>
-/// <param name="Missing">What is missing that there is no doing without; null where nothing is.</param>
+/// <param name="Shown">The configuration with Secret values masked, for display to users.</param>
+/// <param name="Assets">The certificate and key files, keyed by file name.</param>
+/// <param name="LeftOut">The reason for each excluded monitor, keyed by <c>Kind namespace/name</c>.</param>
+/// <param name="Missing">A description of the required values that are missing, or null if all are available.</param>
 internal sealed record RenderingWithValues(
     RenderingResult Result,
     ConfigMapping? Shown,
@@ -25,15 +25,15 @@ internal sealed record RenderingWithValues(
     string? Missing
 )
 {
-    /// <summary>Monitors that stay as they were last at work, and why, by <c>Kind namespace/name</c>.</summary>
+    /// <summary>The reason that each monitor keeps its last known good version, keyed by <c>Kind namespace/name</c>.</summary>
     public ImmutableDictionary<string, string> Kept { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The values that the Prometheus' own sections have taken, by <see cref="ValueReference.StoredName"/>.</summary>
+    /// <summary>The values that the Prometheus resource's own settings use, keyed by <see cref="ValueReference.StoredName"/>.</summary>
     public ImmutableSortedDictionary<string, string> OwnValues { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     private const int MaxAtOnce = 8;
 
-    /// <exception cref="KubernetesCallException">The API server refused to say what something holds.</exception>
+    /// <exception cref="KubernetesCallException">A request to read a Secret or ConfigMap failed.</exception>
     public static async Task<RenderingWithValues> RenderAsync(
         RenderingInput input,
         IReferencedObjects? referenced,
@@ -45,7 +45,7 @@ internal sealed record RenderingWithValues(
         var bare = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Assumed });
         ImmutableArray<ValueUse> configured = [.. bare.Uses, .. fragments.Select(fragment => fragment.Use)];
 
-        // No pod is changed while former settings are at work, so what only pods need may be missing.
+        // Pods are not changed while the previous settings are active, so values that only pods need are not required in that case.
         var isForPods = input.OwnValues is null;
         var web = isForPods ? PrometheusServer.Web(input.Spec) : null;
         ImmutableArray<ValueUse> uses =
@@ -130,7 +130,10 @@ internal sealed record RenderingWithValues(
             fragments.FirstOrDefault(fragment => fragment.Use.Job == field) is { } fragment ? values.Find(fragment.Use.Reference) : null;
     }
 
-    /// <summary>What has to be there before a pod is started with it: one whose Secret is missing waits for it for ever.</summary>
+    /// <summary>
+    /// Creates a use for a value that a pod mounts. The value must exist before the pod is created, because a pod waits indefinitely for a
+    /// missing Secret.
+    /// </summary>
     private static ValueUse Use(string @namespace, NamedEntry named) =>
         new($"{named.Section}.{named.Field}", Reference(@namespace, named.Entry), named.Path);
 
@@ -138,8 +141,8 @@ internal sealed record RenderingWithValues(
         new(entry.IsSecret, @namespace, entry.Name, entry.Key);
 
     /// <summary>
-    /// Null where it can be used. Files are certificates and keys, and of one that is none Prometheus takes the whole configuration for
-    /// wrong.
+    /// Returns the reason that a value is unusable, or null if it is usable. Files must contain PEM data, because one invalid certificate
+    /// or key makes Prometheus reject the whole configuration.
     /// </summary>
     private static string? FaultOf(ValueUse use, ReferencedValues values)
     {
@@ -157,7 +160,7 @@ internal sealed record RenderingWithValues(
         return new($"{use.Reference} {(isForbidden ? DeniedRead.Words : FaultOf(use, values))}", !isForbidden);
     }
 
-    /// <summary>Null where there is none.</summary>
+    /// <summary>Combines several problems into one. Returns null if the sequence is empty.</summary>
     private static Lack? Join(IEnumerable<Lack> lacks) =>
         lacks.ToArray() is { Length: > 0 } all
             ? new(string.Join("; ", all.Select(lack => lack.Reason)), all.Any(lack => lack.IsMissing))
@@ -179,7 +182,7 @@ internal sealed record RenderingWithValues(
     private static IEnumerable<ValueReference> OwnReferences(IEnumerable<ValueUse> uses) =>
         uses.Where(use => MonitorOf(use.Job) is null).Select(use => use.Reference).Distinct();
 
-    /// <param name="own">As <see cref="RenderingInput.OwnValues"/>.</param>
+    /// <param name="own">See <see cref="RenderingInput.OwnValues"/>.</param>
     private static async Task<(ReferencedValues Values, HashSet<ValueReference> Forbidden)> ReadAsync(
         ImmutableArray<ValueUse> uses,
         ImmutableSortedDictionary<string, string>? own,
@@ -223,7 +226,8 @@ internal sealed record RenderingWithValues(
     }
 
     /// <summary>
-    /// What the operator was not given the right to read is for somebody to grant, and no reason to stop looking after the rest.
+    /// Reads a Secret or ConfigMap. A permission error is returned instead of thrown, so that the other resources are still reconciled
+    /// until an administrator grants access.
     /// </summary>
     private static async Task<(IReadOnlyDictionary<string, string>? Entries, bool IsForbidden)> ReadAsync(
         ReferencedObject reference,
@@ -241,7 +245,10 @@ internal sealed record RenderingWithValues(
         }
     }
 
-    /// <summary>The monitor that a job is of, as <c>Kind namespace/name</c>; null where it is a section of the whole.</summary>
+    /// <summary>
+    /// Returns the monitor that a job belongs to, as <c>Kind namespace/name</c>. Returns null for a section of the Prometheus resource
+    /// itself.
+    /// </summary>
     internal static string? MonitorOf(string job) =>
         job.Split('/') switch
         {
@@ -252,7 +259,7 @@ internal sealed record RenderingWithValues(
             _ => null,
         };
 
-    /// <summary>A part of the configuration in Prometheus' own words, in a Secret.</summary>
+    /// <summary>A configuration fragment that is stored in a Secret in the native Prometheus format.</summary>
     private sealed record Fragment(ValueUse Use, bool IsOptional)
     {
         public static readonly ImmutableArray<string> Fields =

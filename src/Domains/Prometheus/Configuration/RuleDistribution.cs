@@ -5,17 +5,16 @@ using GitOpsOperator.Domains.Prometheus.Live;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Which rule file lies in which ConfigMap. Prometheus knows a group by its file's path, of which the ConfigMap's name is a part, and
-/// keeps the state of its alerts only while that stays: a file that moved would have a firing alert begin its <c>for</c> again. So a file
-/// stays where it is for as long as it fits.
+/// Assigns rule files to ConfigMaps. Prometheus tracks alert state by file path, and the path includes the ConfigMap's name. Moving a file
+/// would restart the <c>for</c> period of its firing alerts, so a file remains in its ConfigMap as long as it fits.
 /// </summary>
 public static class RuleDistribution
 {
-    /// <param name="before">Where files are now; empty where there are none.</param>
+    /// <param name="before">The current assignment, which is empty if no rule files exist yet.</param>
     /// <param name="mounted">
-    /// ConfigMaps that the pods can read. They are filled before there is another one, for which pods are restarted.
+    /// The number of ConfigMaps that the pods mount. These are filled first, because mounting another ConfigMap restarts the pods.
     /// </param>
-    /// <returns>Files by name of each ConfigMap, of which one in the middle may be empty.</returns>
+    /// <returns>The files of each ConfigMap, keyed by file name. A ConfigMap in the middle of the list may be empty.</returns>
     public static ImmutableArray<ImmutableSortedDictionary<string, string>> Distribute(
         ImmutableSortedDictionary<string, string> files,
         ImmutableArray<MarkedRules> before,
@@ -60,7 +59,7 @@ public static class RuleDistribution
         ];
     }
 
-    /// <summary>What a file takes of a ConfigMap.</summary>
+    /// <summary>Returns the number of bytes that a file occupies in a ConfigMap.</summary>
     public static int SizeOf(string name, string text) => Encoding.UTF8.GetByteCount(text) + name.Length;
 
     private sealed class Map
@@ -70,7 +69,10 @@ public static class RuleDistribution
         public ImmutableSortedDictionary<string, string>.Builder Files { get; } =
             ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
 
-        /// <summary>Files may grow in it later. One that is larger lies by itself.</summary>
+        /// <summary>
+        /// The size limit for adding a new file, which leaves room for existing files to grow. An empty ConfigMap accepts a file of the
+        /// maximum size.
+        /// </summary>
         public int LimitForNew => _bytes == 0 ? PrometheusLimits.MaxRuleMapBytes : PrometheusLimits.RuleMapBytes;
 
         public bool TryAdd(string name, string text, int limit)

@@ -9,24 +9,24 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>A PrometheusRule as the rule file that Prometheus reads.</summary>
+/// <summary>Converts a PrometheusRule to a Prometheus rule file.</summary>
 public static class RuleFile
 {
-    /// <summary>Bears the digest of the others beside it.</summary>
+    /// <summary>The name of the file that contains the digest of the other rule files in its ConfigMap.</summary>
     public const string MarkerFile = PrometheusMarkers.RuleFile;
 
-    /// <summary>The rendered texts of each document, keyed by what is left out and enforced.</summary>
+    /// <summary>The rendered texts of each manifest, keyed by the enforced label and the omitted fields.</summary>
     private static readonly ConditionalWeakTable<MonitoringDocument, ConcurrentDictionary<string, string>> Texts = [];
 
-    /// <summary>Fields of a group that only Thanos knows.</summary>
+    /// <summary>The rule group fields that only Thanos supports.</summary>
     private static readonly HashSet<string> OfThanos = ["partial_response_strategy"];
 
     private static readonly VersionGate[] NewFields = [VersionGates.RuleGroups.Labels, VersionGates.RuleGroups.QueryOffset];
 
     /// <summary>
-    /// Names of their files. Prometheus knows a group by file and name, and keeps the state of its alerts only while both stay, so nothing
-    /// that changes with the content is part of it. Two rules may come to the same, as <c>a/b-c</c> and <c>a-b/c</c> do: then that of the
-    /// longer namespace has a letter that no name of Kubernetes can have.
+    /// Returns the file name of each PrometheusRule. Prometheus tracks alert state by file name and group name, so the file name never
+    /// depends on the content. Names can collide, as for <c>a/b-c</c> and <c>a-b/c</c>. In that case, the rule with the longer namespace
+    /// uses an underscore, which is not allowed in Kubernetes names.
     /// </summary>
     public static IReadOnlyDictionary<MonitoringDocument, string> NamesOf(IEnumerable<MonitoringDocument> rules) =>
         rules
@@ -43,17 +43,19 @@ public static class RuleFile
             )
             .ToDictionary(file => file.Rule, file => file.Name);
 
-    /// <summary>That of a rule which no other comes to the same name with.</summary>
+    /// <summary>Returns the file name that a PrometheusRule has if there is no collision.</summary>
     public static string NameOf(ClusterKey rule) => $"{rule.Namespace}-{rule.Name}.yaml";
 
-    /// <summary>Returns the file without what the release would refuse it for. Of a document that stays it is written once.</summary>
+    /// <summary>
+    /// Returns the rule file without the fields that the Prometheus version would reject. The text is cached for each manifest.
+    /// </summary>
     public static string TextOf(MonitoringDocument rule, PrometheusVersion version) => TextOf(rule, version, label: null);
 
-    /// <summary>The same for a Prometheus, which may keep rules to the series of their namespace.</summary>
+    /// <summary>Returns the rule file for a specific Prometheus, which may restrict the rules to the series of their namespace.</summary>
     public static string TextOf(MonitoringDocument rule, RenderingInput input) =>
         TextOf(rule, input.Version, Relabeling.EnforcedLabel(input.Spec, rule.Key.Namespace, rule.Key.Name, MonitorKind.PrometheusRule));
 
-    /// <summary>Returns a file that was at work, kept to the series of its namespace if this Prometheus asks for that now.</summary>
+    /// <summary>Applies the current <c>enforcedNamespaceLabel</c> setting to a last known good rule file.</summary>
     public static string Renew(string text, ClusterKey rule, RenderingInput input)
     {
         var label = Relabeling.EnforcedLabel(input.Spec, rule.Namespace, rule.Name, MonitorKind.PrometheusRule);
@@ -74,7 +76,7 @@ public static class RuleFile
             .GetOrAdd($"{label} {string.Join(' ', unknown)}", _ => Write(rule, unknown, label));
     }
 
-    /// <summary>Returns the fields of a rule's groups that came with a later release.</summary>
+    /// <summary>Returns the rule group fields that the PrometheusRule uses but that require a newer Prometheus version.</summary>
     public static IEnumerable<VersionGate> UnknownTo(PrometheusVersion version, MonitoringDocument rule) =>
         NewFields.Where(gate => !gate.Admits(version) && rule.Spec["groups"].Items.Any(group => group[gate.Name].Exists));
 
@@ -85,7 +87,7 @@ public static class RuleFile
         return ConfigWriter.Write(new ConfigMapping { { "groups", new ConfigSequence(scoped) } });
     }
 
-    /// <summary>Rules that read only the series of a namespace, and say it of all that they yield.</summary>
+    /// <summary>Restricts a group's rules to the series of one namespace and adds the namespace label to their output.</summary>
     private static ConfigMapping Scoped(ConfigMapping group, string label, string @namespace) =>
         group["rules"] is not ConfigSequence rules
             ? group
@@ -101,7 +103,7 @@ public static class RuleFile
                 )
             );
 
-    /// <summary>Distributes files over ConfigMaps and gives each its digest.</summary>
+    /// <summary>Distributes rule files across ConfigMaps and adds a digest marker to each ConfigMap.</summary>
     /// <inheritdoc cref="RuleDistribution.Distribute"/>
     public static ImmutableArray<MarkedRules> Distribute(
         ImmutableSortedDictionary<string, string> files,
@@ -146,7 +148,7 @@ public static class RuleFile
 
         if (!value.IsMapping)
         {
-            // An expression may be written as a bare number; Prometheus wants text there, and reads a number as such.
+            // An expression can be a bare number. Prometheus expects a string there, but it accepts an unquoted number as a string.
             return new ConfigScalar(value.ScalarText ?? "", isText: value.IsText);
         }
 

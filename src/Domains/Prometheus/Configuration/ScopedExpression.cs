@@ -4,12 +4,12 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// An expression of PromQL that reads only series with a certain label: each selector in it gets a matcher, which takes the place of the
-/// author's own for that label. prometheus-operator enforces namespaces so.
+/// Rewrites a PromQL expression so that it reads only series with a given label value. Each selector gets a matcher for the label, which
+/// replaces any existing matcher for that label. prometheus-operator enforces namespaces in the same way.
 /// </summary>
 internal sealed partial class ScopedExpression
 {
-    /// <summary>Words before parentheses that have labels or a number in them, and no selectors.</summary>
+    /// <summary>The keywords whose parentheses contain label names or a number, but never selectors.</summary>
     private static readonly HashSet<string> Modifiers = new(StringComparer.OrdinalIgnoreCase)
     {
         "by",
@@ -23,10 +23,10 @@ internal sealed partial class ScopedExpression
         "fill_right",
     };
 
-    /// <summary>Modifiers that may come without parentheses, and are never the name of a series.</summary>
+    /// <summary>The modifiers that can appear without parentheses and are never metric names.</summary>
     private static readonly HashSet<string> BareModifiers = new(StringComparer.OrdinalIgnoreCase) { "bool", "group_left", "group_right" };
 
-    /// <summary>Words between two operands.</summary>
+    /// <summary>The keywords that appear between two operands.</summary>
     private static readonly HashSet<string> Operators = new(StringComparer.OrdinalIgnoreCase) { "and", "or", "unless", "atan2", "offset" };
 
     private readonly string _text;
@@ -46,7 +46,7 @@ internal sealed partial class ScopedExpression
 
     private string Scope()
     {
-        // Whether a word names a series or joins two operands follows from what stands before it.
+        // The preceding token determines whether a word is a metric name or an operator.
         var isAfterOperand = false;
         while (_at < _text.Length)
         {
@@ -95,7 +95,7 @@ internal sealed partial class ScopedExpression
         return !Operators.Contains(word);
     }
 
-    /// <returns>Whether it is an operand, and not what stands before one.</returns>
+    /// <returns>True if the word is a complete operand. False if it is a function or modifier that precedes an operand.</returns>
     private bool Operand(string word)
     {
         var end = _at + word.Length;
@@ -127,7 +127,7 @@ internal sealed partial class ScopedExpression
         return true;
     }
 
-    /// <summary>Copies the parentheses of a modifier.</summary>
+    /// <summary>Copies the parenthesized arguments of a modifier unchanged.</summary>
     private void CopyModified(string word)
     {
         var next = EndOfBlank(_at);
@@ -137,7 +137,9 @@ internal sealed partial class ScopedExpression
         }
     }
 
-    /// <summary>Writes the matchers without comments: what follows one on the same line would belong to it.</summary>
+    /// <summary>
+    /// Rewrites the matchers in braces. Comments are removed, because a matcher appended after a comment would become part of the comment.
+    /// </summary>
     private void Braces()
     {
         var matchers = new List<string>();
@@ -161,7 +163,7 @@ internal sealed partial class ScopedExpression
 
         if (at == _text.Length)
         {
-            // Prometheus refuses braces that nobody closes, and is to see them as they are.
+            // Copy an unclosed brace unchanged, so that Prometheus reports the original syntax error.
             Copy(at);
             return;
         }
@@ -180,7 +182,7 @@ internal sealed partial class ScopedExpression
         _at = end;
     }
 
-    /// <summary>Returns where spaces and comments end.</summary>
+    /// <summary>Returns the position after any whitespace and comments.</summary>
     private int EndOfBlank(int start)
     {
         while (start < _text.Length && (char.IsWhiteSpace(_text[start]) || _text[start] == '#'))
@@ -191,7 +193,7 @@ internal sealed partial class ScopedExpression
         return start;
     }
 
-    /// <summary>Returns the end of a text or a comment, in which no letter has a meaning; of anything else, the next letter.</summary>
+    /// <summary>Returns the position after a string literal or comment. For any other character, returns the next position.</summary>
     private int EndOfToken(int start) =>
         _text[start] switch
         {
@@ -200,7 +202,7 @@ internal sealed partial class ScopedExpression
             _ => start + 1,
         };
 
-    /// <summary>A carriage return ends a comment, too.</summary>
+    /// <summary>Returns the end of a comment. PromQL ends a comment at a carriage return as well as at a line feed.</summary>
     private int EndOfComment(int start) =>
         _text.AsSpan(start).IndexOfAny('\r', '\n') is >= 0 and var length ? start + length : _text.Length;
 
@@ -235,11 +237,13 @@ internal sealed partial class ScopedExpression
     [GeneratedRegex(@"\G[a-zA-Z_:][a-zA-Z0-9_:]*", RegexOptions.CultureInvariant)]
     private static partial Regex Word();
 
-    /// <summary>Durations, too.</summary>
+    /// <summary>Matches a number or a duration.</summary>
     [GeneratedRegex(@"\G\.?[0-9][0-9a-zA-Z_.]*", RegexOptions.CultureInvariant)]
     private static partial Regex Number();
 
-    /// <summary>A text without an operator behind it is the name of the series.</summary>
+    /// <summary>
+    /// Matches the label name of a matcher. A quoted string that is not followed by an operator is a metric name and does not match.
+    /// </summary>
     [GeneratedRegex(
         """\A(?<name>[a-zA-Z_][a-zA-Z0-9_]*|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`)\s*(?:=|!)""",
         RegexOptions.CultureInvariant

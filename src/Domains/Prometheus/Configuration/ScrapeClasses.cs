@@ -2,14 +2,17 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Settings that many jobs share: a job takes the class that it names, else the default one, else none.</summary>
+/// <summary>
+/// Resolves scrape classes, which hold settings that many jobs share. A job uses the class that it names, or otherwise the default class if
+/// one exists.
+/// </summary>
 internal static class ScrapeClasses
 {
     public static SpecNode Find(RenderingContext context, SpecNode monitor)
     {
         var classes = context.Spec["scrapeClasses"].Items.ToArray();
         var name = monitor["scrapeClass"].Text;
-        // The last of two with one name wins, as it does upstream.
+        // If two classes have the same name, the last one takes precedence, as in prometheus-operator.
         var named = name is null ? default : classes.LastOrDefault(candidate => candidate["name"].Text == name);
         return named.Exists ? named : classes.FirstOrDefault(candidate => candidate["default"].Boolean == true);
     }

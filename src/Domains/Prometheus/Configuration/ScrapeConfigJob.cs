@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>A ScrapeConfig's job: targets from any of the service discoveries that Prometheus knows.</summary>
+/// <summary>Renders the job of a ScrapeConfig, which can use any service discovery that Prometheus supports.</summary>
 internal static class ScrapeConfigJob
 {
     public static ConfigMapping Render(RenderingContext context, MonitorObject scrapeConfig)
@@ -73,7 +73,7 @@ internal static class ScrapeConfigJob
             );
         }
 
-        // Upstream forces the namespace only upon a ScrapeConfig that has rules of its own.
+        // prometheus-operator enforces the namespace label on targets only if the ScrapeConfig has its own relabelings.
         if (spec["relabelings"].Count > 0)
         {
             rules.AddRange(

@@ -3,10 +3,10 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Settings that jobs of every kind have.</summary>
+/// <summary>Renders the settings that are common to all kinds of jobs.</summary>
 internal static class ScrapeSettings
 {
-    /// <summary>The version from which the global section's limits hold for jobs that have none.</summary>
+    /// <summary>The first version in which the global limits apply to jobs that do not set their own.</summary>
     private static readonly VersionGate GlobalLimits = VersionGates.Since("global limits", "2.45.0");
 
     private static readonly (string Field, string Enforced, VersionGate Gate)[] Limits =
@@ -40,7 +40,7 @@ internal static class ScrapeSettings
         }
     }
 
-    /// <summary>A job's own limit, never above the enforced one.</summary>
+    /// <summary>Adds the limits of a job, capped at the enforced limits.</summary>
     public static void AddLimits(this ConfigMapping job, RenderingContext context, SpecNode monitor)
     {
         foreach (var (field, enforcedField, gate) in Limits)
@@ -134,7 +134,7 @@ internal static class ScrapeSettings
         }
     }
 
-    /// <summary>The limits of the global section, which hold for every job without a limit of its own.</summary>
+    /// <summary>Adds the global limits, which apply to every job that does not set its own.</summary>
     public static void AddGlobalLimits(this ConfigMapping global, RenderingContext context)
     {
         var size = context.Spec["bodySizeLimit"];
@@ -158,7 +158,7 @@ internal static class ScrapeSettings
         }
     }
 
-    /// <summary>A size of 0 is no limit, and one that cannot be read is none either.</summary>
+    /// <summary>Returns true if a job's size limit is within the enforced limit. A size that is 0 or invalid means unlimited.</summary>
     private static bool IsWithin(string? own, string enforced) =>
         PrometheusSize.TryParse(own, out var bytes)
         && bytes > 0

@@ -4,18 +4,22 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>From documents to what is rendered of them.</summary>
+/// <summary>Builds the rendering input from a Prometheus manifest and its selected resources.</summary>
 public static class SelectedObjects
 {
-    /// <summary>What a new Prometheus runs whose document names no version: the newest that this operator is tested with.</summary>
+    /// <summary>
+    /// The version for a new Prometheus whose manifest does not specify one. It is the newest version that the operator is tested with.
+    /// </summary>
     public static readonly PrometheusVersion DefaultVersion = PrometheusVersion.Parse("3.5.3");
 
-    /// <summary>One for each document, by which what was rendered of it is known again.</summary>
+    /// <summary>Maps each manifest to a single monitor instance. The instance is the cache key for the monitor's rendered jobs.</summary>
     private static readonly ConditionalWeakTable<MonitoringDocument, MonitorObject> Monitors = [];
 
-    /// <param name="prometheus">Of kind Prometheus or PrometheusAgent.</param>
-    /// <param name="selected">What it selects (<see cref="MonitorSelection"/>); rules are no part of this file and are passed over.</param>
-    /// <param name="running">The version that runs, which counts where the document says none.</param>
+    /// <param name="prometheus">The Prometheus or PrometheusAgent manifest.</param>
+    /// <param name="selected">
+    /// The selected resources (see <see cref="MonitorSelection"/>). Rules are ignored, because they have separate files.
+    /// </param>
+    /// <param name="running">The running version, which is used if the manifest does not specify a version.</param>
     public static RenderingInput InputOf(
         MonitoringDocument prometheus,
         IReadOnlyCollection<MonitoringDocument> selected,
@@ -34,7 +38,7 @@ public static class SelectedObjects
             Probes = OfKind(selected, MonitoringKind.Probe),
             ScrapeConfigs = OfKind(selected, MonitoringKind.ScrapeConfig),
 
-            // Every Kubernetes since 1.21 has them.
+            // EndpointSlices are available in Kubernetes 1.21 and later.
             Options = new() { EndpointSlices = true },
         };
 

@@ -6,8 +6,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// All that a Prometheus may select, with where each comes from: the documents of its repository and, where it is to be so, what the
-/// cluster itself has. What git has is git's to say: an object of the same kind and name in the cluster is not looked at.
+/// The resources that a Prometheus can select, with the origin of each. They come from its Git repository and, if enabled, from the
+/// Kubernetes cluster. Git takes precedence, so a cluster object with the same kind, namespace and name is ignored.
 /// </summary>
 internal sealed class SelectionCandidates
 {
@@ -44,7 +44,9 @@ internal sealed class SelectionCandidates
 
     public ImmutableArray<MonitoringDocument> Objects { get; }
 
-    /// <param name="unread">Active resources whose files in Git cannot be read. Their copies in the cluster must not replace them.</param>
+    /// <param name="unread">
+    /// The active resources whose files in Git are unreadable. Their copies in the cluster must not replace them.
+    /// </param>
     public static SelectionCandidates Collect(PrometheusDocument document, ISelectableObjects? cluster, IEnumerable<ClusterKey> unread) =>
         new(
             document,
@@ -59,7 +61,8 @@ internal sealed class SelectionCandidates
         );
 
     /// <summary>
-    /// Those of the API server where they are known, else those that every namespace has; null where more may be there that is not known.
+    /// Returns the labels of a namespace. If the API server has reported no labels, returns the labels that every namespace has. Returns
+    /// null if the operator cannot read namespaces.
     /// </summary>
     public IReadOnlyDictionary<string, string>? LabelsOf(string @namespace)
     {
@@ -77,8 +80,8 @@ internal sealed class SelectionCandidates
         IsOfCluster(item) ? SelectableObjects.Place : $"{item.Location.Path}:{item.Location.Line}";
 
     /// <summary>
-    /// What is wrong with objects of the cluster: those that cannot be read, since it cannot be said that they would not have been
-    /// selected, and of those that are selected what is passed over.
+    /// Returns warnings about the selection of cluster objects. An invalid object is reported if it might have been selected. Ignored
+    /// fields are reported only for selected objects.
     /// </summary>
     public IEnumerable<string> NotesOn(IReadOnlySet<ClusterKey> selected) =>
         [
@@ -98,10 +101,12 @@ internal sealed class SelectionCandidates
                 ),
         ];
 
-    /// <summary>Its labels may not be readable. Its namespace is known.</summary>
+    /// <summary>
+    /// Returns true if an invalid object might be selected. Only its namespace is checked, because its labels may be unreadable.
+    /// </summary>
     private bool MayBeSelected(Finding finding) =>
         finding.Subject is not { } broken || MonitorSelection.LooksInto(_prometheus, broken, LabelsOf(broken.Namespace));
 
-    /// <summary>The name that its text was read under, without the ending that makes it a document.</summary>
+    /// <summary>Returns the object's name, which is the path of the finding without the file extension.</summary>
     private static string NameOf(Finding finding) => Path.ChangeExtension(finding.Location.Path, null);
 }

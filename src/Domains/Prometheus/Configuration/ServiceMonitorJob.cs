@@ -2,7 +2,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>One job per endpoint of a ServiceMonitor: the addresses behind the Services that it selects.</summary>
+/// <summary>Renders one job for each endpoint of a ServiceMonitor. Each job scrapes the addresses of the selected Services.</summary>
 internal static class ServiceMonitorJob
 {
     public static IEnumerable<ConfigNode> Render(RenderingContext context, MonitorObject monitor) =>
@@ -78,7 +78,7 @@ internal static class ServiceMonitorJob
         rules.AddRange(Relabeling.CopyLabels("service", spec["targetLabels"].Texts));
         rules.AddRange(Relabeling.CopyLabels("pod", spec["podTargetLabels"].Texts.Concat(context.Spec["podTargetLabels"].Texts)));
 
-        // The Service's name is the job even where jobLabel is set: a target may lack that label.
+        // Default the job label to the Service name even if jobLabel is set, because a target may lack the label that jobLabel names.
         rules.Add(
             new ConfigMapping
             {

@@ -5,17 +5,20 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// The configuration as the pods of one shard read it. Upstream has a sidecar replace placeholders in each pod; here the shard's number is
-/// put in beforehand, and Prometheus itself puts the pod's name into its external labels
-/// (<c>${POD_NAME}</c>; version 2 needs the feature <c>expand-external-labels</c>).
+/// Produces the configuration for one shard. prometheus-operator replaces placeholders with a sidecar in each pod. This operator
+/// substitutes the shard number in advance, and Prometheus expands <c>${POD_NAME}</c> in its external labels. Prometheus 2 needs the
+/// <c>expand-external-labels</c> feature for the expansion.
 /// </summary>
 public static class ShardConfiguration
 {
-    /// <param name="spec">Of the Prometheus, which may say in which zone a shard is.</param>
+    /// <param name="spec">The Prometheus spec, which may assign shards to zones.</param>
     public static ConfigMapping ForShard(ConfigMapping configuration, int shard, SpecNode spec) =>
         (ConfigMapping)Replace(configuration, ValuesOf(shard, spec));
 
-    /// <summary>The same for a text that was written with placeholders. One that stands alone stays text, as a number would not.</summary>
+    /// <summary>
+    /// Replaces the placeholders in serialized YAML. If a placeholder is an entire value, the replacement is quoted so that it is not
+    /// parsed as a number.
+    /// </summary>
     public static string ForShard(string text, int shard, SpecNode spec) =>
         ValuesOf(shard, spec)
             .Aggregate(
@@ -37,10 +40,10 @@ public static class ShardConfiguration
         ];
     }
 
-    /// <summary>Prometheus 2 expands variables in external labels only with this feature; version 3 always does.</summary>
+    /// <summary>The feature that makes Prometheus 2 expand variables in external labels. Prometheus 3 always expands them.</summary>
     public const string ExpandFeature = "expand-external-labels";
 
-    /// <summary>The file that the shard's pods read.</summary>
+    /// <summary>Returns the content of the configuration file for one shard.</summary>
     public static string TextOf(ConfigMapping configuration, int shard, SpecNode spec) =>
         ConfigWriter.Write(ForShard(configuration, shard, spec));
 

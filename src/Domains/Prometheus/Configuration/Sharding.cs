@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Rules by which each target is scraped by one shard: the one whose number is the hash of its address modulo the count of shards. A job
-/// may set <c>__tmp_hash</c> to hash something else, or <c>__tmp_disable_sharding</c> to be scraped by all.
+/// Builds the relabeling rules that assign each target to one shard. The shard number is the hash of the target's address modulo the shard
+/// count. A job can set <c>__tmp_hash</c> to hash a different value, or <c>__tmp_disable_sharding</c> to be scraped by all shards.
 /// </summary>
 internal static class Sharding
 {
@@ -17,8 +17,8 @@ internal static class Sharding
     private const string CurrentShard = "__tmp_current_shard";
 
     /// <summary>
-    /// The same for targets of which it is known in which zone they are: by the endpoint, or by the label of their node. A job may set
-    /// <c>__tmp_topology</c> itself.
+    /// Adds zone-aware sharding rules if zones are configured, and ordinary sharding rules otherwise. A target's zone comes from its
+    /// endpoint or from its node's label. A job can override the zone by setting <c>__tmp_topology</c>.
     /// </summary>
     public static void AddShardingByZone(this ConfigSequence rules, RenderingContext context)
     {
@@ -37,14 +37,14 @@ internal static class Sharding
         rules.AddHash("__address__", zones.PerZone, PlacePlaceholder);
     }
 
-    /// <param name="hashed">The label that the hash is of.</param>
+    /// <param name="hashed">The label whose value is hashed.</param>
     public static void AddSharding(this ConfigSequence rules, RenderingContext context, string hashed = "__address__")
     {
         rules.AddActiveShards(context);
         rules.AddHash(hashed, context.Shards, ShardPlaceholder);
     }
 
-    /// <summary>Returns a job that was rendered before, with its targets divided among the shards that there are now.</summary>
+    /// <summary>Updates the sharding rules of a previously rendered job for the current number of shards.</summary>
     public static ConfigMapping Renew(ConfigMapping job, RenderingContext context)
     {
         var (count, own) = context.Zones is { } zones ? (zones.PerZone, PlacePlaceholder) : (context.Shards, ShardPlaceholder);
@@ -118,7 +118,7 @@ internal static class Sharding
         rules.Add(KeepOwn(Hash, own));
     }
 
-    /// <summary>Takes over what others say where the label is not set yet.</summary>
+    /// <summary>Returns a rule that sets a label from the source labels, unless the label is already set.</summary>
     private static ConfigMapping Unless(string label, string ifEmpty, params string[] sources) =>
         new()
         {
@@ -137,7 +137,9 @@ internal static class Sharding
             { "action", "keep" },
         };
 
-    /// <summary>Unless a rule of the author's hashes already: then the author shards.</summary>
+    /// <summary>
+    /// Adds sharding rules unless the job already has a <c>hashmod</c> rule, which means that the user controls sharding.
+    /// </summary>
     public static void AddShardingIfMissing(this ConfigSequence rules, RenderingContext context)
     {
         if (!rules.OfType<ConfigMapping>().Any(rule => rule["action"] is ConfigScalar { Text: "hashmod" }))

@@ -3,7 +3,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// <c>storage</c>. Retention stands here from the release on that reads it here; before that it is a flag of the process.
+/// Renders the <c>storage</c> section. The section includes retention if the Prometheus version supports it. Older versions use
+/// command-line flags for retention.
 /// </summary>
 internal static class StorageSection
 {

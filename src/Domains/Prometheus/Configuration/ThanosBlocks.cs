@@ -3,29 +3,29 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>What Prometheus makes of its two-hour blocks.</summary>
+/// <summary>Specifies when Prometheus compacts its two-hour blocks.</summary>
 internal enum Compaction
 {
-    /// <summary>It joins them to longer ones, as ever.</summary>
+    /// <summary>Prometheus compacts blocks normally.</summary>
     Always,
 
-    /// <summary>It joins those that the sidecar has uploaded.</summary>
+    /// <summary>Prometheus compacts only the blocks that the sidecar has uploaded.</summary>
     AfterUpload,
 
-    /// <summary>They stay as they are, for the sidecar to upload.</summary>
+    /// <summary>Compaction is disabled, so that the sidecar can upload the original blocks.</summary>
     Never,
 }
 
 /// <summary>
-/// How Prometheus and Thanos' sidecar share blocks: what is uploaded must not have been compacted before
-/// (https://thanos.io/tip/components/sidecar.md/). As prometheus-operator 0.93 decides it.
+/// Coordinates compaction with the Thanos sidecar, which uploads only uncompacted blocks (https://thanos.io/tip/components/sidecar.md/).
+/// The logic follows prometheus-operator 0.93.
 /// </summary>
 internal static class ThanosBlocks
 {
-    /// <summary>The file in the data folder that lists the blocks which the sidecar has uploaded.</summary>
+    /// <summary>The file in the data folder that lists the blocks that the sidecar has uploaded.</summary>
     public const string UploadsFile = "thanos.shipper.json";
 
-    /// <summary>Upstream's default. Thanos numbers its releases as Prometheus does.</summary>
+    /// <summary>prometheus-operator's default Thanos version. Thanos versions have the same format as Prometheus versions.</summary>
     private static readonly PrometheusVersion DefaultVersion = PrometheusVersion.Parse("0.42.4");
 
     public static PrometheusVersion VersionOf(SpecNode spec) =>
@@ -53,7 +53,7 @@ internal static class ThanosBlocks
             : Compaction.Never;
     }
 
-    /// <summary>Secrets that the sidecar is started with, which have to be there.</summary>
+    /// <summary>Returns the Secret values that must exist before the sidecar can start.</summary>
     public static IEnumerable<ValueUse> Uses(SpecNode spec, string @namespace) =>
         from field in (string[])["objectStorageConfig", "tracingConfig"]
         let selector = spec["thanos"][field]

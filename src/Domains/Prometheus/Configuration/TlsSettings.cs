@@ -3,12 +3,15 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// <c>tls_config</c>: certificates come from Secrets and ConfigMaps, which are mounted as files, or from files of the pod.
+/// Renders <c>tls_config</c>. Certificates come either from Secrets and ConfigMaps, which are mounted as files, or from existing files in
+/// the pod.
 /// </summary>
-/// <param name="Files">May name files of the pod (<c>caFile</c>); elsewhere only Secrets and ConfigMaps are read.</param>
+/// <param name="Files">
+/// True if the settings may refer to files in the pod, such as <c>caFile</c>. False to allow only Secrets and ConfigMaps.
+/// </param>
 internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, bool Files)
 {
-    /// <summary>The folder in which certificates and keys are mounted, the same as upstream's.</summary>
+    /// <summary>The folder in which certificates and keys are mounted. prometheus-operator uses the same path.</summary>
     public const string AssetFolder = "/etc/prometheus/certs";
 
     /// <summary>Reads TLS settings whose certificates come only from Secrets and ConfigMaps.</summary>
@@ -16,14 +19,14 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
 
     public static TlsSettings WithFiles(SpecNode tls) => new(tls, default, Files: true);
 
-    /// <summary>A job's own settings first; what it leaves open comes from its scrape class.</summary>
+    /// <summary>Returns the TLS settings of a job. The scrape class supplies defaults for the settings that the job omits.</summary>
     public static TlsSettings OfJob(SpecNode tls, SpecNode scrapeClass)
     {
         var defaults = scrapeClass["tlsConfig"];
         return tls.Exists ? new(tls, defaults, Files: true) : new(defaults, default, Files: true);
     }
 
-    /// <summary>As <see cref="OfJob"/>, for fields where settings that say nothing are as good as none.</summary>
+    /// <summary>Works like <see cref="OfJob"/>, but treats empty TLS settings as absent.</summary>
     public static TlsSettings OfJobUnlessBlank(SpecNode tls, SpecNode scrapeClass) => OfJob(tls.IsBlank ? default : tls, scrapeClass);
 
     public void AddTo(ConfigMapping target, RenderingContext context, string space)

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary><c>tracing</c>: where Prometheus sends traces of itself.</summary>
+/// <summary>Renders the <c>tracing</c> section, which configures where Prometheus sends its own traces.</summary>
 internal static class TracingSection
 {
     public static void AddTo(ConfigMapping configuration, RenderingContext context)

@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// The releases that know each key, from Prometheus' changelog and prometheus-operator's own gates. Keys that are in no table are as old as
-/// the oldest Prometheus that is supported.
+/// Lists the versions that support each configuration key, based on the Prometheus changelog and prometheus-operator's version checks. Keys
+/// that are not listed exist in every supported version.
 /// </summary>
 internal static class VersionGates
 {
@@ -52,7 +52,7 @@ internal static class VersionGates
         public static readonly VersionGate ScrapeFailureLogFile = Since("scrape_failure_log_file", "2.55.0");
     }
 
-    /// <summary>Fields of a group of rules.</summary>
+    /// <summary>The version requirements for rule group fields.</summary>
     public static class RuleGroups
     {
         public static readonly VersionGate Labels = Since("labels", "3.0.0");

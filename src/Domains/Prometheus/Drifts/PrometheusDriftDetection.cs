@@ -15,8 +15,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Drifts;
 
 /// <summary>
-/// Compares a Prometheus' rendering with the objects that the watches have, and what git's documents come to with what every process says
-/// that it runs. It makes no call. Of a Secret's content digests are compared, and only they are shown.
+/// Detects drift for a Prometheus without making API calls. It compares the rendered objects with the watch cache, and the desired state
+/// with the state that each process reports. Secret contents are compared and displayed only as digests.
 /// </summary>
 internal sealed class PrometheusDriftDetection(KubernetesView view)
 {
@@ -52,13 +52,13 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
     {
         foreach (var index in s.ActiveShards.Union(s.Live.Shards.Select(shard => shard.Index)).Order())
         {
-            // Where the pods of a removed shard have gone, there is nothing left to hold to git.
+            // A removed shard that is not retained has no desired state to compare with.
             if (index >= s.Desired.Shards && (s.Live.Shard(index) is not { Set: not null } removed || s.Desired.IsLeaving(removed)))
             {
                 continue;
             }
 
-            // While git's own change is carried out, how many replicas there are is the plan's to tell.
+            // While a change from Git is being applied, the plan controls the replica count, so a different count is not drift.
             var replicas = s.IsReached ? null : s.Live.Shard(index)?.Set?.Replicas;
             var set = PrometheusRendering.StatefulSet(s.Desired, index, replicas ?? s.Desired.Replicas);
 
@@ -110,7 +110,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
                 )
             );
 
-    /// <summary>Configuration and rules as they lie in Kubernetes, against what they were written with.</summary>
+    /// <summary>Compares the configuration and rules that are stored in Kubernetes with the content that the operator wrote.</summary>
     private IEnumerable<DriftFact> Files(PrometheusComparison s)
     {
         var secrets = s.Live.Shards.SelectMany(shard =>
@@ -182,10 +182,10 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
         }
     }
 
-    /// <param name="expected">It has to be there.</param>
-    /// <param name="digest">That it bears; null where it does not exist.</param>
-    /// <param name="written">As it was written; null where that is not known any more.</param>
-    /// <param name="bare">The object without its content.</param>
+    /// <param name="expected">True if the object must exist.</param>
+    /// <param name="digest">The object's digest annotation, or null if the object does not exist.</param>
+    /// <param name="written">The object as the operator wrote it, or null if that content is no longer known.</param>
+    /// <param name="bare">Returns an object without its data.</param>
     private static IEnumerable<DriftFact> Content<T>(
         string target,
         bool expected,
@@ -216,7 +216,10 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
     private static string Digest(IEnumerable<(string Key, string Text)> content) =>
         Digests.Combine(content.OrderBy(entry => entry.Key, StringComparer.Ordinal).SelectMany(entry => new[] { entry.Key, entry.Text }));
 
-    /// <summary>What each process says of itself; while something is on its way that is the plan's to tell.</summary>
+    /// <summary>
+    /// Checks the version and configuration that each process reports. A configuration that is still being rolled out is not reported as
+    /// drift.
+    /// </summary>
     private static IEnumerable<DriftFact> Processes(PrometheusComparison s)
     {
         var version = PrometheusRendering.VersionOf(s.Desired);
@@ -226,7 +229,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
             )
         )
         {
-            // Builds of distributions add to the number.
+            // Compare parsed versions, because vendor builds add a suffix to the version number.
             if (PrometheusVersion.TryParse(replica.Server!.Version, out var runs) && runs.CompareTo(version) != 0)
             {
                 yield return new(

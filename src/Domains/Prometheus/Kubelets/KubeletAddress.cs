@@ -6,16 +6,16 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Kubelets;
 
 /// <summary>The address at which a node's kubelet is scraped.</summary>
-/// <param name="NodeUid">Of the node's object.</param>
+/// <param name="NodeUid">The UID of the Node object.</param>
 public sealed record KubeletAddress(string Ip, string Node, string NodeUid)
 {
     public bool IsV6 => IPAddress.Parse(Ip).AddressFamily == AddressFamily.InterNetworkV6;
 
     /// <summary>
-    /// The addresses of nodes, by the nodes' names: those inside the cluster, or else those outside. Of two nodes with one address, as
-    /// where a machine was made anew, the one that still reports has it.
+    /// Returns the addresses of the nodes, sorted by node name. Internal IPs are preferred over external IPs. Two nodes can have the same
+    /// address after a machine is recreated. In that case, the address is assigned to the node that still reports its status.
     /// </summary>
-    /// <returns>Beside them the nodes that have none.</returns>
+    /// <returns>The addresses, and the names of the nodes that have no address.</returns>
     public static (ImmutableArray<KubeletAddress> Addresses, ImmutableArray<string> Without) FromNodes(IEnumerable<V1Node> nodes)
     {
         var known = nodes

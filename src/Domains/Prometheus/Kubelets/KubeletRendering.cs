@@ -6,12 +6,12 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Kubelets;
 
 /// <summary>
-/// The objects by which a Prometheus finds kubelets, since no Service can select them. Labels and ports are those that prometheus-operator
-/// gives, by which the monitor of kube-prometheus selects them. Pure.
+/// Renders the objects that let Prometheus discover kubelets, which a Service selector cannot match. The labels and ports are the same as
+/// in prometheus-operator, because the kube-prometheus ServiceMonitor depends on them. This class has no side effects.
 /// </summary>
 public static class KubeletRendering
 {
-    /// <summary>As prometheus-operator has it; Kubernetes allows 1,000.</summary>
+    /// <summary>The maximum number of endpoints in a slice, as in prometheus-operator. Kubernetes allows 1,000.</summary>
     private const int MaxInSlice = 512;
 
     private const string ServiceLabel = "kubernetes.io/service-name";
@@ -40,12 +40,12 @@ public static class KubeletRendering
             },
         };
 
-    /// <summary>For a Prometheus that finds targets by Endpoints.</summary>
+    /// <summary>Renders the Endpoints object for Prometheus instances that use the <c>endpoints</c> discovery role.</summary>
     public static V1Endpoints Endpoints(ObjectKey service, ImmutableArray<KubeletAddress> addresses)
     {
         var metadata = Metadata(service, service.Name);
 
-        // Or else Kubernetes makes slices of it, beside ours.
+        // Without this label, Kubernetes would mirror the Endpoints into duplicate EndpointSlices.
         metadata.Labels["endpointslice.kubernetes.io/skip-mirror"] = "true";
         return new()
         {
@@ -71,8 +71,11 @@ public static class KubeletRendering
         };
     }
 
-    /// <summary>For one that finds them by EndpointSlices. A node stays in the slice that it is in, so that few are written.</summary>
-    /// <param name="there">The Service's slices.</param>
+    /// <summary>
+    /// Renders the EndpointSlices for Prometheus instances that use the <c>endpointslice</c> discovery role. Each node remains in its
+    /// current slice, so that few slices change.
+    /// </summary>
+    /// <param name="there">The Service's existing EndpointSlices.</param>
     public static ImmutableArray<V1EndpointSlice> Slices(
         V1Service service,
         ImmutableArray<KubeletAddress> addresses,
@@ -105,7 +108,10 @@ public static class KubeletRendering
         bool HasRoom(string name) => !slices.TryGetValue(name, out var slice) || slice.Count < MaxInSlice;
     }
 
-    /// <summary>Whether a slice is this operator's, or prometheus-operator's, whose nodes are all in ours.</summary>
+    /// <summary>
+    /// Returns true if this operator or prometheus-operator manages the slice. The rendered slices cover all nodes, so they replace such a
+    /// slice.
+    /// </summary>
     public static bool IsReplaced(V1EndpointSlice slice) =>
         slice.GetLabel(ManagerLabel) is ObjectLabels.FieldManager or "prometheus-operator";
 

@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Domains.Prometheus.Kubelets;
 
 /// <summary>
-/// Keeps a Service with the addresses of all kubelets while this operator leads, as prometheus-operator does with
-/// <c>--kubelet-service</c>.
+/// Maintains a Service with the addresses of all kubelets while this operator is the leader. It is the equivalent of prometheus-operator's
+/// <c>--kubelet-service</c> flag.
 /// </summary>
 public sealed partial class KubeletService(
     IKubernetes client,
@@ -22,13 +22,15 @@ public sealed partial class KubeletService(
     ILogger<KubeletService> logger
 )
 {
-    /// <summary>Listing nodes is cheap where any answer will do; watching them is not, since each reports all the time.</summary>
+    /// <summary>
+    /// The interval for polling nodes. Polling is cheaper than a watch, because every node updates its status frequently.
+    /// </summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    /// <summary>After which objects are looked at although no node has come or gone: somebody may have changed them.</summary>
+    /// <summary>The interval for reapplying the objects when the nodes have not changed. Reapplying reverts manual edits.</summary>
     private static readonly TimeSpan Renewal = TimeSpan.FromMinutes(10);
 
-    /// <summary>How soon it is noticed that this operator leads; asking for it costs no call.</summary>
+    /// <summary>The interval for checking whether this operator has become the leader. The check makes no API call.</summary>
     private static readonly TimeSpan LeadershipInterval = TimeSpan.FromSeconds(5);
 
     private const int Page = 500;
@@ -37,7 +39,7 @@ public sealed partial class KubeletService(
     private long _writtenAt;
     private string? _reported;
 
-    /// <summary>Another operator was found to write the same objects, and it was its turn.</summary>
+    /// <summary>True if another operator was found writing the same objects and this operator skipped its write.</summary>
     private bool _yielded;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -46,7 +48,7 @@ public sealed partial class KubeletService(
         {
             if (!leadership.IsLeader)
             {
-                // Whoever leads next looks at all of it.
+                // Force a full sync when this operator becomes the leader.
                 _written = [];
                 await Task.Delay(LeadershipInterval, time, cancellationToken);
                 continue;
@@ -68,8 +70,11 @@ public sealed partial class KubeletService(
         }
     }
 
-    /// <summary>Brings the objects in line with the nodes. No call is made but for the list of nodes where none has come or gone.</summary>
-    /// <returns>What a person should know, as a sentence without a full stop; null where there is nothing.</returns>
+    /// <summary>
+    /// Synchronizes the Service, Endpoints and EndpointSlices with the nodes. If the nodes have not changed and no renewal is due, listing
+    /// the nodes is the only API call.
+    /// </summary>
+    /// <returns>A warning without a trailing period, or null if there is no problem.</returns>
     internal async Task<string?> SyncAsync(CancellationToken cancellationToken)
     {
         var (addresses, without) = KubeletAddress.FromNodes(await NodesAsync(cancellationToken));
@@ -84,7 +89,7 @@ public sealed partial class KubeletService(
             return note;
         }
 
-        // Labels that were ours and are not any more: the other operator writes them each time that it looks.
+        // If the managed-by label has changed since the last write, another operator is also reconciling this Service.
         if (!_written.IsEmpty && !_yielded && await ManagerAsync(cancellationToken) is { } other && other != ObjectLabels.FieldManager)
         {
             _written = addresses;
@@ -148,7 +153,9 @@ public sealed partial class KubeletService(
         }
     }
 
-    /// <summary>New ones first: a node that moves is in two for a moment, and in none at no moment.</summary>
+    /// <summary>
+    /// Applies the new slices before it deletes the old ones. A node that moves may briefly appear in two slices, but it is never missing.
+    /// </summary>
     private async Task WriteSlicesAsync(V1Service written, ImmutableArray<KubeletAddress> addresses, CancellationToken cancellationToken)
     {
         var there = await client.DiscoveryV1.ListNamespacedEndpointSliceAsync(
@@ -181,7 +188,7 @@ public sealed partial class KubeletService(
         }
     }
 
-    /// <summary>Each thing once, until it is another.</summary>
+    /// <summary>Logs a warning unless it is the same as the previous warning.</summary>
     private void Report(string? note)
     {
         if (note is not null && note != _reported)

@@ -4,8 +4,8 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>What lies in Kubernetes for a shard to run.</summary>
-/// <param name="WrittenAt">By the API server's clock, whichever was written last.</param>
+/// <summary>The markers of the files that are stored in Kubernetes for a shard.</summary>
+/// <param name="WrittenAt">The time of the most recent write, according to the API server's clock.</param>
 public sealed record PublishedFiles(
     string? ConfigurationDigest,
     string? ConfigurationGeneration,
@@ -13,17 +13,17 @@ public sealed record PublishedFiles(
     DateTime? WrittenAt
 )
 {
-    /// <summary>The marks of the job files beside the configuration.</summary>
+    /// <summary>The markers of the separate job files.</summary>
     public ImmutableSortedSet<string> JobMarks { get; init; } = [];
 }
 
 /// <summary>
-/// What is taken for so of a process that answers inside its pod alone: that it serves is what the kubelet says, and that it runs the
-/// published files follows from nothing but the time that it has had to load them.
+/// Infers the state of a process that listens only on loopback and cannot be queried. Readiness comes from the kubelet. The process is
+/// assumed to have loaded the published files once enough time has passed.
 /// </summary>
 internal static class AssumedServer
 {
-    /// <summary>As for any other: until its targets are found.</summary>
+    /// <summary>The time that Prometheus needs to discover its targets. The same value is used for processes that can be queried.</summary>
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(15);
 
     public static PrometheusProcess? Infer(V1Pod pod, ReplicaLive replica, PublishedFiles published, DateTimeOffset now)
@@ -33,7 +33,7 @@ internal static class AssumedServer
             return null;
         }
 
-        // A pod that is not of our making reads files that are not ours.
+        // A pod that this operator did not create mounts different files.
         var hasLoaded = replica.TemplateHash is not null && LocalServer.HasLoaded(pod, published.WrittenAt, now);
         return new(
             pod.GetLabel("app.kubernetes.io/version") ?? "unknown",

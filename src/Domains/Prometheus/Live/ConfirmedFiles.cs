@@ -7,8 +7,9 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// The Secret that keeps what was last seen at work in every pod, to be restored when something newer is refused, and what was refused
-/// since. Compressed, since it holds the files of all shards.
+/// Reads and writes the Secret that stores the last known good files, which every pod has loaded successfully. The operator restores these
+/// files if a newer version is rejected, and records the rejection in the same Secret. The files are compressed, because they cover all
+/// shards.
 /// </summary>
 public static class ConfirmedFiles
 {
@@ -16,7 +17,9 @@ public static class ConfirmedFiles
     public const string RejectedKey = "rejected.json";
     public const string ShownKey = "shown.json";
 
-    /// <summary>Unpacked, as JSON, which takes up to six bytes for one of <see cref="PrometheusLimits.AllFilesBytes"/>.</summary>
+    /// <summary>
+    /// The size limit of the decompressed JSON. Escaping can expand each byte of <see cref="PrometheusLimits.AllFilesBytes"/> to six bytes.
+    /// </summary>
     private const int MaxFilesLength = 6 * PrometheusLimits.AllFilesBytes;
 
     public static Dictionary<string, byte[]> Data(
@@ -64,8 +67,8 @@ public static class ConfirmedFiles
         return data;
     }
 
-    /// <summary>Null where it holds none, or none that can be read: then there is nothing to go back to.</summary>
-    /// <param name="find">Gives a further Secret of the same namespace (<see cref="DividedSecret"/>).</param>
+    /// <summary>Returns the stored files, or null if they are missing or unreadable. Without them, no rollback is possible.</summary>
+    /// <param name="find">Looks up another Secret in the same namespace (see <see cref="DividedSecret"/>).</param>
     public static PrometheusFiles? Read(V1Secret secret, Func<string, V1Secret?> find) =>
         Unpack<Stored>(DividedSecret.Read(secret, FilesKey, find), Decompress) is { } stored
             ? new(
@@ -90,7 +93,9 @@ public static class ConfirmedFiles
 
     public static RejectedFiles? Rejection(V1Secret secret) => Unpack<RejectedFiles>(EntryOf(secret, RejectedKey), bytes => bytes);
 
-    /// <summary>Empty where it holds nothing of it: then it is learned again.</summary>
+    /// <summary>
+    /// Returns the recorded digest of each replica. If no digests are stored, the result is empty and the operator records them again.
+    /// </summary>
     public static ImmutableSortedDictionary<string, ShownByReplica> Shown(V1Secret secret) =>
         Unpack<Dictionary<string, ShownByReplica>>(EntryOf(secret, ShownKey), bytes => bytes)
             ?.ToImmutableSortedDictionary(StringComparer.Ordinal)

@@ -5,18 +5,21 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// A Secret one entry of which may be larger than Kubernetes takes. What does not fit lies in further Secrets, which the first one names.
-/// They are written before it and under names that it does not use yet, so that an interrupted write leaves the old content whole.
+/// Stores a Secret entry that may exceed the Kubernetes size limit. An oversized entry is split across additional Secrets, which the main
+/// Secret lists. The additional Secrets are written first and under unused names, so an interrupted write leaves the old content intact.
 /// </summary>
 public static class DividedSecret
 {
-    /// <summary>Added to the key of the entry: where its content lies.</summary>
+    /// <summary>The suffix of the key that lists the Secrets that contain a split entry.</summary>
     private const string PartsSuffix = ".parts";
 
     private static readonly string[] Sets = ["a", "b"];
 
-    /// <summary>Returns the Secrets to write, in this order. The last is the given one, without the entry if that was divided.</summary>
-    /// <param name="find">Gives a Secret of the same namespace as it is now; null if it does not exist.</param>
+    /// <summary>
+    /// Returns the Secrets in the order in which they must be written. The main Secret is last, and it no longer contains the entry if the
+    /// entry was split.
+    /// </summary>
+    /// <param name="find">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
     public static IReadOnlyList<V1Secret> Divide(V1Secret secret, string key, Func<string, V1Secret?> find)
     {
         if (
@@ -47,8 +50,10 @@ public static class DividedSecret
         return [.. parts, secret];
     }
 
-    /// <summary>Returns the content of an entry, wherever it lies; null if there is none, or if some of it is missing.</summary>
-    /// <param name="find">As above.</param>
+    /// <summary>
+    /// Returns the content of an entry and reassembles it if it was split. Returns null if the entry is missing or incomplete.
+    /// </summary>
+    /// <param name="find">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
     public static byte[]? Read(V1Secret secret, string key, Func<string, V1Secret?> find)
     {
         if (secret.Data is not null && secret.Data.TryGetValue(key, out var whole))
@@ -99,7 +104,7 @@ public static class DividedSecret
         }
         catch (JsonException)
         {
-            // Somebody has edited it: then there is nothing to go back to, as with an entry that cannot be unpacked.
+            // The list was corrupted by a manual edit. Treat the entry as missing, which means that no rollback is possible.
             return null;
         }
     }

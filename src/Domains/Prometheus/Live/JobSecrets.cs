@@ -5,14 +5,16 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>The Secrets with jobs that do not fit into the configuration's.</summary>
+/// <summary>Reads the Secrets that hold the jobs that do not fit into the configuration Secret.</summary>
 internal static class JobSecrets
 {
-    /// <summary>What a process bears that has read them, by the number of their Secret.</summary>
+    /// <summary>Returns the markers that a process reports after it loads the job files, ordered by Secret index.</summary>
     public static IEnumerable<string> MarksOf(ImmutableArray<FurtherFilesLive> jobs) =>
         jobs.Select((one, index) => PrometheusMarkers.Jobs(index, one.Digest, one.Generation));
 
-    /// <summary>The jobs that belong to a configuration; null where some are missing or belong to another one.</summary>
+    /// <summary>
+    /// Returns the job files of a configuration, or null if any of them is missing or belongs to a different configuration.
+    /// </summary>
     public static ImmutableArray<FurtherFilesLive>? Read(V1Secret? configuration, Func<int, V1Secret?> jobsOf)
     {
         if (configuration?.GetAnnotation(PrometheusLimits.JobsAnnotation)?.Split(' ') is not [var number, var digest])

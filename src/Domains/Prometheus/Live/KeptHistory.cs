@@ -3,14 +3,16 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// The version and retention with which history was last kept. They are stored, since volumes outlive every pod and StatefulSet that could
-/// be asked.
+/// The Prometheus version and retention that last applied to the stored data. The operator records them because volumes outlive pods and
+/// StatefulSets.
 /// </summary>
 public sealed record KeptHistory(PrometheusVersion Version, Retention Retention)
 {
     public const string Annotation = "gitops-operator.dev/kept-history";
 
-    /// <summary>Returns null where it says nothing that is understood. Agents have a version and no retention.</summary>
+    /// <summary>
+    /// Parses the annotation. Returns null if it is missing or invalid. For agents, the annotation has a version but no retention.
+    /// </summary>
     public static KeptHistory? Read(string? annotation) =>
         annotation?.Split(' ', 2) is [var version, var retention]
         && PrometheusVersion.TryParse(version, out var by)

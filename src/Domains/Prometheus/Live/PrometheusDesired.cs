@@ -7,8 +7,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>The desired state of one Prometheus.</summary>
-/// <param name="Commit">The last commit that changed its document.</param>
-/// <param name="RepositoryMode">What is done about drift.</param>
+/// <param name="Commit">The last commit that changed the manifest.</param>
+/// <param name="RepositoryMode">Specifies how drift is handled.</param>
 public sealed record PrometheusDesired(
     ClusterKey Cluster,
     OwnerId Owner,
@@ -18,16 +18,16 @@ public sealed record PrometheusDesired(
     DriftMode RepositoryMode
 ) : ServersDesired(Cluster, Owner, Repository, Commit, RepositoryMode)
 {
-    /// <summary>The last commit that changed each file of monitors and rules, by path.</summary>
+    /// <summary>The last commit that changed each monitor or rule file, keyed by path.</summary>
     public ImmutableDictionary<string, string> PartCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The release last in force, which counts if the document names none. Null if there is none.</summary>
+    /// <summary>The last active version, which is used if the manifest does not specify a version. Null for a new Prometheus.</summary>
     public PrometheusVersion? Running { get; init; }
 
-    /// <summary>Returns the same for the release last in force, with pods that have a place for all files.</summary>
+    /// <summary>Returns a copy that uses the last active version and a pod layout that mounts all files.</summary>
     public PrometheusDesired For(PrometheusLive live) => WithRoomFor(live) with { Running = live.VersionInForce };
 
-    /// <summary>Returns the same with pods that have a place for all files of a live state, on as many nodes as there are.</summary>
+    /// <summary>Returns a copy with a pod layout that mounts all files of the observed state, and with the observed node count.</summary>
     public PrometheusDesired WithRoomFor(PrometheusLive live) =>
         this with
         {
@@ -45,27 +45,27 @@ public sealed record PrometheusDesired(
 
     public override SpecNode Spec => Document.Prometheus.Spec;
 
-    /// <summary>Kind of its document: <c>Prometheus</c> or <c>PrometheusAgent</c>.</summary>
+    /// <summary>The kind of the manifest: <c>Prometheus</c> or <c>PrometheusAgent</c>.</summary>
     public string Kind => Document.Prometheus.Kind;
 
-    /// <summary>It keeps no history and evaluates no rules.</summary>
+    /// <summary>True for an agent, which stores no queryable data and evaluates no rules.</summary>
     public bool IsAgent => PrometheusMode.FromKey(Cluster).IsAgent;
 
     /// <inheritdoc/>
     public override int Shards => (int)Math.Clamp(Spec["shards"].WholeNumber ?? 1, 1, 1000);
 
-    /// <summary>One agent runs on each node, and scrapes the pods of that node.</summary>
+    /// <summary>True if one agent runs on each node and scrapes the pods of that node.</summary>
     public override bool OnEachNode => IsAgent && Spec["mode"].Text == NodeSet.Kind;
 
-    /// <summary>The number of nodes that agents run on. It follows from what exists (<see cref="WithRoomFor"/>).</summary>
+    /// <summary>The number of nodes that run agents, taken from the observed state (see <see cref="WithRoomFor"/>).</summary>
     public int Nodes { get; init; } = 1;
 
     /// <inheritdoc/>
     public override int Replicas => OnEachNode ? Nodes : (int)Math.Clamp(Spec["replicas"].WholeNumber ?? 1, 0, 1000);
 
     /// <summary>
-    /// Returns whether a shard's pods go once others have its targets. Agents have nothing to be kept for; others are kept for queries as
-    /// <see cref="ShardRetention"/> says.
+    /// Returns true if a removed shard's pods are to be deleted after the other shards take over its targets. Agent shards are never
+    /// retained. Server shards are retained for queries according to <see cref="ShardRetention"/>.
     /// </summary>
     public override bool IsLeaving(ShardLive shard) =>
         base.IsLeaving(shard) && (IsAgent || shard.IsRetentionOver || ShardRetention.FromSpec(Spec).Period == TimeSpan.Zero);
@@ -73,11 +73,11 @@ public sealed record PrometheusDesired(
     public Retention Retention => IsAgent ? Retention.None : Retention.Desired(Spec);
 }
 
-/// <summary>What the documents come to.</summary>
-/// <param name="Files">Null where nothing can be made of them.</param>
-/// <param name="Refusal">Why not.</param>
-/// <param name="Selection">Of each object whether it is in, and why.</param>
-/// <param name="Notes">What an author should know.</param>
+/// <summary>The result of rendering the manifests.</summary>
+/// <param name="Files">The rendered files, or null if rendering failed.</param>
+/// <param name="Refusal">The reason that rendering failed, or null if it succeeded.</param>
+/// <param name="Selection">Whether each resource is included, and why.</param>
+/// <param name="Notes">Warnings for the authors of the manifests.</param>
 public sealed record RenderedFiles(
     PrometheusFiles? Files,
     string? Refusal,
@@ -88,23 +88,27 @@ public sealed record RenderedFiles(
     public static readonly RenderedFiles None = new(null, "nothing has been rendered yet", [], []);
 
     /// <summary>
-    /// The same monitors and rules for the release, the shards and the retention that run now. Null where <see cref="Files"/> are.
+    /// The same monitors and rules, rendered for the running version, shard count and retention. Null if <see cref="Files"/> already
+    /// matches the running pods.
     /// </summary>
     public PrometheusFiles? ForWhatRuns { get; init; }
 
-    /// <summary>The same monitors and rules with the settings that were last at work. Null while none are refused.</summary>
+    /// <summary>
+    /// The same monitors and rules, rendered with the last known good Prometheus settings. Null unless the new settings were rejected.
+    /// </summary>
     public PrometheusFiles? Fallback { get; init; }
 }
 
-/// <summary>One object, and whether this Prometheus has it.</summary>
-/// <param name="Place">Where its document begins, as <c>path:line</c>; or that it is in the cluster.</param>
+/// <summary>The selection result of one resource for this Prometheus.</summary>
+/// <param name="Place">The location of the manifest as <c>path:line</c>, or a note that the resource comes from the cluster.</param>
 public sealed record SelectedObject(string Name, string Place, bool IsIn, string Reason)
 {
     /// <summary>
-    /// Why what its document says is not in force although it is selected; null where nothing is wrong. It may be in as it was before.
+    /// The reason that the current manifest of a selected resource is not applied, or null if there is no error. An earlier version may
+    /// still be included.
     /// </summary>
     public string? Fault { get; init; }
 
-    /// <summary>What has become of an object with a fault; null where it has none.</summary>
+    /// <summary>A message that explains how an invalid resource was handled, or null if the resource is valid.</summary>
     public string? LeftOut => Fault is null ? null : $"{Place}: {Name} {(IsIn ? "stays as it was last at work" : "is left out")}: {Fault}";
 }

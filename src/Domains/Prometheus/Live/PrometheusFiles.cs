@@ -8,48 +8,49 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// All files that the pods of one Prometheus read. Each carries its own digest inside, where Prometheus gives it back: in a pattern of
-/// <c>rule_files</c> that matches nothing, of agents in a job without targets, and as a label of a rule that yields nothing. So what a
-/// process runs is told without comparing its own rewriting of a configuration with ours; edits of the files are told by their generation
-/// (<see cref="PrometheusMarkers"/>).
+/// All files that the pods of one Prometheus load. The files contain digest markers that Prometheus reports through its API. A
+/// configuration has its marker in an unmatched <c>rule_files</c> pattern or, for agents, in a job without targets. Rules have their marker
+/// in the label of a rule that produces no samples. The operator can therefore identify the loaded files without comparing Prometheus'
+/// normalized output with the original. A generation marker distinguishes rewritten files from manual edits (see
+/// <see cref="PrometheusMarkers"/>).
 /// </summary>
 /// <param name="Shards">The configuration of each shard.</param>
-/// <param name="Rules">Rule files by name, of each ConfigMap.</param>
+/// <param name="Rules">The rule files of each ConfigMap.</param>
 public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, ImmutableArray<MarkedRules> Rules) : ServerFiles
 {
     private readonly Lazy<string?>? _shown;
 
-    /// <summary>
-    /// The first shard's configuration as people may see it: nothing in it is from a Secret. Null where there is no such text.
-    /// </summary>
+    /// <summary>The first shard's configuration with Secret values masked, for display to users. Null if it is unavailable.</summary>
     public string? Shown
     {
         get => _shown?.Value;
         init => _shown = new(value);
     }
 
-    /// <summary>The same, put together when it is asked for: it is as long as all files, and few compare it.</summary>
+    /// <summary>Sets <c>Shown</c> lazily. The text is as large as all job files together and is rarely needed.</summary>
     internal Lazy<string?> ShownLater
     {
         init => _shown = value;
     }
 
-    /// <summary>Jobs beside the configurations, of every shard that scrapes; empty where configurations have them all.</summary>
+    /// <summary>The separate job files for all scraping shards. Empty if the configuration contains all jobs.</summary>
     public ImmutableArray<MarkedJobs> Jobs { get; init; } = [];
 
     /// <summary>
-    /// The file in git of each monitor and rule that they are made of, by <c>Kind namespace/name</c>; empty for objects of the cluster.
-    /// Null where an earlier release has written them down.
+    /// The Git path of each included monitor and rule, keyed by <c>Kind namespace/name</c>. The path is empty for resources from the
+    /// cluster. Null if an older operator version stored the files.
     /// </summary>
     public ImmutableSortedDictionary<string, string>? Sources { get; init; }
 
-    /// <summary>The jobs of new shards, which divide targets among more shards than the others do yet.</summary>
+    /// <summary>
+    /// The job files of newly added shards, which already use the new shard count while the existing shards still use the old count.
+    /// </summary>
     public ImmutableArray<MarkedJobs> JobsOfNewShards { get; init; } = [];
 
-    /// <summary>Null where an earlier release has written the files down.</summary>
+    /// <summary>The settings of the Prometheus resource itself. Null if an older operator version stored the files.</summary>
     public OwnSettings? Own { get; init; }
 
-    /// <summary>Returns the jobs beside the configuration of one shard.</summary>
+    /// <summary>Returns the separate job files of one shard.</summary>
     public ImmutableArray<MarkedJobs> JobsOf(int shard)
     {
         if (!Shards[shard].Scrapes)
@@ -60,12 +61,14 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
         return IsNewShard(shard) ? JobsOfNewShards : Jobs;
     }
 
-    /// <summary>Returns whether a shard has its share of the targets while the first one still has them, too.</summary>
+    /// <summary>
+    /// Returns true if a shard already scrapes its share of the targets while the first shard still uses the old shard count.
+    /// </summary>
     public bool IsNewShard(int shard) => shard > 0 && Shards[shard].ScrapingShards > Shards[0].ScrapingShards;
 
     /// <summary>
-    /// Returns the same with the further shards of other files. These begin with their own share: until the others let go of it some
-    /// targets are scraped twice, and none is missed.
+    /// Returns a copy that includes the additional shards of the desired files. The new shards start scraping before the existing shards
+    /// drop any targets. Some targets are temporarily scraped twice, but no target is missed.
     /// </summary>
     public PrometheusFiles WithNewShardsOf(PrometheusFiles desired)
     {
@@ -89,46 +92,46 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
 
     public override int GetHashCode() => Digest.GetHashCode(StringComparison.Ordinal);
 
-    /// <summary>The content may hold passwords.</summary>
+    /// <summary>Returns only the digest, because the content may contain passwords.</summary>
     public override string ToString() => Digest;
 }
 
-/// <summary>A configuration that names its own digest.</summary>
+/// <summary>A configuration that contains its own digest marker.</summary>
 public sealed record MarkedText(string Digest, string Text)
 {
-    /// <summary>It has jobs, or could have; a shard that is only kept for its history has none.</summary>
+    /// <summary>True if the configuration has a section for jobs. False for a removed shard that is retained only for its data.</summary>
     public bool Scrapes =>
         (Text.Contains("scrape_configs:", StringComparison.Ordinal) || Text.Contains("scrape_config_files:", StringComparison.Ordinal))
         && !Text.Contains(PrometheusMarkers.Configuration(Digest, scrapingShards: 0), StringComparison.Ordinal);
 
-    /// <summary>Among how many shards it divides targets; 0 where it has none.</summary>
+    /// <summary>The number of shards that share the targets, or 0 if this shard scrapes no targets.</summary>
     public int ScrapingShards => PrometheusMarkers.ScrapingShardsIn(Text, Digest);
 
     /// <summary>
-    /// Files that it names and that lie beside it, such as certificates: their content by their name. They are part of the digest.
+    /// The contents of the certificate and key files that the configuration refers to, keyed by file name. The digest covers these files.
     /// </summary>
     public ImmutableSortedDictionary<string, string> Assets { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     public override string ToString() => Digest;
 }
 
-/// <summary>A file of jobs that names its own digest.</summary>
-/// <param name="Text">With a placeholder for the shard's number.</param>
+/// <summary>A job file that contains its own digest marker.</summary>
+/// <param name="Text">The file content, with a placeholder for the shard number.</param>
 public sealed record MarkedJobs(string Digest, string Text)
 {
-    /// <summary>Stands for a file that is no more.</summary>
+    /// <summary>A placeholder for a cached file that has been garbage collected.</summary>
     internal static readonly MarkedJobs None = new("", "");
 
     public override string ToString() => Digest;
 }
 
-/// <summary>The files of one ConfigMap, one of which names the digest of the others.</summary>
+/// <summary>The rule files of one ConfigMap. One of the files contains the digest of the others.</summary>
 public sealed record MarkedRules(string Digest, ImmutableSortedDictionary<string, string> Files)
 {
     public override string ToString() => Digest;
 }
 
-/// <summary>Digests of content: 16 hexadecimal digits.</summary>
+/// <summary>Computes content digests of 16 hexadecimal digits.</summary>
 public static class Digests
 {
     public const int Length = 16;
@@ -143,7 +146,7 @@ public static class Digests
         var buffer = ArrayPool<byte>.Shared.Rent(Encoding.UTF8.GetMaxByteCount(CharsAtOnce));
         foreach (var part in parts)
         {
-            // Lengths between the parts: moving text from one to the next is another content.
+            // Prefix each part with its length, so that moving text between parts changes the digest.
             Append(string.Create(CultureInfo.InvariantCulture, $"{part.Length}:"));
             Append(part);
             Append("\n");
@@ -156,7 +159,7 @@ public static class Digests
         {
             while (!text.IsEmpty)
             {
-                // Two chars may be one letter, and are encoded together.
+                // Do not split a surrogate pair across chunks.
                 var end = text.Length <= CharsAtOnce ? text.Length : CharsAtOnce - (char.IsHighSurrogate(text[CharsAtOnce - 1]) ? 1 : 0);
                 hash.AppendData(buffer, 0, Encoding.UTF8.GetBytes(text[..end], buffer));
                 text = text[end..];

@@ -5,8 +5,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// How many ConfigMaps of rules and Secrets of jobs the pods of a Prometheus mount. It grows by leaps, since each restarts the pods once,
-/// and does not shrink.
+/// Determines how many rule ConfigMaps and job Secrets the pods of a Prometheus mount. Every change restarts the pods, so the numbers grow
+/// in large steps and never shrink.
 /// </summary>
 public static class PrometheusLayout
 {
@@ -14,17 +14,19 @@ public static class PrometheusLayout
     public const int FirstJobSecrets = 8;
     public const int MaxJobSecrets = 512;
 
-    /// <summary>The volume with all Secrets of jobs.</summary>
+    /// <summary>The name of the volume that projects all job Secrets.</summary>
     public const string JobVolume = "jobs";
 
-    /// <summary>Upstream's number, which nearly all get by with.</summary>
+    /// <summary>
+    /// The minimum layout. prometheus-operator mounts the same number of rule ConfigMaps, which is enough for most installations.
+    /// </summary>
     public static readonly FileLayout Smallest = new(RuleMaps: 3, JobSecrets: 0);
 
-    /// <summary>Agents have no rules.</summary>
+    /// <summary>Returns the minimum layout for a cluster. Agents mount no rule ConfigMaps.</summary>
     public static FileLayout SmallestOf(ClusterKey cluster) =>
         PrometheusMode.FromKey(cluster).IsAgent ? new(RuleMaps: 0, JobSecrets: 0) : Smallest;
 
-    /// <summary>What the files that there are need, and what pods have already.</summary>
+    /// <summary>Returns a layout that covers the rendered files, the last known good files and the existing mounts.</summary>
     public static FileLayout FromLive(PrometheusLive live)
     {
         var layout = SmallestOf(live.Cluster) with { FilesApart = live.FilesApart };
@@ -36,7 +38,10 @@ public static class PrometheusLayout
         return live.Shards.Select(shard => shard.Set?.Layout).OfType<FileLayout>().Aggregate(layout, (all, one) => all.With(one));
     }
 
-    /// <summary>Returns what the pods of all shards can read. Where no set is ours yet, new pods get room for any number of jobs.</summary>
+    /// <summary>
+    /// Returns the layout that the pods of all shards mount. If this operator manages no set yet, the layout allows the maximum number of
+    /// job Secrets.
+    /// </summary>
     public static FileLayout Mounted(PrometheusLive? live)
     {
         var layouts = (live?.Shards ?? []).Where(shard => shard.Set is { IsOthers: false }).Select(shard => shard.Set!.Layout).ToList();
@@ -45,7 +50,7 @@ public static class PrometheusLayout
             : new(layouts.Min(layout => layout.RuleMaps), layouts.Min(layout => layout.JobSecrets));
     }
 
-    /// <summary>As a pod has it, or the template of pods.</summary>
+    /// <summary>Reads the layout from the spec of a pod or pod template.</summary>
     public static FileLayout FromPod(V1PodSpec? pod, PrometheusNames names) =>
         new(
             pod?.Volumes?.Count(volume => names.IsRuleVolume(volume.Name)) ?? 0,
@@ -55,7 +60,7 @@ public static class PrometheusLayout
             FilesApart = names.FilesApart,
         };
 
-    /// <summary>Whether pods with it can read all of these files.</summary>
+    /// <summary>Returns true if pods with this layout mount all of the files.</summary>
     public static bool Covers(this FileLayout layout, PrometheusFiles files) =>
         layout.RuleMaps >= files.Rules.Length && layout.JobSecrets >= files.Jobs.Length;
 

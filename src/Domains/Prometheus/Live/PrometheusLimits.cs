@@ -1,33 +1,37 @@
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>Figures and keys that writing and reading of a Prometheus' objects share.</summary>
+/// <summary>Defines the size limits and annotation keys that are used to write and read the objects of a Prometheus.</summary>
 public static class PrometheusLimits
 {
-    /// <summary>Bytes of rule files in one ConfigMap, for new ones: half of what Kubernetes takes, as upstream.</summary>
+    /// <summary>
+    /// The size in bytes up to which new rule files are added to a ConfigMap. As in prometheus-operator, it is half of the Kubernetes
+    /// limit.
+    /// </summary>
     public const int RuleMapBytes = 512 << 10;
 
-    /// <summary>
-    /// Bytes up to which files stay in their ConfigMap when they grow. Kubernetes takes 1 MiB of values.
-    /// </summary>
+    /// <summary>The size in bytes up to which growing rule files remain in their ConfigMap. Kubernetes allows 1 MiB of data.</summary>
     public const int MaxRuleMapBytes = 1000 << 10;
 
-    /// <summary>Bytes of a configuration: Kubernetes takes 1 MiB of values in a Secret.</summary>
+    /// <summary>The maximum size of a configuration in bytes. Kubernetes allows 1 MiB of data in a Secret.</summary>
     public const int ConfigurationBytes = 1000 << 10;
 
     /// <summary>
-    /// Bytes of all files of a Prometheus, each shard's configuration counted by itself: as many as are unpacked when they are read back.
+    /// The maximum total size in bytes of all files of a Prometheus, counting each shard's configuration separately. It also limits
+    /// decompression of the stored files.
     /// </summary>
     public const int AllFilesBytes = 64 << 20;
 
-    /// <summary>Part of <see cref="ConfigurationBytes"/> from which on a release that cannot have more is warned of.</summary>
+    /// <summary>
+    /// The fraction of <see cref="ConfigurationBytes"/> above which the operator warns if the jobs cannot be split into separate files.
+    /// </summary>
     public const double WarnedShare = 0.7;
 
-    /// <summary>On a configuration: how many Secrets of jobs belong to it, and a digest of theirs.</summary>
+    /// <summary>The annotation on a configuration Secret that holds the number of its job Secrets and their combined digest.</summary>
     public const string JobsAnnotation = "gitops-operator.dev/files-jobs";
 
-    /// <summary>Digest of the files that a Secret or ConfigMap was written with.</summary>
+    /// <summary>The annotation that holds the digest of the files that were written to a Secret or ConfigMap.</summary>
     public const string DigestAnnotation = "gitops-operator.dev/files-digest";
 
-    /// <summary>Which writing of them it is; absent on the first.</summary>
+    /// <summary>The annotation that holds the generation of the files. It is absent after the first write.</summary>
     public const string GenerationAnnotation = "gitops-operator.dev/files-generation";
 }

@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>One Prometheus as observed at one moment.</summary>
+/// <summary>The observed state of one Prometheus at a point in time.</summary>
 public sealed record PrometheusLive : ServersLive
 {
     public override PrometheusNames Names => new(Cluster) { FilesApart = FilesApart };
@@ -16,31 +16,33 @@ public sealed record PrometheusLive : ServersLive
         init => base.Confirmed = value;
     }
 
-    /// <summary>Digests that the rule ConfigMaps were written with, by index; null if one does not exist.</summary>
+    /// <summary>The digest annotation of each rule ConfigMap, by index. An entry is null if the ConfigMap does not exist.</summary>
     public ImmutableArray<string?> RuleDigests { get; init; } = [];
 
-    /// <summary>The generation in which each rule file was written. Null for the first.</summary>
+    /// <summary>The generation of each rule ConfigMap, by index. An entry is null for the first generation.</summary>
     public ImmutableArray<string?> RuleGenerations { get; init; } = [];
 
-    /// <summary>What a process bears that has read the rule ConfigMaps as they were written.</summary>
+    /// <summary>The markers that a process reports after it loads the current rule ConfigMaps.</summary>
     public IEnumerable<string> RuleMarks =>
         RuleDigests
             .Select((digest, index) => PrometheusMarkers.Combine(digest, RuleGenerations.ElementAtOrDefault(index)))
             .OfType<string>();
 
-    /// <summary>What ran its agents in another <c>spec.mode</c>, and still exists.</summary>
+    /// <summary>The StatefulSets or DaemonSets that remain from a different <c>spec.mode</c>.</summary>
     public ImmutableArray<OtherModeLive> OtherMode { get; init; } = [];
 
-    /// <summary>What each replica showed when it was last certain what it had read, by the pod's name.</summary>
+    /// <summary>The digest that each replica reported when its loaded files were last verified, keyed by pod name.</summary>
     public ImmutableSortedDictionary<string, ShownByReplica> Shown { get; init; } = ImmutableSortedDictionary<string, ShownByReplica>.Empty;
 
-    /// <summary>Null before all was as desired for the first time.</summary>
+    /// <summary>The version and retention at the last convergence, or null if the Prometheus has never converged.</summary>
     public KeptHistory? Kept { get; init; }
 
-    /// <summary>Since when removed shards scrape nothing, by their index.</summary>
+    /// <summary>The time at which each removed shard stopped scraping, keyed by shard index.</summary>
     public ImmutableSortedDictionary<int, DateTimeOffset> Removed { get; init; } = ImmutableSortedDictionary<int, DateTimeOffset>.Empty;
 
-    /// <summary>What its replicas are made with, or were when there were any; null where nothing is known of one.</summary>
+    /// <summary>
+    /// The version of the current replicas, or the last recorded version if no replicas exist. Null if the version is unknown.
+    /// </summary>
     public PrometheusVersion? Version =>
         Shards
             .Select(shard => shard.Set?.Version)
@@ -50,24 +52,28 @@ public sealed record PrometheusLive : ServersLive
         ?? Kept?.Version;
 
     /// <summary>
-    /// The release for a document that names none: the one that was last wholly in force. The sets may be of a release that a reverted
-    /// commit asked for. Null for a new Prometheus.
+    /// The last version that was fully rolled out, which is used if the manifest does not specify a version. The sets are not a reliable
+    /// source, because they may still have a version from a reverted commit. Null for a new Prometheus.
     /// </summary>
     public PrometheusVersion? VersionInForce => Kept?.Version ?? Version;
 
     /// <summary>
-    /// The release that files are made for while no pod of the newest template can start. Null as soon as one starts: then files are for
-    /// that one, and the others keep what they have.
+    /// The old version for which files are rendered while no pod with the newest template can start. Null once such a pod starts. Files are
+    /// then rendered for the new version, and the old pods keep their loaded configuration.
     /// </summary>
     public PrometheusVersion? VersionLeftServing => VersionWithoutFiles is null ? OldestLeft : null;
 
     /// <summary>
-    /// A release that is left serving and gets no files that it can read. The new pod may start at any moment, and would find no retention
-    /// in files of a release that has it as a flag.
+    /// An old version that is still serving but cannot receive compatible files, or null. The old version reads retention from flags, and
+    /// the new version reads it from the configuration. A new pod could start at any time and would find no retention in files for the old
+    /// version.
     /// </summary>
     public PrometheusVersion? VersionWithoutFiles => HasRetentionInFiles && OldestLeft is { } left && !ReadsRetention(left) ? left : null;
 
-    /// <summary>The oldest release that serves while no pod of the newest template can start, as where its image is missing.</summary>
+    /// <summary>
+    /// The oldest version that is serving while no pod with the newest template can start, for example because the image is missing. Null
+    /// if the rollout is not stuck in this way.
+    /// </summary>
     private PrometheusVersion? OldestLeft
     {
         get
@@ -89,17 +95,19 @@ public sealed record PrometheusLive : ServersLive
         }
     }
 
-    /// <summary>Whether pods that are made now take their retention from their files alone.</summary>
+    /// <summary>True if newly created pods read their retention only from the configuration file.</summary>
     public bool HasRetentionInFiles =>
         !Names.Mode.IsAgent
         && Shards.Any(shard => PrometheusVersion.TryParse(shard.Set?.Version, out var version) && ReadsRetention(version));
 
     private static bool ReadsRetention(PrometheusVersion release) => (release.Major, release.Minor).CompareTo((3, 11)) >= 0;
 
-    /// <summary>What git's documents come to, with what the cluster has of what they name; the observer does not fill it in.</summary>
+    /// <summary>
+    /// The files that were rendered from Git and from the referenced cluster objects. The observer does not set this property.
+    /// </summary>
     public RenderedFiles Rendered { get; init; } = RenderedFiles.None;
 
-    /// <summary>All files whose text is at hand.</summary>
+    /// <summary>All sets of files whose content is available.</summary>
     public IEnumerable<PrometheusFiles> KnownFiles =>
         new[] { Rendered.Files, Rendered.ForWhatRuns, Rendered.Fallback, Confirmed }.OfType<PrometheusFiles>();
 
@@ -109,8 +117,10 @@ public sealed record PrometheusLive : ServersLive
             ? null
             : PrometheusFiles.Combine(Shards.Select(shard => shard.ConfigurationDigest ?? ""), RuleDigests.OfType<string>());
 
-    /// <summary>Whether new shards have not found their share of the targets yet, which the others keep until then.</summary>
-    /// <param name="shards">Among how many they are to be divided.</param>
+    /// <summary>
+    /// Returns true if a new shard has not discovered its targets yet. Until it has, the existing shards keep scraping those targets.
+    /// </summary>
+    /// <param name="shards">The desired number of shards.</param>
     public bool WaitsForShares(int shards)
     {
         var before = Confirmed?.Shards.FirstOrDefault()?.ScrapingShards ?? 0;
@@ -123,17 +133,17 @@ public sealed record PrometheusLive : ServersLive
     }
 }
 
-/// <param name="Kind">StatefulSet or DaemonSet.</param>
+/// <param name="Kind">The workload kind: StatefulSet or DaemonSet.</param>
 public sealed record OtherModeLive(string Kind, string Name, string Uid)
 {
-    /// <summary>Made by prometheus-operator.</summary>
+    /// <summary>True if prometheus-operator created the workload.</summary>
     public bool IsOthers { get; init; }
 }
 
-/// <summary>What a replica showed of its files when it bore what they were last written with.</summary>
+/// <summary>The digest that a replica reported while its markers matched the most recently written files.</summary>
 /// <param name="Of">
-/// What that follows from: the files, the pod's template and the release. Where all that is the same and something else is shown, the
-/// process has read somebody's edit.
+/// Identifies the inputs: the files, the pod template and the version. If the inputs are unchanged but the reported digest differs, the
+/// process has loaded a manual edit.
 /// </param>
-/// <param name="Digest">As <see cref="PrometheusProcess.Shown"/>.</param>
+/// <param name="Digest">See <see cref="PrometheusProcess.Shown"/>.</param>
 public sealed record ShownByReplica(string Of, string Digest);

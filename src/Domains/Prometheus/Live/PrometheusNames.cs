@@ -6,11 +6,12 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// Names of a Prometheus' objects: those that prometheus-operator gives, so that volumes and series stay with whoever comes from there.
+/// Provides the names of the Kubernetes objects of a Prometheus. The names match those of prometheus-operator, so that users who migrate
+/// keep their volumes and series.
 /// </summary>
 public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
 {
-    /// <summary>Key of the configuration's Secret, and the file's name.</summary>
+    /// <summary>The key in the configuration Secret, which is also the file name.</summary>
     public const string ConfigurationKey = "prometheus.yaml";
 
     public const int WebPort = 9090;
@@ -18,23 +19,23 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     private const string ShortRuleVolume = "rulefiles-";
     private const string ApartSuffix = "-configuration";
 
-    /// <summary>The folder of the time series in a container.</summary>
+    /// <summary>The folder in the container that stores the time series.</summary>
     public const string DataFolder = "/prometheus";
 
     public PrometheusMode Mode => PrometheusMode.FromKey(Cluster);
 
-    /// <summary>Shared by every Prometheus of a namespace that is run as the same.</summary>
+    /// <summary>The Service that all Prometheus instances of the same mode (server or agent) share within a namespace.</summary>
     public override string GoverningService => Mode.GoverningService;
 
     private string Base => $"{Mode.Prefix}-{Cluster.Name}";
 
-    /// <summary>StatefulSet of a shard; the first one has no number.</summary>
+    /// <summary>Returns the name of a shard's StatefulSet. The name of the first shard has no number.</summary>
     public override string Shard(int index) => ShardNames.StatefulSet(Cluster, index);
 
-    /// <summary>Secret with the configuration of a shard.</summary>
+    /// <summary>Returns the name of a shard's configuration Secret.</summary>
     public string Configuration(int shard) => FilesApart ? $"{Shard(shard)}{ApartSuffix}" : Shard(shard);
 
-    /// <summary>The shard whose configuration a Secret's name stands for; null where it is none.</summary>
+    /// <summary>Returns the shard index for the name of a configuration Secret, or null if the name does not match.</summary>
     public int? ConfigurationOf(string name)
     {
         if (!FilesApart)
@@ -45,32 +46,38 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
         return name.EndsWith(ApartSuffix, StringComparison.Ordinal) ? ShardOf(name[..^ApartSuffix.Length]) : null;
     }
 
-    /// <summary>Secret with some of a shard's jobs.</summary>
+    /// <summary>Returns the name of one of a shard's job Secrets.</summary>
     public string Jobs(int shard, int index) => string.Create(CultureInfo.InvariantCulture, $"{Shard(shard)}-jobs-{index}");
 
-    /// <summary>Secret with the configuration that was last seen at work.</summary>
+    /// <summary>The name of the Secret that stores the last known good files.</summary>
     public override string Confirmed => $"{Base}-confirmed";
 
-    /// <summary>ConfigMap with rule files.</summary>
+    /// <summary>Returns the name of a rule ConfigMap.</summary>
     public string Rules(int index) => FilesApart ? Numbered($"{Base}-rules-", index) : RuleFolder(index);
 
-    /// <summary>Which ConfigMap with rule files a name stands for; null where it is none.</summary>
+    /// <summary>Returns the index for the name of a rule ConfigMap, or null if the name does not match.</summary>
     public int? RulesOf(string name) => NumberOf(name, FilesApart ? $"{Base}-rules-" : $"{Base}-rulefiles-");
 
-    /// <summary>Folder of a ConfigMap with rule files, whatever that is called: Prometheus knows alerts by it.</summary>
+    /// <summary>
+    /// Returns the mount folder of a rule ConfigMap. The folder is the same even if the ConfigMap is named differently, because Prometheus
+    /// tracks alert state by path.
+    /// </summary>
     public string RuleFolder(int index) => Numbered($"{Base}-rulefiles-", index);
 
-    /// <summary>Volume of a ConfigMap with rule files: named like the folder, as long as Kubernetes takes that.</summary>
+    /// <summary>Returns the volume name of a rule ConfigMap. It is the folder name, unless that name is too long for Kubernetes.</summary>
     public string RuleVolume(int index) =>
         RuleFolder(index) is { Length: <= VolumeName.MaxLength } name ? name : Numbered(ShortRuleVolume, index);
 
-    /// <summary>Whether a volume is one of these.</summary>
+    /// <summary>Returns true if the name belongs to a volume of a rule ConfigMap.</summary>
     public bool IsRuleVolume(string volume) =>
         NumberOf(volume, $"{Base}-rulefiles-") is not null || NumberOf(volume, ShortRuleVolume) is not null;
 
     public string ClaimTemplate => $"{Base}-db";
 
-    /// <summary>Whether an object's name can be that of a replica's claim: the claim template's, whoever gave it, and the pod's.</summary>
+    /// <summary>
+    /// Returns true if a PVC could belong to a replica. The name of such a PVC consists of an arbitrary template name followed by the pod
+    /// name.
+    /// </summary>
     public static bool MayBeClaim(V1ObjectMeta claim) =>
         (
             claim.Name.Contains($"-{PrometheusMode.Server.Prefix}-", StringComparison.Ordinal)
@@ -79,7 +86,7 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
         && claim.Name.LastIndexOf('-') is var end and >= 0
         && int.TryParse(claim.Name.AsSpan(end + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
 
-    /// <summary>The shard that a StatefulSet's name stands for; null where it is not one of ours.</summary>
+    /// <summary>Returns the shard index for the name of a StatefulSet, or null if the name does not belong to this Prometheus.</summary>
     public int? ShardOf(string name)
     {
         if (name == Base)

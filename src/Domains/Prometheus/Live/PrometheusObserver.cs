@@ -10,7 +10,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>Looks at a Prometheus: what Kubernetes has of it, from the watches, and what each process says of itself.</summary>
+/// <summary>
+/// Observes a Prometheus by reading its Kubernetes objects from the watch cache and querying each process for its status.
+/// </summary>
 public sealed class PrometheusObserver(
     KubernetesView view,
     PrometheusEndpoints endpoints,
@@ -23,7 +25,7 @@ public sealed class PrometheusObserver(
 {
     private const string StatefulSet = "StatefulSet";
 
-    /// <summary>What a Secret of the cache holds is unpacked once: it may be many megabytes.</summary>
+    /// <summary>Caches the decompressed files of each watched Secret, because they can be many megabytes in size.</summary>
     private readonly ConditionalWeakTable<V1Secret, StrongBox<PrometheusFiles?>> _confirmed = [];
 
     private readonly ReplicaObserver _replicas = new(view, endpoints, certificates, time);
@@ -230,11 +232,11 @@ public sealed class PrometheusObserver(
     private static bool IsOurs(IKubernetesObject<V1ObjectMeta> item, ClusterKey cluster, OwnerId owner) =>
         Ownership.IsOurs(item.Metadata, owner) && item.GetLabel(ObjectLabels.Cluster) == cluster.Name;
 
-    /// <summary>Left behind by prometheus-operator, or still in its hands.</summary>
+    /// <summary>Returns true if prometheus-operator created the object, whether or not it still manages the object.</summary>
     private static bool IsOthers(ClusterKey cluster, IKubernetesObject<V1ObjectMeta>? item, OwnerId owner) =>
         item is not null && !Ownership.IsOurs(item.Metadata, owner) && UpstreamSets.Made(cluster, item);
 
-    /// <summary>Those of its sets that prometheus-operator has made, or has taken back, by the shard's index.</summary>
+    /// <summary>Returns the sets that prometheus-operator created or has reclaimed, keyed by shard index.</summary>
     private async Task<Dictionary<int, OperatedSet>> OperatedAsync(
         ClusterKey cluster,
         string kind,
@@ -255,15 +257,17 @@ public sealed class PrometheusObserver(
     }
 
     /// <summary>
-    /// Whether files that prometheus-operator has left behind lie where ours have to go. Rules show it without a call; agents have none,
-    /// and their configuration lies in a Secret, which is read by name.
+    /// Returns true if objects from prometheus-operator occupy the names that this operator needs for its files. For servers, the cached
+    /// rule ConfigMap shows this without an API call. Agents have no rules, so their configuration Secret is read by name.
     /// </summary>
     private async Task<bool> HasFilesOfOthersAsync(PrometheusNames names, OwnerId owner, CancellationToken cancellationToken) =>
         names.Mode.IsAgent
             ? await upstream.HasMadeSecretAsync(names.Cluster, names.Configuration(0), cancellationToken)
             : IsOthers(names.Cluster, view.ConfigMaps.Find(names.Cluster.Namespace, names.Rules(0)), owner);
 
-    /// <summary>Whether a Prometheus that was taken over reads files beside those of prometheus-operator.</summary>
+    /// <summary>
+    /// Returns true if an adopted Prometheus already stores its files under different names than prometheus-operator does.
+    /// </summary>
     private static bool HasFilesApart(PrometheusNames names, IEnumerable<V1StatefulSet> sets, IEnumerable<string> secrets)
     {
         var apart = names with { FilesApart = true };

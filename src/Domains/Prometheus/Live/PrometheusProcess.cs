@@ -4,12 +4,12 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>One Prometheus process.</summary>
-/// <param name="Ready">Its history has been replayed and it serves queries.</param>
-/// <param name="ConfigurationDigest">That its configuration in force bears; null where it bears none.</param>
-/// <param name="RuleMarks">That its rule files in force bear: digest and generation.</param>
-/// <param name="ReloadSucceeded">Whether the last reload, of whatever files, succeeded.</param>
-/// <param name="RuleGroups">Groups in force, without those that only bear a digest.</param>
+/// <summary>The status of one Prometheus process.</summary>
+/// <param name="Ready">True if the process has replayed its write-ahead log and serves queries.</param>
+/// <param name="ConfigurationDigest">The digest marker of the loaded configuration, or null if the configuration has no marker.</param>
+/// <param name="RuleMarks">The markers of the loaded rule files, each with a digest and a generation.</param>
+/// <param name="ReloadSucceeded">True if the last reload succeeded, regardless of which files it loaded.</param>
+/// <param name="RuleGroups">The number of loaded rule groups, excluding marker groups.</param>
 public sealed record PrometheusProcess(
     string Version,
     bool Ready,
@@ -19,58 +19,62 @@ public sealed record PrometheusProcess(
     int RuleGroups
 ) : ServerLive(Version, Ready, ReloadSucceeded)
 {
-    /// <summary>Null where its version is that of no release.</summary>
+    /// <summary>The parsed version, or null if the process reports an invalid version number.</summary>
     public PrometheusVersion? Release => PrometheusVersion.TryParse(Version, out var release) ? release : null;
 
-    /// <summary>That its configuration in force bears; null where it bears none.</summary>
+    /// <summary>The generation marker of the loaded configuration, or null if the configuration has no such marker.</summary>
     public string? ConfigurationGeneration { get; init; }
 
     public string? ConfigurationMark => PrometheusMarkers.Combine(ConfigurationDigest, ConfigurationGeneration);
 
-    /// <summary>That the files of jobs bear that it has read.</summary>
+    /// <summary>The markers of the loaded job files.</summary>
     public ImmutableSortedSet<string> JobMarks { get; init; } = [];
 
-    /// <summary>Digest of all that it shows of its configuration and rules; null where it was not asked.</summary>
+    /// <summary>The digest of the configuration and rules that the process reports, or null if they were not queried.</summary>
     public string? Shown { get; init; }
 
-    /// <summary>The retention in force. Null if the process does not report it.</summary>
+    /// <summary>The active retention, or null if the process does not report it.</summary>
     public Retention? Retention { get; init; }
 
-    /// <summary>Among how many shards its configuration divides the targets; 0 where it has none.</summary>
+    /// <summary>The number of shards that share the targets in the loaded configuration, or 0 if this shard scrapes no targets.</summary>
     public int ScrapingShards { get; init; }
 
-    /// <summary>The longest of its jobs; zero where it has none.</summary>
+    /// <summary>The longest scrape interval of any job, or zero if the configuration has no interval.</summary>
     public TimeSpan ScrapeInterval { get; init; }
 
-    /// <summary>Rules whose last evaluation failed.</summary>
+    /// <summary>The number of rules whose last evaluation failed.</summary>
     public int FailingRules { get; init; }
 
-    /// <summary>What it has scraped; null where it was not asked, which it is only beside a replica of another version.</summary>
+    /// <summary>
+    /// The target counts, or null if they were not queried. They are queried only while the replicas of a shard run different versions.
+    /// </summary>
     public ScrapedTargets? Targets { get; init; }
 
-    /// <summary>Null where it was not asked, which it is only where some of it is to go, or where it did not tell.</summary>
+    /// <summary>
+    /// The age and size of the stored data, or null if they are unknown. They are queried only when the retention is about to be shortened.
+    /// </summary>
     public HistoryLive? History { get; init; }
 }
 
-/// <summary>What a process holds.</summary>
-/// <param name="Age">Of the oldest sample.</param>
-/// <param name="Bytes">Of all blocks on its volume; what is in memory only is not counted.</param>
+/// <summary>Describes the data that a process stores.</summary>
+/// <param name="Age">The age of the oldest sample.</param>
+/// <param name="Bytes">The total size of the blocks on the volume. Data that is only in memory is not counted.</param>
 public sealed record HistoryLive(TimeSpan Age, long Bytes);
 
-/// <param name="Known">Targets that have been scraped at all.</param>
-/// <param name="Up">Those of them whose last scrape succeeded.</param>
+/// <param name="Known">The number of targets that have been scraped at least once.</param>
+/// <param name="Up">The number of targets whose last scrape succeeded.</param>
 public sealed record ScrapedTargets(int Known, int Up);
 
-/// <summary>What a replica and its shard say of Prometheus' own files.</summary>
+/// <summary>Provides the Prometheus-specific state of replicas and shards.</summary>
 public static class PrometheusReplicas
 {
-    /// <summary>Returns what the replica's Prometheus says. Null if it does not answer.</summary>
+    /// <summary>Returns the status of the replica's Prometheus process, or null if the process is unresponsive.</summary>
     public static PrometheusProcess? Process(this ReplicaLive replica) => (PrometheusProcess?)replica.Server;
 
-    /// <summary>Returns what a process bears that has read the shard's configuration as it was written.</summary>
+    /// <summary>Returns the marker that a process reports after it loads the shard's current configuration.</summary>
     public static string? ConfigurationMark(this ShardLive shard) =>
         PrometheusMarkers.Combine(shard.ConfigurationDigest, shard.ConfigurationGeneration);
 
-    /// <summary>Returns what a process bears that has read the shard's further files, which hold jobs.</summary>
+    /// <summary>Returns the markers that a process reports after it loads the shard's job files.</summary>
     public static IEnumerable<string> JobMarks(this ShardLive shard) => JobSecrets.MarksOf(shard.FurtherFiles);
 }

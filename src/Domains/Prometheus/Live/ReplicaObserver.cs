@@ -6,7 +6,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>Looks at the replicas of a Prometheus: each pod, and what its process says of itself.</summary>
+/// <summary>Observes the replicas of a Prometheus by reading each pod and querying its process.</summary>
 internal sealed class ReplicaObserver(
     KubernetesView view,
     PrometheusEndpoints endpoints,
@@ -15,25 +15,27 @@ internal sealed class ReplicaObserver(
 )
 {
     /// <summary>
-    /// After a reload new targets are handed on every five seconds by service discovery, and as often by the scrape manager
-    /// (discovery/manager.go and scrape/manager.go of Prometheus); what discovery has to ask first comes on top.
+    /// The time that Prometheus needs to pick up new targets after a reload. Service discovery and the scrape manager each forward targets
+    /// every five seconds (discovery/manager.go and scrape/manager.go in Prometheus). The rest allows for the initial discovery requests.
     /// </summary>
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(15);
 
-    /// <summary>A job that is scraped less often has gaps for its queries anyway, which look back for five minutes.</summary>
+    /// <summary>
+    /// The maximum time to wait for the first scrape. Queries look back five minutes, so a job with a longer interval can have gaps anyway.
+    /// </summary>
     private static readonly TimeSpan MaxScrapeWait = TimeSpan.FromMinutes(2);
 
     private readonly ReplicaReader _reader = new(view, PrometheusServer.Container, PrometheusNames.DataFolder, certificates, time);
 
-    /// <summary>Since when a pod has been seen to run its configuration.</summary>
+    /// <summary>The time at which each pod was first observed with its current configuration, keyed by pod UID.</summary>
     private readonly ConcurrentDictionary<string, (string? Mark, long Since)> _running = [];
 
     /// <inheritdoc cref="ReplicaReader.Note"/>
     public void Note(string podUid, ReloadError? refusal) => _reader.Note(podUid, refusal);
 
-    /// <param name="pods">In the order of their ordinals.</param>
-    /// <param name="published">What a process is taken to run that listens to nobody outside its pod.</param>
-    /// <param name="filesWrittenAt">When the configuration was last written. Null if there is none.</param>
+    /// <param name="pods">The pods, sorted by ordinal.</param>
+    /// <param name="published">The files that a process is assumed to have loaded if it listens only on loopback.</param>
+    /// <param name="filesWrittenAt">The time at which the configuration was last written, or null if no configuration exists.</param>
     public async Task<ReplicaLive[]> ObserveAsync(
         PrometheusDesired desired,
         IEnumerable<(V1Pod Pod, int Ordinal)> pods,
@@ -59,7 +61,8 @@ internal sealed class ReplicaObserver(
     }
 
     /// <summary>
-    /// Asks what replicas scrape only if some are of another version than others: to see whether the new one does as well.
+    /// Queries the target counts if the replicas run different versions. The counts show whether the new version scrapes as successfully as
+    /// the old version.
     /// </summary>
     private Task<ReplicaLive[]> WithTargetsAsync(ReplicaLive[] replicas, CancellationToken cancellationToken) =>
         replicas.Select(replica => replica.Server?.Version).OfType<string>().Distinct().Count() < 2
@@ -91,7 +94,7 @@ internal sealed class ReplicaObserver(
         var scraped = server.ScrapeInterval < MaxScrapeWait ? server.ScrapeInterval : MaxScrapeWait;
         server = server with { HasSettled = time.GetElapsedTime(since) >= (SharesTargets(desired) ? Settle + scraped : Settle) };
 
-        // How far history goes back is asked only if some of it is to go.
+        // Query the stored data only if the retention is about to be shortened.
         return server.Retention is { } kept && desired.Retention.IsShorterThan(kept)
             ? server with
             {
@@ -101,7 +104,8 @@ internal sealed class ReplicaObserver(
     }
 
     /// <summary>
-    /// If targets go from one shard to another, a series goes on without a gap only if the one that gets them has scraped them.
+    /// Returns true if targets can move between shards. To avoid a gap in a series, the receiving shard must scrape a target before the old
+    /// shard drops it.
     /// </summary>
     private bool SharesTargets(PrometheusDesired desired) =>
         desired.Shards > 1

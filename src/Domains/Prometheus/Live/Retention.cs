@@ -3,25 +3,25 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>How long and how much history is kept; what is null is no bound.</summary>
-/// <param name="Text">As Prometheus itself says it: <c>15d or 10GiB</c>.</param>
+/// <summary>The time and size limits for stored data. A null limit means unlimited.</summary>
+/// <param name="Text">The limits in the format that Prometheus reports, such as <c>15d or 10GiB</c>.</param>
 public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
 {
-    /// <summary>Upstream's, where a document gives neither a time nor a size.</summary>
+    /// <summary>prometheus-operator's default for a manifest that specifies neither a time nor a size.</summary>
     private const string DefaultTime = "24h";
 
     private const string Or = " or ";
 
-    /// <summary>What an approval of a shorter one names.</summary>
+    /// <summary>The text that identifies this retention in an approval to shorten the retention.</summary>
     public string Effect => $"retention {Text}";
 
-    /// <summary>As a document would say it; null where it says none.</summary>
+    /// <summary>The limit in manifest syntax, or null if the limit is not set.</summary>
     public string? TimeText => Time is null ? null : Text.Split(Or)[0];
 
     /// <inheritdoc cref="TimeText"/>
     public string? SizeText => Bytes is null ? null : Text.Split(Or)[^1];
 
-    /// <summary>The retention of a process that keeps no history, and so can lose none.</summary>
+    /// <summary>The retention of an agent, which has no stored data to lose.</summary>
     public static readonly Retention None = new(null, null, "");
 
     public static Retention Desired(SpecNode spec)
@@ -31,7 +31,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
         return Parse(time ?? (size is null ? DefaultTime : null), size);
     }
 
-    /// <summary>Reads the retention from a process's flags. Null if they do not set it.</summary>
+    /// <summary>Reads the retention from command-line flags. Returns null if the flags do not set it.</summary>
     public static Retention? OfArguments(IEnumerable<string> arguments)
     {
         var given = arguments.ToArray();
@@ -45,7 +45,9 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
                 ?.Split('=', 2)[1];
     }
 
-    /// <summary>Reads <c>storageRetention</c> of <c>/api/v1/status/runtimeinfo</c>. Null if it is empty or not understood.</summary>
+    /// <summary>
+    /// Parses the <c>storageRetention</c> field of <c>/api/v1/status/runtimeinfo</c>. Returns null if the field is empty or invalid.
+    /// </summary>
     public static Retention? OfRuntime(string? said)
     {
         var parts = (said ?? "").Split(Or);
@@ -64,7 +66,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
         return Parse(time, size) is { Time: null, Bytes: null } ? null : Parse(time, size);
     }
 
-    /// <summary>Whether something that is kept now would be kept no longer.</summary>
+    /// <summary>Returns true if this retention could delete data that the current retention keeps.</summary>
     public bool IsShorterThan(Retention now) => Exceeds(now.Time, Time) || Exceeds(now.Bytes, Bytes);
 
     private static bool Exceeds<T>(T? now, T? then)

@@ -6,13 +6,18 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// How long pods of removed shards are kept for queries (<c>spec.shardRetentionPolicy</c>), by prometheus-operator's rules but for two
-/// things: where the document says nothing they are kept, and where their history would go with them, too.
+/// Determines how long the pods of removed shards are retained for queries (<c>spec.shardRetentionPolicy</c>). The behavior follows
+/// prometheus-operator, with two exceptions. Pods are retained if the manifest sets no policy. They are also retained if deleting them
+/// would delete their data.
 /// </summary>
-/// <param name="Period">Since the shard scrapes nothing; null where they stay.</param>
+/// <param name="Period">
+/// The retention period, measured from the time that the shard stops scraping. Null to retain the pods indefinitely.
+/// </param>
 public sealed record ShardRetention(TimeSpan? Period)
 {
-    /// <summary>Annotation with the moments since when removed shards scrape nothing: no object of theirs tells.</summary>
+    /// <summary>
+    /// The annotation that records when each removed shard stopped scraping. The shard's own objects do not contain this time.
+    /// </summary>
     public const string Annotation = "gitops-operator.dev/removed-shards";
 
     private static readonly ShardRetention Forever = new((TimeSpan?)null);
@@ -33,7 +38,7 @@ public sealed record ShardRetention(TimeSpan? Period)
         };
     }
 
-    /// <summary>Reads the times from the annotation, keyed by the index of the shard.</summary>
+    /// <summary>Parses the times in the annotation, keyed by shard index.</summary>
     public static ImmutableSortedDictionary<int, DateTimeOffset> Read(string? annotation) =>
         (annotation ?? "")
             .Split(' ')

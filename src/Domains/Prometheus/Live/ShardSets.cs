@@ -5,16 +5,16 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// Tells the sets of a Prometheus from those of another one whose name is that of a shard: <c>prometheus-main-shard-1</c> is the second
-/// shard of <c>main</c>, and the first of <c>main-shard-1</c>.
+/// Distinguishes the sets of one Prometheus from those of another Prometheus with an overlapping name. For example,
+/// <c>prometheus-main-shard-1</c> can be the second shard of <c>main</c> or the first shard of <c>main-shard-1</c>.
 /// </summary>
 internal static class ShardSets
 {
     private const string UpstreamGroup = "monitoring.coreos.com/";
 
     /// <summary>
-    /// Returns the sets with the names of shards, by the shard's index. A set of another Prometheus is among them only where its name is
-    /// needed for a shard.
+    /// Returns the sets whose names match shards of this Prometheus, keyed by shard index. A set of another Prometheus is included only if
+    /// a desired shard needs its name.
     /// </summary>
     public static Dictionary<int, V1StatefulSet> ByShard(PrometheusDesired desired, IEnumerable<V1StatefulSet> sets)
     {
@@ -25,7 +25,7 @@ internal static class ShardSets
             .ToDictionary(entry => entry.Index!.Value, entry => entry.Set);
     }
 
-    /// <summary>Returns whether this operator or prometheus-operator has made a set for another Prometheus.</summary>
+    /// <summary>Returns true if this operator or prometheus-operator created the set for a different Prometheus.</summary>
     public static bool IsOfAnother(PrometheusDesired desired, IKubernetesObject<V1ObjectMeta> set)
     {
         var cluster = Ownership.IsOurs(set.Metadata, desired.Owner)

@@ -7,8 +7,9 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// StatefulSets and DaemonSets that prometheus-operator has made of the same document, and that it has taken back. They are nobody's to
-/// change while it looks after them; its object of kind Prometheus or PrometheusAgent says whether it does.
+/// Reads the StatefulSets and DaemonSets that prometheus-operator created or has reclaimed for the same resource. This operator must not
+/// modify a set while prometheus-operator manages it. The Prometheus or PrometheusAgent object in the cluster shows whether that is the
+/// case.
 /// </summary>
 public sealed class UpstreamSets(IKubernetes client)
 {
@@ -28,7 +29,7 @@ public sealed class UpstreamSets(IKubernetes client)
         Plural = "prometheusagents",
     };
 
-    /// <summary>Why nothing is done to them; null where nothing is in the way.</summary>
+    /// <summary>Returns the reason that the sets cannot be adopted yet, or null if adoption is not blocked.</summary>
     public static Blocker? Blocks(PrometheusLive live) =>
         OperatorFor(live.Cluster)
             .Blocks(
@@ -43,11 +44,11 @@ public sealed class UpstreamSets(IKubernetes client)
                 )
             );
 
-    /// <summary>Whether it has made an object of a Prometheus.</summary>
+    /// <summary>Returns true if prometheus-operator created the object.</summary>
     public static bool Made(ClusterKey cluster, IKubernetesObject<V1ObjectMeta> item) => OperatorFor(cluster).Made(item.Metadata);
 
-    /// <summary>Null where it is gone.</summary>
-    /// <param name="kind">StatefulSet or DaemonSet.</param>
+    /// <summary>Reads a set from the API server. Returns null if the set no longer exists.</summary>
+    /// <param name="kind">The workload kind: StatefulSet or DaemonSet.</param>
     public Task<OperatedSet?> ReadAsync(ClusterKey cluster, string kind, string name, CancellationToken cancellationToken) =>
         kind == NodeSet.Kind
             ? OperatorFor(cluster)

@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Prometheus.Live;
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>
-/// What one configuration has that another has not, by name: jobs and rule files. Values, which may be secret, are not shown.
+/// Lists the names of the jobs and rule files that differ between two configurations. Values are omitted, because they may be sensitive.
 /// </summary>
 public static partial class ConfigurationChanges
 {
@@ -41,7 +41,7 @@ public static partial class ConfigurationChanges
                 .Where(job => !job.StartsWith(Live.Access.PrometheusMarkers.JobPrefix, StringComparison.Ordinal)),
         ];
 
-    /// <summary>The text of each file of rules, by name, without those that only carry a digest.</summary>
+    /// <summary>Returns the content of each rule file, keyed by file name. Marker files are excluded.</summary>
     internal static SortedDictionary<string, string> RuleFiles(PrometheusFiles files)
     {
         var all = new SortedDictionary<string, string>(StringComparer.Ordinal);

@@ -7,8 +7,8 @@ using GitOpsOperator.Reconcile.Plans;
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>
-/// How the text of one configuration differs from another's, job by job, section by section and file of rules by file. It is of the texts
-/// that people may see, and what looks like a secret is hidden in them, too: somebody may have written one into a document.
+/// Computes a text diff for each job, section and rule file of two configurations. The input already has Secret values masked. Sensitive
+/// fields are masked again, because a user may have written a credential directly into a manifest.
 /// </summary>
 internal static class ConfigurationDiff
 {
@@ -16,7 +16,7 @@ internal static class ConfigurationDiff
     private const string JobName = "job_name";
     private const int ContextLines = 3;
 
-    /// <summary>Nothing of the configuration where either is not known.</summary>
+    /// <summary>Returns the diffs. If either configuration text is unavailable, only the rule files are compared.</summary>
     public static ImmutableArray<TextDiff> Between(PrometheusFiles was, PrometheusFiles becomes) =>
         [
             .. was.Shown != becomes.Shown && Sections(was) is { } before && Sections(becomes) is { } after ? Between(before, after) : [],
@@ -33,7 +33,9 @@ internal static class ConfigurationDiff
                 .Select(section => new TextDiff(section.Title, Lines(section.Was, section.Becomes))),
         ];
 
-    /// <summary>Each file of rules by its name; promtool has read those of either side, so they can be read here.</summary>
+    /// <summary>
+    /// Returns the text of each rule file, keyed by title. promtool has already validated the files, so they are expected to parse.
+    /// </summary>
     private static OrderedDictionary<string, string> Rules(PrometheusFiles files) =>
         new(
             ConfigurationChanges
@@ -43,7 +45,9 @@ internal static class ConfigurationDiff
                 )
         );
 
-    /// <summary>Each job and each other section by its name, as text; null where it cannot be read.</summary>
+    /// <summary>
+    /// Returns the text of each job and of each other section, keyed by title. Returns null if the configuration is unavailable or invalid.
+    /// </summary>
     private static OrderedDictionary<string, string>? Sections(PrometheusFiles files)
     {
         if (files.Shown is null || ConfigReader.Read(files.Shown) is not ConfigMapping configuration)
@@ -78,7 +82,7 @@ internal static class ConfigurationDiff
             ("", _) => [.. SplitLines(becomes).Select(line => "+" + line)],
             (_, "") => [.. SplitLines(was).Select(line => "-" + line)],
 
-            // The two lines ahead name files, of which there are none.
+            // Skip the two header lines, which would contain file names.
             _ =>
             [
                 .. SplitLines(UnidiffRenderer.GenerateUnidiff(was, becomes, contextLines: ContextLines))

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 internal static class ModeRules
 {
     /// <summary>
-    /// Pods go over to a set of the same kind alone. Agents beside those that prometheus-operator has made would send everything twice, and
-    /// nobody would end them.
+    /// Rejects adoption if prometheus-operator's workload has a different kind than <c>spec.mode</c> requires. Pods can be adopted only by
+    /// a set of the same kind. The old agents would keep running next to the new ones, and every sample would be sent twice.
     /// </summary>
     public static Refused? OtherMode(PrometheusComparison context)
     {

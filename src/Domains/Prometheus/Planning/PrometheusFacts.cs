@@ -9,21 +9,22 @@ using GitOpsOperator.Reconcile.Recording;
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>
-/// What a pass over a Prometheus saw, as it is recorded, and what the model knows to come of it. Its documents and configurations are left
-/// out: they are large, and may hold secrets.
+/// The recorded observation of one reconcile pass, together with the states that the model predicts next. Manifests and configurations are
+/// omitted, because they are large and may contain secrets.
 /// </summary>
-/// <param name="Seen">What is there, by name; what is not there has no entry.</param>
+/// <param name="Seen">The observed state of each item, keyed by name. Items that do not exist have no entry.</param>
 /// <param name="Possible">
-/// Of each name what may be seen next: what is there, what is there after the step that was decided, and what becomes of either by itself.
+/// The states that each item can have in the next observation. They include the current state, the state after the chosen step, and any
+/// state that follows from either without operator action.
 /// </param>
-/// <param name="Plan">What was planned with that in sight.</param>
+/// <param name="Plan">The plan that was computed from this observation.</param>
 public sealed record PrometheusFacts(
     ImmutableSortedDictionary<string, string> Seen,
     ImmutableSortedDictionary<string, ImmutableSortedSet<string>> Possible,
     RecordedPlan Plan
 )
 {
-    // A world that is left alone comes to rest within so many rounds.
+    // Without operator action, the model reaches a stable state within this number of rounds.
     private const int Rounds = 100;
 
     internal static PrometheusFacts Capture(
@@ -81,7 +82,7 @@ public sealed record PrometheusFacts(
             {
                 Add($"{shard.Index}-{replica.Ordinal} pod", $"{(replica.Terminating ? PassParts.Going : "")}{replica.TemplateHash}");
 
-                // A distribution's own build says so behind a plus.
+                // Vendor builds append a suffix to the version after a plus sign.
                 Add(
                     $"{shard.Index}-{replica.Ordinal} answers",
                     replica.Process() is { } server
@@ -90,7 +91,7 @@ public sealed record PrometheusFacts(
                 );
             }
 
-            // Whose claims they are is known by the StatefulSet alone.
+            // PVCs can be attributed to a shard only through its StatefulSet.
             foreach (var claim in shard.Set is null ? [] : shard.Claims)
             {
                 Add(string.Create(CultureInfo.InvariantCulture, $"{shard.Index}-{claim.Ordinal} claim"), claim.Size.ToString());

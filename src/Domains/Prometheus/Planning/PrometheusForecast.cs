@@ -7,15 +7,17 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>A plan: the planner's own decisions, unfolded on the model until it has nothing more to do.</summary>
+/// <summary>Computes a plan by applying the planner's decisions to the model until no steps remain.</summary>
 public static class PrometheusForecast
 {
-    /// <summary>Agents on each node are all treated alike, so a plan unfolds the first of them and counts the others.</summary>
+    /// <summary>
+    /// The maximum number of DaemonSet agents that a plan simulates. All agents are handled identically, so the rest are only counted.
+    /// </summary>
     private const int MostNodes = 50;
 
     public static PlanForecast Unfold(PrometheusDesired desired, PrometheusLive live) => Unfold(desired, live, PrometheusHashes.Rendered);
 
-    /// <summary>What is desired, as a few words: <c>2 shards of 2 replicas of 3.5.0</c>.</summary>
+    /// <summary>Summarizes the desired state, for example as <c>2 shards of 2 replicas of 3.5.0</c>.</summary>
     internal static string InWords(PrometheusDesired desired)
     {
         if (desired.OnEachNode)
@@ -62,11 +64,13 @@ public static class PrometheusForecast
         };
     }
 
-    /// <summary>Returns what prometheus-operator has to do first; null where nothing.</summary>
+    /// <summary>
+    /// Returns the blocker that applies until prometheus-operator releases the workloads, or null if no release is needed.
+    /// </summary>
     private static Blocker? Release(PrometheusLive start) => start.Foreign.IsEmpty ? UpstreamSets.Blocks(start) : null;
 
-    /// <summary>The steps alone, without what is said about them.</summary>
-    /// <param name="more">Replicas that are not unfolded.</param>
+    /// <summary>Computes only the steps, without the summary and warnings.</summary>
+    /// <param name="more">The number of replicas that are not simulated.</param>
     internal static Forecast<PrometheusLive, ServerStep> Follow(
         PrometheusDesired desired,
         PrometheusLive start,
@@ -74,7 +78,7 @@ public static class PrometheusForecast
         int more = 0
     )
     {
-        // What comes once prometheus-operator has released it is what people want to know before they have it do so.
+        // Assume that prometheus-operator has released the workloads, because users want to see the plan before they start the handover.
         start = Release(start) is null ? start : start with { OtherOperator = OtherOperatorState.Released };
         var model = new PrometheusModel(desired, hashes);
         return Forecast.Unfold<PrometheusLive, ServerStep>(
@@ -88,7 +92,7 @@ public static class PrometheusForecast
         );
     }
 
-    /// <param name="more">Replicas that are not unfolded.</param>
+    /// <param name="more">The number of replicas that are not simulated.</param>
     private static ImmutableArray<PlanFigure> Figures(PrometheusLive before, PrometheusLive after, int more) =>
         [
             new("shards", Shards(before), Shards(after)),
@@ -118,7 +122,7 @@ public static class PrometheusForecast
         return files is null || confirmed.Digest == files.Digest ? [] : ConfigurationChanges.Between(confirmed, files);
     }
 
-    /// <summary>Replicas that come and go.</summary>
+    /// <summary>Counts the replicas that the plan adds, removes and restarts.</summary>
     private static PlanSummary Summary(PrometheusLive start, Forecast<PrometheusLive, ServerStep> forecast, int others)
     {
         var before = Replicas(start);

@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>Decides what to do next to one Prometheus. Pure.</summary>
+/// <summary>Decides the next step for one Prometheus. This class has no side effects.</summary>
 public static class PrometheusPlanner
 {
     private static readonly ServerPlanner<PrometheusComparison> Planner = new(
@@ -18,13 +18,13 @@ public static class PrometheusPlanner
         context => PrometheusForecast.Unfold(context.Desired with { Reviewed = null }, context.Live with { Held = null }, context.Hashes)
     );
 
-    /// <summary>The ids of the rules in the order in which they are asked.</summary>
+    /// <summary>The rule IDs, in evaluation order.</summary>
     public static ImmutableArray<string> RuleIds => Planner.RuleIds;
 
     public static Decision<ServerStep> Next(PrometheusDesired desired, PrometheusLive live) =>
         Decide(desired, live, PrometheusHashes.Rendered).Decision;
 
-    /// <summary>Returns the decision with the id of the rule that made it.</summary>
+    /// <summary>Returns the decision and the ID of the rule that made it.</summary>
     public static (Decision<ServerStep> Decision, string Rule) Decide(
         PrometheusDesired desired,
         PrometheusLive live,

@@ -4,18 +4,21 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>How targets go from one shard to another.</summary>
+/// <summary>Contains the planner rules that move targets between shards.</summary>
 internal static class ShardRules
 {
-    /// <summary>Until new shards have found their targets, the others keep them. If the configuration is refused, none are made.</summary>
+    /// <summary>
+    /// Waits for new shards to discover their targets before the existing shards drop any. The wait is skipped if the configuration was
+    /// rejected, because no new shards are created then.
+    /// </summary>
     public static Progress? Shares(PrometheusComparison context) =>
         context.WaitsForShards && !context.IsRejected
             ? new($"{context.Names.Shard(context.Desired.Shards - 1)} to find its targets before {context.Names.Shard(0)} drops some")
             : null;
 
     /// <summary>
-    /// Pods that git no longer asks for end when all others have their targets; agents send what they have left before. Until then some
-    /// are scraped twice, none is not scraped at all.
+    /// Removes pods that are no longer desired, after the remaining pods have discovered their targets. Agents flush their pending samples
+    /// on shutdown. Some targets are temporarily scraped twice, but no target is missed.
     /// </summary>
     public static Decision<ServerStep>? RemovedShards(PrometheusComparison context)
     {

@@ -5,12 +5,12 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>The warning for changed zones: each shard gives targets to the others, so no order of reloads avoids a gap.</summary>
+/// <summary>Warns when the zones change. Every shard then passes targets to other shards, so no reload order can avoid a gap.</summary>
 internal static class ShardingAdvice
 {
     public static IEnumerable<string> ListZoneChangeWarnings(PrometheusDesired desired, PrometheusLive live)
     {
-        // A single shard keeps all targets until the others have found theirs, and takes all of them before the others let go.
+        // Scaling from or to a single shard causes no gap, because that shard scrapes all targets during the transition.
         if (
             live.Confirmed is { Own: { } before, Shards: [{ ScrapingShards: > 1 }, ..] }
             && desired.Shards > 1

@@ -4,10 +4,12 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>What it does to history that Thanos' sidecar begins to upload it, or ends. Pure.</summary>
+/// <summary>
+/// Warns about the effects on stored data when uploads by the Thanos sidecar are enabled or disabled. This class has no side effects.
+/// </summary>
 internal static class ThanosAdvice
 {
-    /// <summary>Thanos' own advice: three blocks, so that an object storage may be out of reach for a while.</summary>
+    /// <summary>Thanos recommends retaining at least three blocks, so that a temporary object storage outage does not lose data.</summary>
     private const int LeastBlocks = 3;
 
     public static IEnumerable<string> List(PrometheusDesired desired, PrometheusLive live)

@@ -7,8 +7,8 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>
-/// What of the documents means something else to the desired release than to the one that runs
-/// (https://prometheus.io/docs/prometheus/latest/migration/, and the changes in CHANGELOG.md). Pure.
+/// Warns about settings that behave differently in the desired version than in the running version. The sources are
+/// https://prometheus.io/docs/prometheus/latest/migration/ and the Prometheus changelog. This class has no side effects.
 /// </summary>
 internal static partial class UpgradeAdvice
 {
@@ -27,10 +27,14 @@ internal static partial class UpgradeAdvice
         "utf8-names",
     ];
 
-    /// <summary>From this release on native histograms are a matter of configuration, and their feature does nothing.</summary>
+    /// <summary>
+    /// The first version in which native histograms are enabled in the configuration and their feature flag has no effect.
+    /// </summary>
     private static readonly PrometheusVersion NativeHistogramsSince = PrometheusVersion.Parse("3.9.0");
 
-    /// <summary>Returns nothing if no process is of an older release. The oldest one counts.</summary>
+    /// <summary>
+    /// Returns the warnings for an upgrade from the oldest running version. The result is empty if no process runs an older version.
+    /// </summary>
     public static ImmutableArray<string> List(PrometheusDesired desired, PrometheusLive live)
     {
         var running = live
@@ -193,7 +197,7 @@ internal static partial class UpgradeAdvice
     [GeneratedRegex("\\b(le|quantile)\\s*=\\s*[\"'](\\d+)[\"']")]
     private static partial Regex WholeBound();
 
-    /// <summary>One of several in a regular expression, as in <c>le=~"0.1|1"</c>.</summary>
+    /// <summary>Matches an integer bound among the alternatives of a regular expression, as in <c>le=~"0.1|1"</c>.</summary>
     [GeneratedRegex("\\b(le|quantile)\\s*[=!]~\\s*[\"'](?:[^\"']*\\|)?\\(?(\\d+)\\)?(?:\\|[^\"']*)?[\"']")]
     private static partial Regex WholeBoundInRegex();
 

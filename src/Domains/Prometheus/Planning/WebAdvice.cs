@@ -3,7 +3,9 @@ using GitOpsOperator.Reconcile.Serving;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>Who asks a Prometheus has to do so differently when it begins to encrypt, or ends. Pure.</summary>
+/// <summary>
+/// Warns that clients must be updated when TLS is enabled or disabled on the Prometheus web server. This class has no side effects.
+/// </summary>
 internal static class WebAdvice
 {
     public static IEnumerable<string> List(PrometheusDesired desired, PrometheusLive live)

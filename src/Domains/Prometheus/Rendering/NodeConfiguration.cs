@@ -7,18 +7,21 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
 /// <summary>
-/// The configuration of agents on each node, which find the pods of their own node alone. All have the same file, and Prometheus reads no
-/// variable there: as with prometheus-operator, a second container puts the node's name in. It has a shell of Prometheus' own image.
+/// Produces the per-node configuration for DaemonSet agents, each of which discovers only the pods of its own node. All agents mount the
+/// same file, and Prometheus does not expand variables in selectors. As in prometheus-operator, a second container substitutes the node
+/// name. That container runs a shell from the Prometheus image.
 /// </summary>
 internal static class NodeConfiguration
 {
-    /// <summary>The folder from which Prometheus reads the configuration, the same as prometheus-operator's.</summary>
+    /// <summary>The folder from which Prometheus reads the configuration. prometheus-operator uses the same path.</summary>
     public const string Folder = "/etc/prometheus/config_out";
 
     private const string VolumeName = "config-out";
     private const string Variable = "NODE_NAME";
 
-    /// <summary>The volume of the configuration. It is in memory, since it may contain passwords.</summary>
+    /// <summary>
+    /// The volume for the substituted configuration. It is backed by memory, because the configuration may contain passwords.
+    /// </summary>
     public static V1Volume Volume =>
         new()
         {
@@ -42,29 +45,33 @@ internal static class NodeConfiguration
         };
 
     /// <summary>
-    /// A file takes the place of the one before as a whole. The dollar stands in brackets, since Kubernetes would put the name in here.
+    /// Returns a shell command that substitutes the node name and atomically replaces the output file. The dollar sign is in brackets so
+    /// that Kubernetes does not expand the placeholder in the command itself.
     /// </summary>
-    /// <param name="folder">Where the file of all nodes is.</param>
+    /// <param name="folder">The folder that contains the configuration shared by all nodes.</param>
     public static string Command(string folder) =>
         $"sed \"s/[$]{KubernetesDiscovery.NodePlaceholder[1..]}/${Variable}/g\" {folder}/{PrometheusNames.ConfigurationKey} "
         + $"> {Folder}/new && mv -f {Folder}/new {Folder}/{PrometheusNames.ConfigurationKey}";
 
-    /// <summary>Once, before Prometheus starts.</summary>
+    /// <summary>Returns the init container that writes the configuration before Prometheus starts.</summary>
     public static V1Container First(V1Container prometheus, string folder, IEnumerable<V1VolumeMount> mounts) =>
         Container(prometheus, $"init-{LocalServer.ReloaderName}", Command(folder), mounts);
 
-    /// <summary>As long as it runs. The operator has Prometheus load it, as everywhere, and sees whether it was the new one.</summary>
+    /// <summary>
+    /// Returns the sidecar that keeps the configuration up to date. The operator triggers the reload and verifies that the new
+    /// configuration was loaded.
+    /// </summary>
     public static V1Container Always(V1Container prometheus, string folder, IEnumerable<V1VolumeMount> mounts) =>
         Container(
             prometheus,
             LocalServer.ReloaderName,
-            // A shell that is a container's first process ends on no signal that it does not ask for.
+            // A shell that runs as PID 1 ignores SIGTERM unless it installs a handler.
             $"trap 'exit 0' TERM\nwhile true; do\n  {Command(folder)}\n  sleep 2 & wait $!\ndone\n",
             mounts
         );
 
-    /// <summary>The same where nobody outside the pod can have Prometheus load it.</summary>
-    /// <param name="reload">Path of the request for that.</param>
+    /// <summary>Returns a sidecar that also triggers the reload, for a Prometheus that listens only on loopback.</summary>
+    /// <param name="reload">The URL path of the reload request.</param>
     public static V1Container AlwaysLoaded(V1Container prometheus, string folder, string reload, IEnumerable<V1VolumeMount> mounts)
     {
         string[] files = [$"{Folder}/{PrometheusNames.ConfigurationKey}"];

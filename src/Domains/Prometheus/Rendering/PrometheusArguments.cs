@@ -8,11 +8,12 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
 /// <summary>
-/// The command line of Prometheus, in prometheus-operator's order. What a version takes from its configuration instead is left out.
+/// Renders the Prometheus command line in the same order as prometheus-operator. A flag is omitted if the version reads that setting from
+/// the configuration file.
 /// </summary>
 internal static class PrometheusArguments
 {
-    /// <summary>Prometheus' own default is 15 days; upstream's is this.</summary>
+    /// <summary>prometheus-operator's default retention. Prometheus itself defaults to 15 days.</summary>
     private const string DefaultRetention = "24h";
 
     private static readonly (string Field, string Flag)[] QueryFlags =
@@ -47,7 +48,7 @@ internal static class PrometheusArguments
             yield return "--web.enable-remote-write-receiver";
             if ((version.Major, version.Minor).CompareTo((2, 54)) >= 0)
             {
-                // Prometheus has their protobuf names, and takes one by each flag
+                // Prometheus expects protobuf message names, one per flag
                 // (https://prometheus.io/docs/prometheus/latest/command-line/prometheus/).
                 foreach (var message in spec["remoteWriteReceiverMessageVersions"].Texts.Distinct())
                 {
@@ -151,7 +152,7 @@ internal static class PrometheusArguments
         }
     }
 
-    /// <summary>Features without which a release refuses a configuration that has certain fields.</summary>
+    /// <summary>Returns the feature flags that this version requires in order to accept the configured settings.</summary>
     private static IEnumerable<string> NeededFeatures(SpecNode spec, PrometheusVersion version)
     {
         var release = (version.Major, version.Minor);
@@ -175,7 +176,7 @@ internal static class PrometheusArguments
         var compaction = ThanosBlocks.CompactionOf(spec);
         if (compaction == Compaction.Never)
         {
-            // Blocks of one length are never compacted; what uploads them elsewhere counts on that.
+            // Equal minimum and maximum block durations disable compaction, which tools that upload blocks require.
             var length = spec["thanos"]["blockSize"].NonEmptyText ?? "2h";
             yield return $"--storage.tsdb.max-block-duration={length}";
             yield return $"--storage.tsdb.min-block-duration={length}";
@@ -185,7 +186,7 @@ internal static class PrometheusArguments
             yield return $"--storage.tsdb.delay-compact-file.path={data}/{ThanosBlocks.UploadsFile}";
         }
 
-        // Blocks of late samples would be joined before they are uploaded.
+        // Otherwise, blocks with out-of-order samples would be compacted before they are uploaded.
         if (
             ThanosBlocks.AreUploaded(spec)
             && spec["tsdb"]["outOfOrderTimeWindow"].Exists
@@ -196,7 +197,9 @@ internal static class PrometheusArguments
         }
     }
 
-    /// <summary>Returns whether a value of 0 means no limit, where Prometheus itself would refuse every query.</summary>
+    /// <summary>
+    /// Returns true if a value of 0 means unlimited. The flag is omitted in that case, because Prometheus would reject every query.
+    /// </summary>
     private static bool IsNoLimit(string field, string value) => field == "maxSamples" && value == "0";
 
     private static IEnumerable<string> Flags(SpecNode part, (string Field, string Flag)[] flags) =>

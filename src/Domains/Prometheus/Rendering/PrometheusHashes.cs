@@ -2,9 +2,9 @@ using GitOpsOperator.Domains.Prometheus.Live;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
-/// <summary>How objects are hashed: a function, so that proofs need not render.</summary>
-/// <param name="Template">Of what a pod has to be restarted for.</param>
-/// <param name="Desired">Of what git asks for, which no version of this operator changes.</param>
+/// <summary>The functions that hash rendered objects. Model checks substitute their own functions to avoid rendering.</summary>
+/// <param name="Template">Hashes the settings that require a pod restart.</param>
+/// <param name="Desired">Hashes the spec from Git. The result is stable across operator versions.</param>
 public sealed record PrometheusHashes(
     Func<PrometheusDesired, string?, string> Service,
     Func<PrometheusDesired, int, string> StatefulSet,

@@ -7,7 +7,8 @@ namespace GitOpsOperator.Domains.Prometheus.Rendering;
 public static partial class PrometheusRendering
 {
     /// <summary>
-    /// Has nodes drained one after the other: the replicas of a shard that stay scrape its targets and evaluate its rules.
+    /// Renders a PodDisruptionBudget that allows one replica of a shard to be evicted at a time. During a node drain, the other replicas
+    /// continue to scrape targets and evaluate rules.
     /// </summary>
     public static V1PodDisruptionBudget DisruptionBudget(PrometheusDesired desired, int shard) =>
         RenderedHash.WithHash(

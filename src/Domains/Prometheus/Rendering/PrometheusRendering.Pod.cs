@@ -15,8 +15,9 @@ public static partial class PrometheusRendering
     internal const string DataFolder = PrometheusNames.DataFolder;
 
     /// <summary>
-    /// What the document says; else what runs, since a new version of this operator is no reason for another one of Prometheus, and an
-    /// older one may not read the history.
+    /// Returns the version from the manifest, or otherwise the running version, or otherwise the default. The running version takes
+    /// precedence over the default so that changing the operator version does not change the Prometheus version. An older Prometheus may be
+    /// unable to read the stored data.
     /// </summary>
     public static PrometheusVersion VersionOf(PrometheusDesired desired) =>
         PrometheusVersion.TryParse(desired.Spec["version"].Text, out var version)
@@ -28,7 +29,7 @@ public static partial class PrometheusRendering
         var pod = PodFields.Render(desired.Spec, terminationGracePeriod: 600);
         if (ZoneShards.FromSpec(desired.Spec) is { } zones)
         {
-            // It scrapes what is in its zone, so it has to be there.
+            // Schedule the shard in the zone whose targets it scrapes.
             pod.NodeSelector ??= new Dictionary<string, string>();
             pod.NodeSelector[ZoneShards.NodeLabel] = zones.ZoneOf(shard);
         }
@@ -96,7 +97,7 @@ public static partial class PrometheusRendering
                 ),
             ],
 
-            // Prometheus puts it into its external labels itself.
+            // Prometheus expands POD_NAME in its external labels.
             Env =
             [
                 new V1EnvVar
@@ -129,7 +130,8 @@ public static partial class PrometheusRendering
                 Capabilities = new V1Capabilities { Drop = ["ALL"] },
             },
 
-            // Replaying the history takes its time; the same budget as upstream's, looked at more often.
+            // Replaying the write-ahead log can be slow. The probe allows the same total time as in prometheus-operator but runs more
+            // often.
             StartupProbe = Probe(desired, "-/ready", period: 5, failures: (int)((budget + 4) / 5)),
             ReadinessProbe = Probe(desired, "-/ready", period: 5, failures: 3),
             LivenessProbe = Probe(desired, "-/healthy", period: 5, failures: 6),

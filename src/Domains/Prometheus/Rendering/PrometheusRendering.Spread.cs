@@ -9,7 +9,8 @@ public static partial class PrometheusRendering
     private const string ShardLabel = "operator.prometheus.io/shard";
 
     /// <summary>
-    /// Kubernetes' own, and where <c>additionalLabelSelectors</c> says so they count the pods of this Prometheus, or of the shard alone.
+    /// Renders the topology spread constraints. If <c>additionalLabelSelectors</c> is set, the constraint counts only the pods of this
+    /// Prometheus or of this shard.
     /// </summary>
     private static List<V1TopologySpreadConstraint>? SpreadConstraints(PrometheusDesired desired, int shard)
     {

@@ -12,10 +12,10 @@ namespace GitOpsOperator.Domains.Prometheus.Rendering;
 public static partial class PrometheusRendering
 {
     /// <summary>
-    /// A shard. Pods are made all at once, as upstream does, and restarted by nobody but the planner: a rolling update of Kubernetes' own
-    /// may take both replicas down.
+    /// Renders the StatefulSet of a shard. By default, pods are created in parallel, as in prometheus-operator. Only the planner restarts
+    /// pods, because a Kubernetes rolling update can make both replicas unavailable.
     /// </summary>
-    /// <param name="replicas">Kept apart from what is hashed: changing their number restarts no pod.</param>
+    /// <param name="replicas">The replica count. It is excluded from the hashes, because scaling does not restart pods.</param>
     public static V1StatefulSet StatefulSet(PrometheusDesired desired, int shard, int replicas)
     {
         var rendered = BareStatefulSet(desired, shard);
@@ -27,12 +27,10 @@ public static partial class PrometheusRendering
         return rendered;
     }
 
-    /// <summary>Changes with everything but the number of replicas.</summary>
+    /// <summary>Returns a hash of the StatefulSet that covers every field except the replica count.</summary>
     public static string StatefulSetHash(PrometheusDesired desired, int shard) => HashOf(BareStatefulSet(desired, shard));
 
-    /// <summary>
-    /// Changes with everything that a pod would have to be restarted for, and with nothing else: not with the size of its volume.
-    /// </summary>
+    /// <summary>Returns a hash of exactly the settings that require a pod restart. For example, the volume size is not included.</summary>
     public static string TemplateHash(PrometheusDesired desired, int shard) => TemplateHash(BareStatefulSet(desired, shard));
 
     private static string TemplateHash(V1StatefulSet bare)
@@ -50,7 +48,9 @@ public static partial class PrometheusRendering
         );
     }
 
-    /// <summary>What each replica's volume is to be; null where data lies in an emptyDir and goes with the pod.</summary>
+    /// <summary>
+    /// Returns the desired PVC of each replica, or null if the data is stored in an emptyDir and is deleted with the pod.
+    /// </summary>
     public static ClaimTemplate? Claim(PrometheusDesired desired) => ClaimTemplate.FromClaim(ClaimTemplateOf(desired));
 
     public static string ServiceName(PrometheusDesired desired) =>
@@ -128,7 +128,7 @@ public static partial class PrometheusRendering
         return labels;
     }
 
-    /// <summary>Null where data lies in an emptyDir and goes with the pod.</summary>
+    /// <summary>Returns the PVC template, or null if the data is stored in an emptyDir and is deleted with the pod.</summary>
     private static V1PersistentVolumeClaim? ClaimTemplateOf(PrometheusDesired desired) =>
         StorageFields.Claim(desired.Spec["storage"], desired.Names.ClaimTemplate);
 

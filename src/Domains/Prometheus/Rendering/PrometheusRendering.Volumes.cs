@@ -8,7 +8,10 @@ namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
 public static partial class PrometheusRendering
 {
-    /// <summary>Folders, never single files: a file that is mounted by itself is not brought up to date.</summary>
+    /// <summary>
+    /// Returns the mounts for the configuration, rules and jobs. Whole folders are mounted, because the kubelet does not update
+    /// individually mounted files.
+    /// </summary>
     private static IEnumerable<V1VolumeMount> FileMounts(PrometheusDesired desired)
     {
         var names = desired.Names;
@@ -19,7 +22,7 @@ public static partial class PrometheusRendering
             ReadOnlyProperty = true,
         };
 
-        // The same once more, where upstream's configurations look for certificates.
+        // Mount the same Secret again at the path that prometheus-operator uses for certificates.
         yield return new()
         {
             Name = "config",

@@ -13,18 +13,20 @@ using static GitOpsOperator.Reconcile.Rendering.RenderedHash;
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
 /// <summary>
-/// The Kubernetes objects of a Prometheus: pure functions of what is desired. Names, selectors and the claims' template are
-/// prometheus-operator's. Nothing has an owner reference, so that removing the operator collects no object that holds or serves data.
+/// Renders the Kubernetes objects of a Prometheus as pure functions of the desired state. Names, selectors and the PVC template match those
+/// of prometheus-operator. The objects have no owner references, so uninstalling the operator does not garbage collect any object that
+/// stores or serves data.
 /// </summary>
 public static partial class PrometheusRendering
 {
     private const string WebPortName = "web";
 
     /// <summary>
-    /// Gives every replica its DNS name. One for all Prometheus of the namespace, so it says nothing of any of them; what one of them has
-    /// needed stays, since the others would take it away again.
+    /// Renders the headless Service that provides a DNS name for every replica. All Prometheus instances in a namespace share the Service,
+    /// so it has no instance-specific metadata. Port settings that any instance has needed are kept. Otherwise, the instances would revert
+    /// each other's changes.
     /// </summary>
-    /// <param name="there">Hash of the Service that is there; null where there is none.</param>
+    /// <param name="there">The hash of the existing Service, or null if the Service does not exist.</param>
     public static V1Service GoverningService(PrometheusDesired desired, string? there)
     {
         var isNamedOtherwise = desired.Spec["portName"].NonEmptyText is not (null or WebPortName);
@@ -34,7 +36,7 @@ public static partial class PrometheusRendering
             : GoverningService(desired, form.ByNumber || isNamedOtherwise, form.HasSidecars || desired.Spec["thanos"].Exists);
     }
 
-    /// <summary>Whether a hash is that of the Service as one of the namespace's Prometheus needs it.</summary>
+    /// <summary>Returns true if the hash matches any variant of the governing Service that this operator renders.</summary>
     public static bool IsGoverningService(PrometheusDesired desired, string? hash) => hash is not null && FormOf(desired, hash) is not null;
 
     public static string ServiceHash(PrometheusDesired desired, string? there) => SpecHash(GoverningService(desired, there));
@@ -54,7 +56,7 @@ public static partial class PrometheusRendering
         return null;
     }
 
-    /// <param name="byNumber">Whether some pods have another name for their port.</param>
+    /// <param name="byNumber">True to target the port by number, because some pods use a different port name.</param>
     private static V1Service GoverningService(PrometheusDesired desired, bool byNumber, bool hasSidecars)
     {
         var service = new V1Service
@@ -97,9 +99,10 @@ public static partial class PrometheusRendering
     }
 
     /// <summary>
-    /// A shard's configuration as one plain file, and the files that it names: in one Secret, which a kubelet brings up to date as a whole.
+    /// Renders the Secret with a shard's uncompressed configuration and the files that it refers to. They share one Secret so that the
+    /// kubelet updates them atomically.
     /// </summary>
-    /// <param name="generation">Which writing of it this is; null for the first.</param>
+    /// <param name="generation">The generation marker, or null for the first write.</param>
     public static V1Secret Configuration(PrometheusDesired desired, PrometheusFiles files, int shard, string? generation = null)
     {
         var secret = new V1Secret
@@ -127,11 +130,11 @@ public static partial class PrometheusRendering
         return secret;
     }
 
-    /// <summary>Some of a shard's jobs, where its configuration does not hold them.</summary>
-    /// <param name="generation">As above.</param>
+    /// <summary>Renders one of the Secrets for the jobs that do not fit into a shard's configuration.</summary>
+    /// <param name="generation">The generation marker, or null for the first write.</param>
     public static V1Secret Jobs(PrometheusDesired desired, PrometheusFiles files, int shard, int index, string? generation = null)
     {
-        // The zone of a shard is put in by the spec that its configuration was made of, which need not be git's.
+        // Take the shard's zone from the spec that the configuration was rendered with, which may differ from the spec in Git.
         var spec = files.Own is { } own && !files.IsNewShard(shard) ? own.Spec : desired.Spec;
         var jobs = files.JobsOf(shard);
         return new()
@@ -147,7 +150,7 @@ public static partial class PrometheusRendering
         };
     }
 
-    /// <param name="generation">As above.</param>
+    /// <param name="generation">The generation marker, or null for the first write.</param>
     public static V1ConfigMap Rules(PrometheusDesired desired, PrometheusFiles files, int index, string? generation = null) =>
         new()
         {
@@ -165,7 +168,7 @@ public static partial class PrometheusRendering
                 ),
         };
 
-    /// <summary>What has to be remembered of this Prometheus, as <paramref name="live"/> has it.</summary>
+    /// <summary>Renders the Secret that persists the operator's state for this Prometheus, taken from <paramref name="live"/>.</summary>
     public static V1Secret Confirmed(PrometheusDesired desired, PrometheusLive live)
     {
         var metadata = Metadata(desired, desired.Names.Confirmed, live.Confirmed?.Digest ?? "none");
@@ -207,11 +210,13 @@ public static partial class PrometheusRendering
         };
     }
 
-    /// <summary>Hash of all that the document says of this Prometheus. It outlives every version of this operator.</summary>
+    /// <summary>Returns a hash of the manifest's spec. The hash is stable across operator versions.</summary>
     public static string DesiredHash(PrometheusDesired desired) =>
         Hash(CanonicalJson.Serialize(JsonSerializer.Deserialize<JsonElement>(desired.Spec.ToString())));
 
-    /// <summary>Pods without a sidecar have no port of this name, and are passed over.</summary>
+    /// <summary>
+    /// The Service port for Thanos sidecars. Kubernetes skips pods without a sidecar, because they have no port with this name.
+    /// </summary>
     private static V1ServicePort SidecarPort =>
         new()
         {

@@ -5,12 +5,12 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
-/// <summary>An object that somebody has changed, as it is to be again. Pure.</summary>
+/// <summary>Renders the state to which a drifted object is reverted. This class has no side effects.</summary>
 internal static class RevertedObject
 {
-    /// <summary>Null where it is not there any more, or what it was written with is not known.</summary>
-    /// <param name="target">Kind and name, as in <see cref="DriftFact.Target"/>.</param>
-    /// <param name="generation">Of files that are written again; null where they are as they were written.</param>
+    /// <summary>Returns the reverted object, or null if the object no longer exists or its original content is unknown.</summary>
+    /// <param name="target">The kind and name, in the format of <see cref="DriftFact.Target"/>.</param>
+    /// <param name="generation">The new generation for rewritten files, or null to keep the current generation.</param>
     public static IKubernetesObject<V1ObjectMeta>? Render(
         PrometheusDesired desired,
         PrometheusLive live,
@@ -53,26 +53,28 @@ internal static class RevertedObject
         };
     }
 
-    /// <summary>A shard's configuration as it was written; null where it is not there, or its text is not known any more.</summary>
+    /// <summary>
+    /// Returns a shard's configuration Secret as the operator wrote it, or null if the Secret is missing or its content is unknown.
+    /// </summary>
     public static V1Secret? Configuration(PrometheusDesired desired, PrometheusLive live, ShardLive shard, string? generation = null) =>
         PublishedFor(shard, live) is { } files
             ? PrometheusRendering.Configuration(desired, files, shard.Index, generation ?? shard.ConfigurationGeneration)
             : null;
 
-    /// <summary>Some of its jobs as they were written; null as above.</summary>
+    /// <summary>Returns a job Secret as the operator wrote it, or null if the Secret is missing or its content is unknown.</summary>
     public static V1Secret? Jobs(PrometheusDesired desired, PrometheusLive live, ShardLive shard, int index, string? generation = null) =>
         PublishedFor(shard, live) is { } files && index < files.JobsOf(shard.Index).Length
             ? PrometheusRendering.Jobs(desired, files, shard.Index, index, generation ?? shard.FurtherFiles[index].Generation)
             : null;
 
-    /// <summary>Rules as they were written; null as above.</summary>
+    /// <summary>Returns a rule ConfigMap as the operator wrote it, or null if the ConfigMap is missing or its content is unknown.</summary>
     public static V1ConfigMap? Rules(PrometheusDesired desired, PrometheusLive live, int index, string? generation = null) =>
         live.RuleDigests[index] is { } digest
         && live.KnownFiles.FirstOrDefault(files => files.Rules.ElementAtOrDefault(index)?.Digest == digest) is { } files
             ? PrometheusRendering.Rules(desired, files, index, generation ?? live.RuleGenerations.ElementAtOrDefault(index))
             : null;
 
-    /// <summary>The state once an object's files have been written in another generation.</summary>
+    /// <summary>Returns the state that results from rewriting an object's files with a new generation.</summary>
     public static PrometheusLive InGeneration(PrometheusLive live, string target, string generation)
     {
         var names = live.Names;

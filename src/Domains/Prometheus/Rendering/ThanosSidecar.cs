@@ -9,8 +9,8 @@ using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
 /// <summary>
-/// Thanos' sidecar (https://thanos.io/tip/components/sidecar.md/), from <c>spec.thanos</c> as prometheus-operator has it: it answers
-/// queries of what Prometheus holds, and uploads finished blocks where an object storage is given.
+/// Renders the Thanos sidecar (https://thanos.io/tip/components/sidecar.md/) from <c>spec.thanos</c>, in the same way as
+/// prometheus-operator. The sidecar serves queries for Prometheus data and uploads completed blocks if object storage is configured.
 /// </summary>
 internal static class ThanosSidecar
 {
@@ -24,8 +24,8 @@ internal static class ThanosSidecar
     private const string ObjectStoreVariable = "OBJSTORE_CONFIG";
     private const string TracingVariable = "TRACING_CONFIG";
 
-    /// <param name="data">How Prometheus has its own data mounted.</param>
-    /// <returns>Null where none is asked for.</returns>
+    /// <param name="data">The data volume mount of the Prometheus container.</param>
+    /// <returns>The sidecar container, or null if <c>spec.thanos</c> is not set.</returns>
     public static V1Container? Render(PrometheusDesired desired, V1VolumeMount data)
     {
         var thanos = desired.Spec["thanos"];
@@ -79,7 +79,7 @@ internal static class ThanosSidecar
         };
     }
 
-    /// <summary>It is ready while Prometheus answers it and has labels to upload under.</summary>
+    /// <summary>The readiness probe. The sidecar is ready if Prometheus responds and has external labels.</summary>
     private static V1Probe Probe =>
         new()
         {
@@ -126,7 +126,7 @@ internal static class ThanosSidecar
                     ("prometheus.ready_timeout", thanos["readyTimeout"].NonEmptyText),
                     ("prometheus.get_config_timeout", Since(29, thanos["getConfigTimeout"])),
                     ("prometheus.get_config_interval", Since(29, thanos["getConfigInterval"])),
-                    // It asks within the pod, by a name that the certificate need not have.
+                    // The sidecar connects to localhost, which the certificate may not include as a name.
                     ("prometheus.http-client", isEncrypted ? "{tls_config: {insecure_skip_verify: true}}" : null),
                 ]
         )
@@ -145,7 +145,9 @@ internal static class ThanosSidecar
         string? Since(int minor, SpecNode value) => (version.Major, version.Minor).CompareTo((0, minor)) >= 0 ? value.NonEmptyText : null;
     }
 
-    /// <summary>From files alone, as upstream; the document is refused where it names Secrets.</summary>
+    /// <summary>
+    /// Returns the gRPC TLS flags. As in prometheus-operator, only file paths are supported. Validation rejects references to Secrets.
+    /// </summary>
     private static IEnumerable<string> GrpcEncryption(SpecNode tls, PrometheusVersion version)
     {
         (string Flag, int Since, string? Value)[] flags =
@@ -153,9 +155,9 @@ internal static class ThanosSidecar
             ("cert", 0, tls["certFile"].NonEmptyText),
             ("key", 0, tls["keyFile"].NonEmptyText),
             ("client-ca", 0, tls["caFile"].NonEmptyText),
-            // TLS12 is 1.2 to Thanos.
+            // Convert TLS12 to 1.2, which is the format that Thanos expects.
             ("min-version", 37, tls["minVersion"].NonEmptyText is { } least ? $"{least[3]}.{least[4]}" : null),
-            // It takes one by each flag.
+            // Thanos accepts one value per flag.
             .. tls["cipherSuites"].Texts.Select(cipher => ("ciphers", 42, cipher)),
             .. tls["curves"].Texts.Select(curve => ("curves", 42, curve)),
         ];

@@ -5,10 +5,10 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
 
-/// <summary>What is true of a Prometheus, by Kubernetes' conventions.</summary>
+/// <summary>Builds the Kubernetes-style status conditions of a Prometheus.</summary>
 internal static class PrometheusConditions
 {
-    /// <summary>Objects that a message names; how many more there are is told.</summary>
+    /// <summary>The maximum number of objects that a message lists by name. The rest are reported as a count.</summary>
     private const int MaxNamed = 3;
 
     public static IEnumerable<Condition> Create(PrometheusComparison situation, Decision<ServerStep> decision)
@@ -71,7 +71,10 @@ internal static class PrometheusConditions
             : "No configuration has been seen at work yet";
     }
 
-    /// <summary>Whether something is broken, be it that anybody misses a target or an alert or not.</summary>
+    /// <summary>
+    /// Builds the Degraded condition. It is true if a replica is down or a selected resource is invalid, even if no targets or alerts are
+    /// affected.
+    /// </summary>
     private static Condition Degraded(PrometheusComparison situation, SelectedObject[] faults)
     {
         var missing = situation

@@ -3,7 +3,9 @@ using GitOpsOperator.Domains.Prometheus.Live;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
 
-/// <summary>One line for each monitor and rule: whether a Prometheus selects it, where it comes from, and why.</summary>
+/// <summary>
+/// Formats one line for each monitor and rule. The line shows the resource's origin, whether the Prometheus selects it, and why.
+/// </summary>
 public static class PrometheusExplanation
 {
     public static ImmutableArray<string> Lines(RenderedFiles rendered) =>

@@ -11,7 +11,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
 
-/// <summary>Says of a Prometheus what is, what is done and what is not done, in the words that every domain's status uses.</summary>
+/// <summary>Builds the status report of a Prometheus in the format that all domains share.</summary>
 public static class PrometheusReport
 {
     private const int MaxFindings = 100;
@@ -46,17 +46,22 @@ public static class PrometheusReport
         };
     }
 
-    /// <summary>The entries, with what becomes of them in the mode that the repository is in.</summary>
+    /// <summary>Adds to each drift entry the action that the operator takes in the repository's drift mode.</summary>
     public static ImmutableArray<DriftEntry> ExplainDrift(PrometheusDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "nothing while spec.paused is true" : null);
 
-    /// <summary>Thousands of objects may have a fault each; every one has its row among the parts.</summary>
+    /// <summary>
+    /// Truncates the list of notes. Thousands of resources can be invalid, and each of them already has a row in the list of selected
+    /// resources.
+    /// </summary>
     private static ImmutableArray<string> Bounded(ImmutableArray<string> notes) =>
         notes.Length <= MaxFindings
             ? notes
             : [.. notes.Take(MaxFindings), $"and {notes.Length - MaxFindings} more, in the file of its parts"];
 
-    /// <summary>What of the document is worth seeing at a glance: all of it has thousands of fields, and is in git.</summary>
+    /// <summary>
+    /// Returns the most important fields of the spec. The full spec can have thousands of fields and is available in Git.
+    /// </summary>
     private static JsonObject Shown(PrometheusDesired desired)
     {
         var shown = new JsonObject

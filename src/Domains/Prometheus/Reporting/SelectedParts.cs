@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
 
-/// <summary>The state of each monitor and rule, so that its author sees whether it is loaded.</summary>
+/// <summary>Reports the state of each monitor and rule, so that its author can see whether it is loaded.</summary>
 internal static partial class SelectedParts
 {
     private const int ShownDigits = 8;
@@ -49,16 +49,19 @@ internal static partial class SelectedParts
             : "at work";
     }
 
-    /// <summary>Without the line.</summary>
+    /// <summary>Removes the line number from a <c>path:line</c> location.</summary>
     private static string PathOf(string place) => place[..Math.Max(0, place.LastIndexOf(':'))];
 
-    /// <summary>Two rules whose files would have the same name have them by turns (<see cref="RuleFile.NamesOf"/>).</summary>
+    /// <summary>
+    /// Returns the rendered text of a resource. For a rule, both possible file names are looked up, because names can collide (see
+    /// <see cref="RuleFile.NamesOf"/>).
+    /// </summary>
     private static string? TextOf(Dictionary<string, string>? texts, SelectedObject item) =>
         item.Name.Split(' ', '/') is [var kind, var space, var name] && kind == MonitoringKind.PrometheusRule.Name
             ? texts?.GetValueOrDefault($"{space}-{name}.yaml") + texts?.GetValueOrDefault($"{space}_{name}.yaml")
             : texts?.GetValueOrDefault(item.Name);
 
-    /// <summary>Jobs by the monitor that they are of, and files of rules by their name.</summary>
+    /// <summary>Returns the rendered jobs keyed by monitor, and the rule files keyed by file name.</summary>
     private static Dictionary<string, string> TextsOf(PrometheusFiles files)
     {
         var texts = files
@@ -77,7 +80,7 @@ internal static partial class SelectedParts
         return texts;
     }
 
-    /// <summary>After the last job comes another section.</summary>
+    /// <summary>Matches the start of the top-level section that follows the last job.</summary>
     [GeneratedRegex("\n(?=[a-z])", RegexOptions.CultureInvariant)]
     private static partial Regex End();
 

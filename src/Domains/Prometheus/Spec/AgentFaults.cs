@@ -3,12 +3,12 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>What is wrong with a document of agents alone.</summary>
+/// <summary>Performs the validation that is specific to PrometheusAgent manifests.</summary>
 internal static class AgentFaults
 {
     private const string DaemonSet = "DaemonSet";
 
-    /// <summary>What the API server refuses beside <c>mode: DaemonSet</c> (the rules of upstream's definition).</summary>
+    /// <summary>The fields that prometheus-operator's CRD rejects in combination with <c>mode: DaemonSet</c>.</summary>
     private static readonly string[] NotOnEachNode =
     [
         "additionalScrapeConfigs",
@@ -24,13 +24,13 @@ internal static class AgentFaults
         "storage",
     ];
 
-    /// <summary>Returns the message for a field that only servers have. Null for any other field.</summary>
+    /// <summary>Returns the error message for a field that only servers support, or null for any other field.</summary>
     public static string? WordsOfServers(string path) =>
         MonitoringFieldTable.Table.GetFields("PrometheusSpec").Any(field => path == $"spec.{field.Name}")
             ? "only kind Prometheus has it: an agent keeps no history, evaluates no rules and answers no queries; remove it"
             : null;
 
-    /// <param name="read">The same, with the API server's defaults.</param>
+    /// <param name="read">The spec with the API server's defaults applied.</param>
     public static void Check(Fields spec, SpecNode read)
     {
         if (read["mode"].Text == DaemonSet)

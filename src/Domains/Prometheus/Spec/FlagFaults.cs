@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Refuses texts that become flags with which Prometheus does not start.</summary>
+/// <summary>Rejects field values that would become invalid flags and prevent Prometheus from starting.</summary>
 internal static class FlagFaults
 {
     private static readonly string[] Durations =
@@ -15,7 +15,7 @@ internal static class FlagFaults
         "rules.alert.resendDelay",
     ];
 
-    /// <param name="read">The spec with the API server's defaults.</param>
+    /// <param name="read">The spec with the API server's defaults applied.</param>
     public static void Check(Fields spec, SpecNode read)
     {
         var flags = new FlagValues(spec, read, "prometheus", PrometheusRules.RefusedByPrometheus);

@@ -2,7 +2,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Whether history outlives pods where there are to be fewer.</summary>
+/// <summary>Determines whether the stored data survives when pods are scaled down.</summary>
 internal static class KeptVolumes
 {
     public static bool Has(SpecNode spec) =>

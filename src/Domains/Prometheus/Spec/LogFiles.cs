@@ -5,40 +5,42 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// Files that Prometheus writes logs of queries and failed scrapes to. It refuses a configuration with a file that it cannot open, and the
-/// root file system of its container is read-only.
+/// Resolves and validates the paths of the query log and the scrape failure log. Prometheus rejects a configuration if it cannot open a log
+/// file, and the container's root file system is read-only.
 /// </summary>
 internal static class LogFiles
 {
-    /// <summary>Has the files that a document names without a folder.</summary>
+    /// <summary>The folder for log files that a manifest specifies without a folder.</summary>
     public const string Folder = "/var/log/prometheus";
 
-    /// <summary>The volume at that folder.</summary>
+    /// <summary>The name of the volume that is mounted at the log folder.</summary>
     public const string Volume = "query-log-file";
 
     private const string DataFolder = "/prometheus";
     private const string OfQueries = "queryLogFile";
 
-    /// <summary>Each with the first release that has it; older ones are not given the field.</summary>
+    /// <summary>The log file fields, each with the first version that supports it. The field is not rendered for older versions.</summary>
     private static readonly (string Name, PrometheusVersion Since)[] Files =
     [
         (OfQueries, PrometheusVersion.Parse("2.16.0")),
         ("scrapeFailureLogFile", PrometheusVersion.Parse("2.55.0")),
     ];
 
-    /// <summary>Provided by the container runtime.</summary>
+    /// <summary>The writable paths that the container runtime provides.</summary>
     private static readonly string[] Devices = ["/dev", "/proc"];
 
-    /// <summary>Returns the path that the configuration has for a file.</summary>
+    /// <summary>Returns the path of a log file as it appears in the configuration.</summary>
     public static string PathOf(string file) => HasFolder(file) ? file : $"{Folder}/{file}";
 
     public static bool HasFolder(string file) => file.Contains('/', StringComparison.Ordinal);
 
-    /// <summary>Whether the pod may have <see cref="Volume"/>; some releases do without.</summary>
+    /// <summary>
+    /// Returns true if the pod may need <see cref="Volume"/>. The volume is omitted for versions that do not support the log file.
+    /// </summary>
     public static bool HaveVolume(SpecNode spec) =>
         !IsMounted(spec, Folder) && Files.Any(file => spec[file.Name].NonEmptyText is { } path && !HasFolder(path));
 
-    /// <summary>Whether the document itself mounts something at a folder or above it.</summary>
+    /// <summary>Returns true if the manifest mounts a volume at the folder or at one of its parents.</summary>
     public static bool IsMounted(SpecNode spec, string folder) =>
         spec["volumeMounts"]
             .Items.Concat(ContainerOf(spec)["volumeMounts"].Items)
@@ -69,7 +71,8 @@ internal static class LogFiles
                 $"{Shown.Quoted(file)} is where Prometheus cannot write, and it refuses a configuration that names it; give a name "
                 + "without a folder, such as query.log, or mount a volume there by spec.volumes and spec.volumeMounts";
 
-            // An image may bring a volume, and failed scrapes have no log where nothing is scraped.
+            // Report an error only if failure is certain. A custom image may declare a volume, and the scrape failure log is not opened if
+            // no jobs exist.
             if (field == OfQueries && read["image"].NonEmptyText is null)
             {
                 spec.Error(field, fault, PrometheusRules.RefusedByPrometheus);

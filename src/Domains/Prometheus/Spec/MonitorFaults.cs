@@ -5,8 +5,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// Faults that the types of fields cannot tell, and for which Prometheus refuses its whole configuration. They are told where they stand;
-/// what is not seen here is left to promtool.
+/// Detects errors that field types cannot express and that make Prometheus reject its whole configuration. Each error is reported at its
+/// location in the manifest. promtool detects the remaining errors.
 /// </summary>
 internal sealed class MonitorFaults(FindingList findings)
 {
@@ -20,15 +20,15 @@ internal sealed class MonitorFaults(FindingList findings)
         "writeRelabelConfigs",
     ];
 
-    /// <summary>Actions that write a label, in lower case.</summary>
+    /// <summary>The relabeling actions that require a target label, in lowercase.</summary>
     private static readonly string[] WithTarget = ["replace", "hashmod", "lowercase", "uppercase", "keepequal", "dropequal"];
 
     private static readonly string[] WaysToAuthenticate = ["basicAuth", "authorization", "oauth2"];
 
-    /// <summary>Lists whose entries Prometheus tells apart by their names.</summary>
+    /// <summary>The lists whose entries must have unique names.</summary>
     private static readonly string[] NamedEndpoints = ["remoteWrite", "remoteRead"];
 
-    /// <param name="path">As findings name it.</param>
+    /// <param name="path">The field path, as it appears in findings.</param>
     public void Find(YamlNode node, string path)
     {
         switch (node)
@@ -71,7 +71,9 @@ internal sealed class MonitorFaults(FindingList findings)
         }
     }
 
-    /// <summary>A Probe's own: its URL is a host and a port, to which upstream puts the scheme.</summary>
+    /// <summary>
+    /// Validates the prober URL of a Probe. The URL must consist of a host and port, because the scheme is a separate field.
+    /// </summary>
     public void FindProber(YamlMapping spec)
     {
         if ((spec["prober"] as YamlMapping)?["url"] is YamlScalar { Text: var url } at && url.Contains("://", StringComparison.Ordinal))
@@ -152,7 +154,7 @@ internal sealed class MonitorFaults(FindingList findings)
             return;
         }
 
-#pragma warning disable CA1308 // Prometheus has them in lower case.
+#pragma warning disable CA1308 // Prometheus uses lowercase action names.
         var action = (rule["action"] as YamlScalar)?.Text.ToLowerInvariant() ?? "replace";
 #pragma warning restore CA1308
         if (WithTarget.Contains(action) && rule["targetLabel"] is not YamlScalar { Text.Length: > 0 })

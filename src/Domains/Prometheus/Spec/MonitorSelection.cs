@@ -3,27 +3,28 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Whether a Prometheus selects an object, and why.</summary>
-/// <param name="Reason">For a person: what selected it, or what did not match.</param>
+/// <summary>Whether a Prometheus selects a resource, and why.</summary>
+/// <param name="Reason">A message for users that names the selector that matched or the condition that failed.</param>
 public sealed record SelectionResult(bool IsSelected, string Reason);
 
 /// <summary>
-/// Selection as upstream does it (https://prometheus-operator.dev/docs/api-reference/api/): no selector selects nothing, an empty one
-/// everything; without a selector of namespaces only the Prometheus' own is looked into, with an empty one all are.
+/// Selects resources in the same way as prometheus-operator (https://prometheus-operator.dev/docs/api-reference/api/). A missing label
+/// selector matches no resources, and an empty one matches all resources. A missing namespace selector matches only the namespace of the
+/// Prometheus, and an empty one matches all namespaces.
 /// </summary>
 public static class MonitorSelection
 {
     private static readonly string[] TlsFiles = ["caFile", "certFile", "keyFile"];
 
-    /// <summary>What the names of the selectors begin with, one for each kind.</summary>
+    /// <summary>The prefix of the selector field names for each selectable kind.</summary>
     public static IEnumerable<string> Prefixes => MonitoringKind.InCluster.Select(kind => Prefix(kind.Name));
 
-    /// <summary>The fields of a Prometheus that restrict what selected monitors and rules may do.</summary>
+    /// <summary>The Prometheus fields that restrict the behavior of selected monitors and rules.</summary>
     public static IEnumerable<string> Restrictions =>
         ["enforcedNamespaceLabel", "excludedFromEnforcement", "arbitraryFSAccessThroughSMs", "ignoreNamespaceSelectors"];
 
     /// <param name="namespaceLabels">
-    /// The labels of the object's namespace; null where only those are known that every namespace has.
+    /// The labels of the resource's namespace, or null if only the labels that every namespace has are known.
     /// </param>
     public static SelectionResult Evaluate(
         MonitoringDocument prometheus,
@@ -53,7 +54,7 @@ public static class MonitorSelection
             : new(true, byLabels.IsBlank ? $"{field}Selector is empty, which selects all" : $"{field}Selector matches its labels");
     }
 
-    /// <summary>Returns whether it selects anything of an object's kind and namespace.</summary>
+    /// <summary>Returns true if the Prometheus can select resources with the given kind and namespace.</summary>
     public static bool LooksInto(MonitoringDocument prometheus, ClusterKey item, IReadOnlyDictionary<string, string>? namespaceLabels) =>
         MonitoringKind.InCluster.FirstOrDefault(kind => kind.Domain == item.Domain) is not { } kind
         || (
@@ -61,7 +62,7 @@ public static class MonitorSelection
             && NamespaceMismatch(prometheus, item.Namespace, Prefix(kind.Name), namespaceLabels) is null
         );
 
-    /// <summary>Returns whether the object may be selected, as far as git tells.</summary>
+    /// <summary>Returns true if the resource might be selected, based only on the information in Git.</summary>
     public static bool MaySelect(MonitoringDocument prometheus, MonitoringDocument candidate)
     {
         var field = Prefix(candidate.Kind);
@@ -73,11 +74,11 @@ public static class MonitorSelection
         );
     }
 
-    /// <summary>Whether it is of a kind that can be selected at all: agents evaluate no rules.</summary>
+    /// <summary>Returns true if the Prometheus can select resources of this kind. For example, agents cannot select rules.</summary>
     public static bool IsCandidate(MonitoringDocument prometheus, MonitoringDocument item) =>
         !item.DefinesCluster && !(PrometheusMode.FromKey(prometheus.Key).IsAgent && item.Kind == MonitoringKind.PrometheusRule.Name);
 
-    /// <summary>The selectors of namespaces that go by labels which not every namespace has; by name of the field.</summary>
+    /// <summary>Returns the names of the namespace selector fields that depend on custom namespace labels.</summary>
     public static IEnumerable<string> FieldsByNamespaceLabels(MonitoringDocument prometheus) =>
         from kind in MonitoringKind.InCluster
         let field = $"{Prefix(kind.Name)}NamespaceSelector"
@@ -121,8 +122,9 @@ public static class MonitorSelection
     }
 
     /// <summary>
-    /// A monitor that has Prometheus read files of its own container can have it send its service account's token anywhere
-    /// (https://prometheus-operator.dev/docs/api-reference/api/, ArbitraryFSAccessThroughSMsConfig). As upstream, of ServiceMonitors.
+    /// Rejects a ServiceMonitor that refers to files in the Prometheus container if <c>arbitraryFSAccessThroughSMs.deny</c> is set. Such a
+    /// monitor could send the service account token to any target. As in prometheus-operator, other kinds are not checked (see
+    /// ArbitraryFSAccessThroughSMsConfig at https://prometheus-operator.dev/docs/api-reference/api/).
     /// </summary>
     private static string? FileAccess(MonitoringDocument prometheus, MonitoringDocument candidate)
     {

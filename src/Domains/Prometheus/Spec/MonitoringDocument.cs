@@ -5,10 +5,10 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// A document of prometheus-operator. Its key's domain says the kind: <c>prometheus</c> for a Prometheus, which is a cluster of its own,
-/// and the kind in lower case (<c>servicemonitor</c>) for the objects that a Prometheus selects.
+/// A prometheus-operator manifest. The domain of its key is the kind in lowercase, such as <c>prometheus</c> or <c>servicemonitor</c>. A
+/// Prometheus defines a cluster, whereas monitors and rules are selected resources.
 /// </summary>
-/// <param name="Spec">As written, with the API server's defaults.</param>
+/// <param name="Spec">The spec with the API server's defaults applied.</param>
 public sealed record MonitoringDocument(
     ClusterKey Key,
     SourceLocation Location,
@@ -19,19 +19,21 @@ public sealed record MonitoringDocument(
     SpecNode Spec
 ) : ClusterDocument(Key, Location, BlobId, Labels, Annotations)
 {
-    /// <summary>What runs as the sidecar where <c>spec.thanos.image</c> is absent, with the version as its tag.</summary>
+    /// <summary>The sidecar's image repository if <c>spec.thanos.image</c> is not set. The version is used as the tag.</summary>
     public const string DefaultThanosRepository = "quay.io/thanos/thanos";
 
-    /// <summary>The place that names a scrape class. Null if it names none.</summary>
+    /// <summary>The location of the <c>scrapeClass</c> field, or null if the field is not set.</summary>
     public SourceLocation? NamesClassAt { get; init; }
 
-    /// <summary>The places of a PrometheusRule's expressions.</summary>
+    /// <summary>The locations of a PrometheusRule's expressions.</summary>
     public RulePlaces RulesAt { get; init; } = RulePlaces.None;
 
-    /// <summary>It runs something, a server or agents, and is no object that these select.</summary>
+    /// <summary>True for a Prometheus or PrometheusAgent, and false for the resources that they select.</summary>
     public bool DefinesCluster => Kind == MonitoringKind.Prometheus.Name || Kind == MonitoringKind.PrometheusAgent.Name;
 
-    /// <summary>All shards after the second have the same name but for the number.</summary>
+    /// <summary>
+    /// The StatefulSet names of the first two shards. The names of further shards differ from the second only in their number.
+    /// </summary>
     public override IEnumerable<string> SetNames =>
         DefinesCluster
             ? Enumerable.Range(0, Spec["shards"].WholeNumber > 1 ? 2 : 1).Select(shard => ShardNames.StatefulSet(Key, shard))

@@ -3,7 +3,9 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Every field of prometheus-operator's documents, from <c>fields.txt</c>, over Kubernetes' own types.</summary>
+/// <summary>
+/// Loads the fields of all prometheus-operator kinds from <c>fields.txt</c>. The table extends the table of built-in Kubernetes types.
+/// </summary>
 internal static partial class MonitoringFieldTable
 {
     private static readonly Lazy<FieldTable> Lazily = new(() =>

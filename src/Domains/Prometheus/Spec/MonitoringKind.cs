@@ -7,10 +7,13 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>A kind of prometheus-operator, whose documents are taken unchanged.</summary>
+/// <summary>A prometheus-operator resource kind. The operator accepts its manifests without modification.</summary>
 public sealed class MonitoringKind : DocumentKind
 {
-    /// <summary>A name fits for one shard; <see cref="ShardNames"/> checks it for several.</summary>
+    /// <summary>
+    /// The metadata rules for a Prometheus. The name is validated for a single shard. <see cref="ShardNames"/> validates it for multiple
+    /// shards.
+    /// </summary>
     private static readonly MetadataStyle OfPrometheus = MetadataStyle.Cluster with
     {
         Noun = "Prometheus",
@@ -29,8 +32,7 @@ public sealed class MonitoringKind : DocumentKind
     }
 
     /// <summary>
-    /// Fields of a Prometheus that do nothing: those of the Thanos sidecar, of the reloader, which this operator does not run, those that
-    /// upstream itself has given up.
+    /// The Prometheus kind. The listed fields have no effect, mostly because prometheus-operator has deprecated them or also ignores them.
     /// </summary>
     public static readonly MonitoringKind Prometheus = new(
         "Prometheus",
@@ -53,7 +55,7 @@ public sealed class MonitoringKind : DocumentKind
         "thanos.tag"
     );
 
-    /// <summary>As above.</summary>
+    /// <summary>The PrometheusAgent kind. The listed fields have no effect.</summary>
     public static readonly MonitoringKind PrometheusAgent = new(
         "PrometheusAgent",
         "v1alpha1",
@@ -67,7 +69,7 @@ public sealed class MonitoringKind : DocumentKind
     public static readonly MonitoringKind PrometheusRule = new("PrometheusRule", "v1", "groups[].partial_response_strategy");
     public static readonly MonitoringKind ScrapeConfig = new("ScrapeConfig", "v1alpha1");
 
-    /// <summary>All of them; the first two define clusters, the others are parts of those.</summary>
+    /// <summary>All kinds. The first two define clusters, and the others are selected resources.</summary>
     public static readonly ImmutableArray<DocumentKind> All =
     [
         Prometheus,
@@ -80,9 +82,8 @@ public sealed class MonitoringKind : DocumentKind
     ];
 
     /// <summary>
-    /// The kinds that a Prometheus selects, of objects that the API server has. Whoever installed the definition may be ahead of this
-    /// table:
-    /// a field that it does not know is told and passed over, as an older prometheus-operator does.
+    /// The selectable kinds, configured for reading objects from the API server. The installed CRDs may be newer than the field table. An
+    /// unknown field therefore produces a warning and is ignored, as it would be by an older prometheus-operator.
     /// </summary>
     public static readonly ImmutableArray<MonitoringKind> InCluster =
     [
@@ -91,7 +92,7 @@ public sealed class MonitoringKind : DocumentKind
             .Select(kind => new MonitoringKind(kind.Name, kind.Version) { UnknownFields = FindingSeverity.Warning }),
     ];
 
-    /// <summary>Kinds of the same group that nobody here looks after.</summary>
+    /// <summary>The kinds in the same API group that this domain does not manage.</summary>
     public override ImmutableArray<RelatedKind> Related =>
         this == Prometheus
             ? [new(ApiGroup, ["Alertmanager", "AlertmanagerConfig", "ThanosRuler"], "prometheus-operator", "let that one go on with it")]
@@ -102,17 +103,17 @@ public sealed class MonitoringKind : DocumentKind
 
     public override ImmutableArray<string> KindsOfGroup => UpstreamKinds.PrometheusOperator;
 
-    /// <summary>How URLs of Kubernetes name the kind.</summary>
+    /// <summary>The plural resource name, as used in Kubernetes API paths.</summary>
     public string Resource => $"{Domain}s";
 
     private FindingSeverity UnknownFields { get; init; } = FindingSeverity.Error;
 
-    /// <summary>Fields that upstream knows and this operator does not act on, each with all that is below it.</summary>
+    /// <summary>The fields that prometheus-operator defines but this operator ignores, including their nested fields.</summary>
     public IReadOnlySet<string> Unsupported => _unsupported.Paths;
 
     public override string ApiGroup => "monitoring.coreos.com";
 
-#pragma warning disable CA1308 // The domain of a key is in lower case.
+#pragma warning disable CA1308 // The domain of a key is lowercase.
     public override string Domain => Name.ToLowerInvariant();
 #pragma warning restore CA1308
 
@@ -122,7 +123,7 @@ public sealed class MonitoringKind : DocumentKind
 
     public override ProjectedKind? Projected => this == Prometheus ? new(Domain, "ManagedPrometheus", "managedprometheuses") : null;
 
-    /// <summary>A Prometheus is one, and so are agents; what they select is part of them.</summary>
+    /// <summary>True for Prometheus and PrometheusAgent. The resources that they select belong to their cluster.</summary>
     public override bool DefinesCluster => this == Prometheus || this == PrometheusAgent;
 
     public override string SummaryNoun =>
@@ -140,7 +141,7 @@ public sealed class MonitoringKind : DocumentKind
         UnreadFiles unread
     ) => PrometheusDocument.Create((MonitoringDocument)document, all, broken) with { Unread = unread };
 
-    /// <summary>Declared by one kind of the domain, so that each stands in the documentation once.</summary>
+    /// <summary>The validation rules of the domain. Only one kind declares them, so that the documentation lists each rule once.</summary>
     public override ImmutableArray<Rule> Rules => this == Prometheus ? PrometheusRules.All : [];
 
     public override MetadataStyle MetadataStyle => DefinesCluster ? OfPrometheus : MetadataStyle.Object;
@@ -190,7 +191,10 @@ public sealed class MonitoringKind : DocumentKind
     public override IEnumerable<Finding> FindingsBeside(ClusterDocument document, IReadOnlyCollection<ClusterDocument> all) =>
         DefinesCluster ? [] : UnknownClasses(document, all);
 
-    /// <summary>A monitor whose scrape class a Prometheus does not have is left out there, as upstream leaves it out.</summary>
+    /// <summary>
+    /// Warns if a monitor names a scrape class that a selecting Prometheus does not define. That Prometheus excludes the monitor, as in
+    /// prometheus-operator.
+    /// </summary>
     private static IEnumerable<Finding> UnknownClasses(ClusterDocument document, IReadOnlyCollection<ClusterDocument> all)
     {
         if (document is not MonitoringDocument { NamesClassAt: { } at } monitor || monitor.Spec["scrapeClass"].Text is not { } name)

@@ -5,7 +5,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Checks the arguments that a document adds for Prometheus and for Thanos' sidecar.</summary>
+/// <summary>Validates the <c>additionalArgs</c> of Prometheus and of the Thanos sidecar.</summary>
 internal static class OwnArguments
 {
     private static readonly Dictionary<string, OwnFlag> Given = new(StringComparer.Ordinal)
@@ -96,13 +96,13 @@ internal static class OwnArguments
 
     private static readonly AddedArguments OfSidecars = new(PrometheusFlags.Sidecar, GivenToSidecars, PrometheusRules.RefusedByPrometheus);
 
-    /// <summary>Names of the flags that the operator may give to a server.</summary>
+    /// <summary>The names of the flags that the operator may pass to a Prometheus server.</summary>
     public static IReadOnlyCollection<string> Names => Given.Keys;
 
-    /// <summary>The same of Thanos' sidecar.</summary>
+    /// <summary>The names of the flags that the operator may pass to the Thanos sidecar.</summary>
     public static IReadOnlyCollection<string> SidecarNames => GivenToSidecars.Keys;
 
-    /// <param name="read">The same, with the API server's defaults.</param>
+    /// <param name="read">The spec with the API server's defaults applied.</param>
     public static void Check(Fields spec, SpecNode read, bool isAgent)
     {
         (isAgent ? OfAgents : OfServers).Check(
@@ -124,7 +124,10 @@ internal static class OwnArguments
     private static (int Major, int Minor)? Release(SpecNode version) =>
         PrometheusVersion.TryParse(version.Text, out var known) ? (known.Major, known.Minor) : null;
 
-    /// <summary>Without a version the operator runs the newest release that it knows, unless the image says otherwise.</summary>
+    /// <summary>
+    /// Returns the sidecar's release, which defaults to the newest known release. Returns null if the manifest sets a custom image without
+    /// a version.
+    /// </summary>
     private static (int Major, int Minor)? ReleaseOfSidecar(SpecNode thanos) =>
         Release(thanos["version"]) ?? (HasText(thanos["image"]) ? null : PrometheusFlags.Sidecar.Newest);
 
@@ -133,13 +136,13 @@ internal static class OwnArguments
 
     private static bool HasText(SpecNode field) => field.NonEmptyText is not null;
 
-    /// <summary>Thanos' sidecar does, and Prometheus leaves its blocks for it.</summary>
+    /// <summary>Returns true if the Thanos sidecar uploads blocks to object storage.</summary>
     private static bool Uploads(SpecNode spec) =>
         spec["thanos"]["objectStorageConfig"].Exists || HasText(spec["thanos"]["objectStorageConfigFile"]);
 
     /// <summary>
-    /// Whether Prometheus compacts blocks once the sidecar has noted that they are uploaded. Releases before these cannot, and a document
-    /// without a version is rendered for one of them.
+    /// Returns true if Prometheus compacts blocks after the sidecar has uploaded them. This requires Prometheus 3.9 and Thanos 0.41. A
+    /// manifest without a version is rendered for an older Prometheus.
     /// </summary>
     private static bool CompactsAfterUpload(SpecNode spec) =>
         Uploads(spec)

@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Fields of which this operator does some of what they may ask for.</summary>
+/// <summary>Warns about fields that this operator supports only for some values or in some combinations.</summary>
 internal static class PartlyFollowed
 {
     public static void Check(Fields spec, SpecNode read)

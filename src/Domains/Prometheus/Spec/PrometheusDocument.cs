@@ -5,11 +5,11 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// One Prometheus with all that it may select: a cluster of its own. Which of the objects it does select is for
-/// <see cref="MonitorSelection"/> to say.
+/// A Prometheus manifest together with all resources that it could select. <see cref="MonitorSelection"/> determines which of them are
+/// selected.
 /// </summary>
-/// <param name="Prometheus">The document of kind Prometheus.</param>
-/// <param name="Objects">Every monitor, probe, scrape configuration and rule of the same repository, by key.</param>
+/// <param name="Prometheus">The Prometheus or PrometheusAgent manifest.</param>
+/// <param name="Objects">All monitors, Probes, ScrapeConfigs and rules in the same repository, sorted by key.</param>
 public sealed record PrometheusDocument(
     ClusterKey Key,
     SourceLocation Location,
@@ -20,32 +20,37 @@ public sealed record PrometheusDocument(
     ImmutableArray<MonitoringDocument> Objects
 ) : ClusterDocument(Key, Location, BlobId, Labels, Annotations)
 {
-    /// <summary>What runs where <c>spec.image</c> is absent, with the version as its tag.</summary>
+    /// <summary>The image repository if <c>spec.image</c> is not set. The version is used as the tag.</summary>
     public const string DefaultImageRepository = "quay.io/prometheus/prometheus";
 
     /// <summary>
-    /// Whether monitors and rules of the cluster itself may be selected beside those of git, where the operator watches them: <c>Git</c> or
-    /// <c>GitAndCluster</c>.
+    /// The annotation that controls whether monitors and rules are also selected from the Kubernetes cluster, provided that the operator
+    /// watches them. The value is <c>Git</c> or <c>GitAndCluster</c>.
     /// </summary>
     public const string ObjectsFromAnnotation = "gitops-operator.dev/objects-from";
 
-    /// <summary>Null where the document does not say; then it is as the operator is configured.</summary>
+    /// <summary>
+    /// Whether the annotation allows resources from the cluster. Null if the annotation is absent, in which case the operator's
+    /// configuration applies.
+    /// </summary>
     public bool? TakesFromCluster => Annotations.TryGetValue(ObjectsFromAnnotation, out var from) ? from == "GitAndCluster" : null;
 
     private Lazy<ImmutableSortedDictionary<string, string>>? _fields;
 
     /// <summary>
-    /// The document's fields with those of all that it may select, as far as git shows. They are collected on demand: there may be ten
-    /// thousand monitors, and most commits change none.
+    /// The fields of the manifest and of all resources in Git that it might select. They are collected lazily, because there can be ten
+    /// thousand monitors and most commits do not change them.
     /// </summary>
     public override ImmutableSortedDictionary<string, string> Fields => _fields?.Value ?? base.Fields;
 
     public override IEnumerable<string> PartFiles => Objects.Select(part => part.Location.Path);
 
-    /// <summary>The parts whose documents in git cannot be used now; what was known of them before stays in force.</summary>
+    /// <summary>The monitors and rules whose manifests in Git are currently invalid. Their previous versions remain active.</summary>
     public ImmutableArray<ClusterKey> BrokenObjects { get; init; } = [];
 
-    /// <summary>Files that cannot be read and may hold more parts. What was in them before stays in force.</summary>
+    /// <summary>
+    /// The unreadable files, which may contain further monitors and rules. The resources that they previously contained remain active.
+    /// </summary>
     public UnreadFiles Unread { get; init; } = UnreadFiles.None;
 
     /// <inheritdoc/>

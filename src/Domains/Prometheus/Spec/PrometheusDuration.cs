@@ -4,7 +4,9 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Durations as Prometheus writes them: <c>15d</c>, <c>1h30m</c>, <c>500ms</c>, each unit once and the largest first.</summary>
+/// <summary>
+/// Parses Prometheus durations such as <c>15d</c>, <c>1h30m</c> and <c>500ms</c>. Units must appear in descending order, at most once each.
+/// </summary>
 public static partial class PrometheusDuration
 {
     private static readonly (string Unit, long Milliseconds)[] Units =
@@ -31,7 +33,7 @@ public static partial class PrometheusDuration
                 ? decimal.Parse(group.ValueSpan, CultureInfo.InvariantCulture) * unit.Milliseconds
                 : 0
         );
-        // The most that Prometheus can hold: 64 bits of nanoseconds.
+        // Prometheus stores a duration as a 64-bit count of nanoseconds.
         if (milliseconds > long.MaxValue / 1_000_000)
         {
             return false;

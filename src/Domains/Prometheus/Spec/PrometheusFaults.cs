@@ -7,10 +7,12 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Checks the document of a Prometheus or an agent for what the types of its fields do not rule out.</summary>
+/// <summary>Validates the constraints of a Prometheus or PrometheusAgent manifest that field types cannot express.</summary>
 internal static partial class PrometheusFaults
 {
-    /// <summary>From here on releases may be built with a Go that has no ciphers without it.</summary>
+    /// <summary>
+    /// The first release that may lack cipher suites without forward secrecy. Go 1.22 removed these suites from its defaults.
+    /// </summary>
     private static readonly PrometheusVersion ForwardSecrecyOnly = PrometheusVersion.Parse("2.50.0");
 
     public static void Check(Metadata? metadata, Fields spec, SpecNode read, bool isAgent)
@@ -47,7 +49,9 @@ internal static partial class PrometheusFaults
         }
     }
 
-    /// <summary>Some of them are there only with many rules or monitors.</summary>
+    /// <summary>
+    /// Returns true if the operator reserves the volume name. Some of these volumes exist only if there are many rules or monitors.
+    /// </summary>
     private static bool IsOwnVolume(string name, SpecNode spec, ClusterKey? cluster) =>
         name switch
         {
@@ -59,7 +63,7 @@ internal static partial class PrometheusFaults
         };
 
     /// <summary>
-    /// Returns whether the name is that of a ConfigMap of rules. For a Prometheus with a long name, these have a short name without it.
+    /// Returns true if the name belongs to a volume of a rule ConfigMap. If the Prometheus name is long, these volume names omit it.
     /// </summary>
     private static bool IsOfRules(string name, ClusterKey cluster)
     {
@@ -94,7 +98,7 @@ internal static partial class PrometheusFaults
             HasOlderCiphers: PrometheusVersion.TryParse(version, out var known) && known < ForwardSecrecyOnly
         );
 
-    /// <summary>The namespace's default account has no rights, unless somebody has given it some.</summary>
+    /// <summary>Warns if no ServiceAccount is set. The default ServiceAccount normally lacks permission to discover targets.</summary>
     private static void CheckServiceAccount(Fields spec, SpecNode read)
     {
         if (read["serviceAccountName"].NonEmptyText is null && read["serviceMonitorSelector"].Exists)
@@ -109,7 +113,9 @@ internal static partial class PrometheusFaults
         }
     }
 
-    /// <summary>Against the interval by default; one that the document gives is compared by <see cref="MonitorFaults"/>.</summary>
+    /// <summary>
+    /// Checks <c>scrapeTimeout</c> against the default interval. <see cref="MonitorFaults"/> checks it against an explicit interval.
+    /// </summary>
     private static void CheckTimeout(Fields spec, SpecNode read)
     {
         if (

@@ -2,7 +2,10 @@ using GitOpsOperator.Reconcile.Serving;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>The flags of Prometheus and of Thanos' sidecar; <c>flags.txt</c> and <c>thanos-flags.txt</c> say where they are from.</summary>
+/// <summary>
+/// The command-line flags of Prometheus and the Thanos sidecar. Their sources are documented in <c>flags.txt</c> and
+/// <c>thanos-flags.txt</c>.
+/// </summary>
 internal static class PrometheusFlags
 {
     private static readonly string[] OfServers = ["alertmanager.", "query.", "rules.", "storage.remote.read-", "storage.tsdb."];

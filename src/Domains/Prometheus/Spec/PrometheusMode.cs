@@ -3,18 +3,18 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// What a Prometheus is run as: a server, which keeps what it scrapes and evaluates rules on it, or an agent, which sends it on and keeps
-/// nothing (https://prometheus.io/docs/prometheus/latest/prometheus_agent/).
+/// The mode in which Prometheus runs. A server stores samples and evaluates rules. An agent only forwards samples
+/// (https://prometheus.io/docs/prometheus/latest/prometheus_agent/).
 /// </summary>
-/// <param name="Prefix">Before the names of its objects, as prometheus-operator names them.</param>
-/// <param name="Application">The label <c>app.kubernetes.io/name</c> of its objects and pods.</param>
-/// <param name="GoverningService">Shared by all of a namespace.</param>
+/// <param name="Prefix">The prefix of object names, as in prometheus-operator.</param>
+/// <param name="Application">The value of the <c>app.kubernetes.io/name</c> label on objects and pods.</param>
+/// <param name="GoverningService">The name of the Service that all instances of this mode share within a namespace.</param>
 public sealed record PrometheusMode(string Prefix, string Application, string GoverningService)
 {
     public static readonly PrometheusMode Server = new("prometheus", "prometheus", "prometheus-operated");
     public static readonly PrometheusMode Agent = new("prom-agent", "prometheus-agent", "prometheus-agent-operated");
 
-    /// <summary>The first release that can be an agent.</summary>
+    /// <summary>The first release that supports agent mode.</summary>
     public static readonly PrometheusVersion AgentSince = PrometheusVersion.Parse("2.32.0");
 
     public bool IsAgent => this == Agent;

@@ -3,7 +3,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>The rules for documents of prometheus-operator's kinds, beside those for all documents.</summary>
+/// <summary>The validation rules for prometheus-operator manifests, which apply in addition to the rules for all manifests.</summary>
 public static class PrometheusRules
 {
     public static readonly Rule UnsupportedField = new(

@@ -5,13 +5,13 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// Sizes as Prometheus reads and writes them: <c>512MB</c>, <c>10GiB</c>, <c>1GiB512MiB</c>. Units count in 1024 with and without the i.
+/// Parses Prometheus sizes such as <c>512MB</c>, <c>10GiB</c> and <c>1GiB512MiB</c>. All units are powers of 1024, so MB and MiB are equal.
 /// </summary>
 public static partial class PrometheusSize
 {
     private const string Units = "BKMGTPE";
 
-    /// <param name="bytes">At most 2⁶³ − 1.</param>
+    /// <param name="bytes">The size in bytes, at most 2⁶³ − 1.</param>
     public static bool TryParse([NotNullWhen(true)] string? text, out long bytes)
     {
         bytes = 0;

@@ -4,7 +4,9 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>A release of Prometheus: <c>3.5.0</c>, <c>v2.53.3</c>, <c>3.0.0-rc.0</c>. A pre-release comes before its release.</summary>
+/// <summary>
+/// A Prometheus version, such as <c>3.5.0</c>, <c>v2.53.3</c> or <c>3.0.0-rc.0</c>. A pre-release sorts before its final release.
+/// </summary>
 public readonly partial record struct PrometheusVersion : IComparable<PrometheusVersion>
 {
     private PrometheusVersion(int major, int minor, int patch, string preRelease) =>
@@ -16,14 +18,15 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
 
     public int Patch { get; }
 
-    /// <summary><c>rc.0</c>; empty for a release.</summary>
+    /// <summary>The pre-release identifier, such as <c>rc.0</c>. Empty for a final release.</summary>
     public string PreRelease { get; }
 
     public static PrometheusVersion Parse(string text) =>
         TryParse(text, out var version) ? version : throw new FormatException($"'{text}' is no version of Prometheus, such as 3.5.0");
 
     /// <param name="text">
-    /// Minor and patch may be missing, as upstream takes <c>v2</c> and <c>2.53</c>. What tells a build (<c>+ds1</c>) tells no release.
+    /// The version text. As in prometheus-operator, the minor and patch numbers are optional (<c>v2</c>, <c>2.53</c>). Build metadata such
+    /// as <c>+ds1</c> is ignored.
     /// </param>
     public static bool TryParse([NotNullWhen(true)] string? text, out PrometheusVersion version)
     {
@@ -60,7 +63,9 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
 
     public static bool operator >=(PrometheusVersion left, PrometheusVersion right) => left.CompareTo(right) >= 0;
 
-    /// <summary>Part by part, numbers as numbers (https://semver.org/#spec-item-11).</summary>
+    /// <summary>
+    /// Compares pre-release identifiers part by part. Numeric parts are compared numerically (https://semver.org/#spec-item-11).
+    /// </summary>
     private static int ComparePreReleases(string left, string right)
     {
         if (left.Length == 0 || right.Length == 0)

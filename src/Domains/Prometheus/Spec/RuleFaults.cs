@@ -3,11 +3,12 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// Why Prometheus refuses a file of rules, apart from its expressions and templates, which promtool reads (model/rulefmt of Prometheus).
+/// Detects structural errors that make Prometheus reject a rule file (see model/rulefmt in Prometheus). promtool checks the expressions and
+/// templates.
 /// </summary>
 internal sealed class RuleFaults(FindingList findings)
 {
-    /// <summary>What only an alert has.</summary>
+    /// <summary>The fields that are valid only in alerting rules.</summary>
     private static readonly string[] OfAlerts = ["annotations", "for", "keep_firing_for"];
 
     private const string ReservedLabels = "gitops_operator_";

@@ -9,7 +9,7 @@ public sealed record RulePlaces(ImmutableArray<ImmutableArray<SourceLocation>> G
 {
     public static readonly RulePlaces None = new([]);
 
-    /// <summary>Returns null if there is no such rule. Both numbers count from 0.</summary>
+    /// <summary>Returns the location of a rule's expression, or null if the rule does not exist. Both indexes are zero-based.</summary>
     public SourceLocation? Find(int group, int rule) =>
         group >= 0 && group < Groups.Length && rule >= 0 && rule < Groups[group].Length ? Groups[group][rule] : null;
 

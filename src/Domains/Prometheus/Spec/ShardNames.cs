@@ -7,12 +7,12 @@ using GitOpsOperator.Specs.Reading;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// Names of a Prometheus' StatefulSets, as prometheus-operator gives them, and of what is named after those. All but the first have the
-/// shard's number in it, so that a name which is good for one shard may be too long for several.
+/// Provides the StatefulSet names of a Prometheus, which match those of prometheus-operator, and the names derived from them. Every shard
+/// after the first has a numeric suffix. A name that is valid for one shard can therefore be too long for several shards.
 /// </summary>
 internal static partial class ShardNames
 {
-    /// <summary>Returns the name of a shard's StatefulSet; the first one has no number.</summary>
+    /// <summary>Returns the name of a shard's StatefulSet. The name of the first shard has no number.</summary>
     public static string StatefulSet(ClusterKey cluster, int shard)
     {
         var first = $"{PrometheusMode.FromKey(cluster).Prefix}-{cluster.Name}";
@@ -28,7 +28,7 @@ internal static partial class ShardNames
         }
     }
 
-    /// <summary>Returns the object whose name is that of the first shard, a hyphen and a suffix. Null if there is none.</summary>
+    /// <summary>Returns the operator's object named <c>FIRST_SHARD-SUFFIX</c>, or null if the operator creates no such object.</summary>
     public static OwnObject? FindObject(string suffix, SpecNode spec)
     {
         if (Further().Match(suffix) is { Success: true } shard)
@@ -37,7 +37,7 @@ internal static partial class ShardNames
             return isThere ? new(FindingSeverity.Error, "spec.shards") : null;
         }
 
-        // All but one are there only after a take-over, or with many monitors.
+        // Only the "confirmed" Secret always exists. The other Secrets exist only after an adoption or if there are many monitors.
         if (!Secret().IsMatch(suffix))
         {
             return null;

@@ -6,11 +6,11 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Which fields of a kind upstream knows and this operator does nothing about.</summary>
-/// <param name="fields">Paths below <c>spec</c>; every entry of a list is <c>[]</c>.</param>
+/// <summary>The fields of a kind that prometheus-operator defines but this operator ignores.</summary>
+/// <param name="fields">The field paths below <c>spec</c>. In a path, <c>[]</c> matches any list index.</param>
 public sealed partial class UnsupportedFields(IEnumerable<string> fields)
 {
-    /// <summary>Those that protect a Prometheus: what they ask for is not made without them.</summary>
+    /// <summary>The unsupported fields that are errors, because ignoring them would leave the sidecar's connections unencrypted.</summary>
     private static readonly ImmutableHashSet<string> Protecting =
     [
         "spec.thanos.grpcServerTlsConfig.ca",
@@ -19,8 +19,8 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
     ];
 
     /// <summary>
-    /// Whoever names an entry of a Secret may call it optional, and neither here nor upstream does that do anything: what is missing is a
-    /// finding. It does where Kubernetes reads it, and for the three files of Prometheus' own words.
+    /// The suffix of the <c>optional</c> field in a Secret key selector. Both operators usually ignore the field and report a missing key
+    /// anyway. The field takes effect only if Kubernetes evaluates the selector, or for the three additional configuration fragments.
     /// </summary>
     private const string Optional = ".optional";
 
@@ -38,7 +38,7 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
 
     public ImmutableHashSet<string> Paths { get; } = [.. fields.Select(field => $"spec.{field}")];
 
-    /// <param name="path">As findings name it.</param>
+    /// <param name="path">The field path, as it appears in findings.</param>
     public bool Contains(string path)
     {
         var general = Index().Replace(path, "[]");
@@ -49,7 +49,7 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
             );
     }
 
-    /// <summary>What to tell about a field that has no effect; null where it has one.</summary>
+    /// <summary>Returns the message for a field that has no effect, or null if the field is supported.</summary>
     public FieldAdvice? Advise(string path)
     {
         if (!Contains(path))

@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Refuses limits of 0 where that is no limit for Prometheus, but lets nothing through at all.</summary>
+/// <summary>Rejects a limit of 0 in settings for which Prometheus would block all requests instead of removing the limit.</summary>
 internal static class ZeroLimits
 {
     private static readonly (string Part, string Field, string Flag, string Waiting, int Default)[] Limits =

@@ -4,19 +4,21 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// Shards that each scrape the monitors' targets of one zone, so that nothing is scraped across zones
-/// (<c>shardingStrategy: {mode: Topology}</c>). Several shards of a zone divide its targets by their address.
+/// The settings for zone-aware sharding (<c>shardingStrategy: {mode: Topology}</c>). Each shard scrapes the monitors' targets in one zone,
+/// which avoids cross-zone traffic. Shards in the same zone divide its targets by address.
 /// </summary>
-/// <param name="Zones">Values of the nodes' label <see cref="NodeLabel"/>.</param>
-/// <param name="PerZone">At least 1.</param>
+/// <param name="Zones">The values of the node label <see cref="NodeLabel"/>.</param>
+/// <param name="PerZone">The number of shards in each zone, which is at least 1.</param>
 public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
 {
-    /// <summary>https://kubernetes.io/docs/reference/labels-annotations-taints/#topologykubernetesiozone</summary>
+    /// <summary>
+    /// The node label that contains the zone (https://kubernetes.io/docs/reference/labels-annotations-taints/#topologykubernetesiozone).
+    /// </summary>
     public const string NodeLabel = "topology.kubernetes.io/zone";
 
     private const string Mode = "Topology";
 
-    /// <summary>Null where targets are divided by their address alone.</summary>
+    /// <summary>Reads the settings from a spec. Returns null if targets are sharded by address only.</summary>
     public static ZoneShards? FromSpec(SpecNode spec)
     {
         var strategy = spec["shardingStrategy"];
@@ -24,14 +26,19 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
         return strategy["mode"].Text == Mode && zones.Length > 0 ? new(zones, Math.Max(1, ShardsOf(spec) / zones.Length)) : null;
     }
 
-    /// <summary>Returns the label with a shard's zone in its samples. Empty if there is none. It does not depend on the zones.</summary>
+    /// <summary>
+    /// Returns the name of the external label that contains a shard's zone, or an empty string if the label is disabled. The name does not
+    /// depend on the list of zones.
+    /// </summary>
     public static string GetExternalLabel(SpecNode spec)
     {
         var strategy = spec["shardingStrategy"];
         return strategy["mode"].Text == Mode && strategy["topology"].Exists ? strategy["topology"]["externalLabelName"].Text ?? "zone" : "";
     }
 
-    /// <summary>Why some targets would be scraped by no shard, or by several; null where each is by one.</summary>
+    /// <summary>
+    /// Returns an error message if some targets would be scraped by no shard or by several shards. Returns null if the settings are valid.
+    /// </summary>
     public static string? Fault(SpecNode spec)
     {
         var zones = ZonesOf(spec);
@@ -58,12 +65,12 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     }
 
     /// <summary>
-    /// Neighbours are of different zones, so that a further shard for each zone leaves the others where they are, and shard
-    /// i of n has the targets that leave i when divided by n, as without zones.
+    /// Returns the zone of a shard. Zones are assigned round-robin, so adding a shard to each zone does not move the existing shards. This
+    /// also lets resharding use the same modulo arithmetic as without zones, in which shard i of n owns remainder i.
     /// </summary>
     public string ZoneOf(int shard) => Zones[shard % Zones.Length];
 
-    /// <summary>Its number among those of its zone.</summary>
+    /// <summary>Returns the index of a shard within its zone.</summary>
     public int PlaceOf(int shard) => shard / Zones.Length;
 
     private static ImmutableArray<string> ZonesOf(SpecNode spec) => [.. spec["shardingStrategy"]["topology"]["values"].Texts];

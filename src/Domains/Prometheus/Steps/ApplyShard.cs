@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Prometheus.Live;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
-/// <summary>The steps that only Prometheus has, or has words of its own for.</summary>
+/// <summary>The steps that are specific to Prometheus or that have Prometheus-specific descriptions.</summary>
 public static partial class PrometheusStep
 {
     /// <summary>Applies a shard's StatefulSet or DaemonSet.</summary>

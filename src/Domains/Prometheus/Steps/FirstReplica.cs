@@ -5,14 +5,18 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 /// <summary>
-/// Holds the first replica of another version against one of the version before: it has to scrape as much, and to evaluate rules as well.
+/// Compares the first upgraded replica with a replica of the previous version. The upgraded replica must scrape about as many targets and
+/// must not have more failing rules.
 /// </summary>
 internal static class FirstReplica
 {
-    /// <summary>Some targets are down at any time, and not the same ones at each replica.</summary>
+    /// <summary>
+    /// The minimum ratio between the target counts of the new and old replica. Some targets are always down, and they differ between
+    /// replicas.
+    /// </summary>
     private const double LeastShare = 0.9;
 
-    /// <summary>Returns null if nothing is against restarting further replicas.</summary>
+    /// <summary>Returns a decision to wait or block, or null if the remaining replicas can be restarted.</summary>
     public static Decision<ServerStep>? Judge(PrometheusComparison context, ShardLive shard)
     {
         var before = shard.Replicas.FirstOrDefault(replica => IsAsked(replica) && replica.TemplateHash != shard.Set!.TemplateHash);
@@ -24,7 +28,7 @@ internal static class FirstReplica
             return null;
         }
 
-        // On the way back from a bad release, the one that is left must not hold up that which did well before it.
+        // Skip the comparison during a rollback. A replica of the faulty version must not block the return to the last known good version.
         if (young.Release is { } release && release == context.Live.Kept?.Version)
         {
             return null;

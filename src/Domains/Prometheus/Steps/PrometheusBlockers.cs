@@ -2,37 +2,41 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
-/// <summary>What keeps a Prometheus from being changed.</summary>
+/// <summary>The conditions that block changes to a Prometheus.</summary>
 internal static class PrometheusBlockers
 {
-    /// <summary>The document says <c>spec.paused: true</c>.</summary>
-    /// <remarks>Set it to <c>false</c>.</remarks>
+    /// <summary>The manifest sets <c>spec.paused: true</c>.</summary>
+    /// <remarks>Set <c>spec.paused</c> to <c>false</c>.</remarks>
     public static readonly BlockerRule Paused = new("paused");
 
-    /// <summary>prometheus-operator created the agents in another <c>spec.mode</c> than the document asks for.</summary>
+    /// <summary>prometheus-operator created the agents with a different <c>spec.mode</c> than the manifest specifies.</summary>
     /// <remarks>
-    /// Set the mode in which they run, and change it after the takeover. If they are no longer needed, delete what the message names.
+    /// Set <c>spec.mode</c> to the running mode, and change it after the takeover. If the agents are no longer needed, delete the workload
+    /// that the message names.
     /// </remarks>
     public static readonly BlockerRule OtherMode = new("other-mode");
 
-    /// <summary>No configuration can be made from the documents.</summary>
-    /// <remarks>Fix the document that the message names. Until then the settings and pods of the Prometheus stay as they are.</remarks>
+    /// <summary>The operator cannot render a configuration from the manifests.</summary>
+    /// <remarks>Fix the manifest that the message names. Until then, the settings and pods of the Prometheus remain unchanged.</remarks>
     public static readonly BlockerRule RenderingRefused = new("rendering-refused");
 
-    /// <summary>Prometheus rejects its configuration at start, and there is no earlier one to roll back to.</summary>
-    /// <remarks>Fix the document, or give another version, image or argument.</remarks>
+    /// <summary>Prometheus rejects its configuration at startup, and there is no earlier configuration to roll back to.</summary>
+    /// <remarks>Fix the manifest, or change the version, image or arguments.</remarks>
     public static readonly BlockerRule RefusedByPrometheus = new("refused-by-prometheus");
 
     /// <summary>Prometheus rejects a new configuration and keeps running with the previous one.</summary>
-    /// <remarks>Fix the document that the message names.</remarks>
+    /// <remarks>Fix the manifest that the message names.</remarks>
     public static readonly BlockerRule ConfigurationRejected = new("configuration-rejected");
 
-    /// <summary>The first replica with the new version scrapes less than the others, or fails to evaluate a rule.</summary>
-    /// <remarks>Check its targets and rules and fix the document, or revert <c>spec.version</c>.</remarks>
+    /// <summary>The first replica with the new version scrapes fewer targets than the other replicas, or has more failing rules.</summary>
+    /// <remarks>Check the replica's targets and rules and fix the manifest, or revert <c>spec.version</c>.</remarks>
     public static readonly BlockerRule CanaryWorse = new("canary-worse");
 
     /// <summary>No pod of Prometheus 3.11 or later can start, and the replicas of an older release would not survive a restart.</summary>
-    /// <remarks>Make the new pod start, or set <c>spec.version</c> to the release that still runs; until then restart no replica.</remarks>
+    /// <remarks>
+    /// Fix the problem that prevents the new pod from starting, or set <c>spec.version</c> to the running release. Until then, do not
+    /// restart any replica.
+    /// </remarks>
     public static readonly BlockerRule UpgradeStuck = new("retention-upgrade-stuck");
 
     public static readonly ServerMessages Words = new("Prometheus", Live.PrometheusNames.WebPort)

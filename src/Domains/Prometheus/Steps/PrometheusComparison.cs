@@ -7,8 +7,8 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
-/// <summary>One desired and one live Prometheus side by side. Pure.</summary>
-/// <param name="hashes">How objects are hashed.</param>
+/// <summary>Compares the desired and observed state of one Prometheus. This class has no side effects.</summary>
+/// <param name="hashes">The functions that hash rendered objects.</param>
 public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLive live, PrometheusHashes hashes) : ServerComparison
 {
     private Lazy<PrometheusFiles?>? _files;
@@ -85,7 +85,9 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     /// <inheritdoc/>
     public override bool IsRestartedByHand => Desired.Spec["updateStrategy"]["type"].Text == "OnDelete";
 
-    /// <summary>New shards have not found their targets yet, and the others keep them until then.</summary>
+    /// <summary>
+    /// True if new shards have not discovered their targets yet. Until they have, the existing shards keep scraping those targets.
+    /// </summary>
     public bool WaitsForShards => Desired.Replicas > 0 && live.WaitsForShares(Desired.Shards);
 
     /// <inheritdoc/>
@@ -123,7 +125,10 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
             || live.RuleDigests.Where((digest, index) => digest is not null && digest != rules.ElementAtOrDefault(index)?.Digest).Any();
     }
 
-    /// <summary>A release that has no flag for its retention deletes all but 15 days of history if its files name none.</summary>
+    /// <summary>
+    /// Returns false if new pods read retention from the configuration and these files do not set it. Such a pod would delete all data
+    /// older than the default of 15 days.
+    /// </summary>
     public override bool CanStartWith(ServerFiles files) =>
         !live.HasRetentionInFiles || ((PrometheusFiles)files).Shards[0].Text.Contains("\n    retention:\n", StringComparison.Ordinal);
 
@@ -156,8 +161,8 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     }
 
     /// <summary>
-    /// A process bears what was written, and shows something else than it did when that was certain: it was started with somebody's edit,
-    /// which was undone before anybody saw it.
+    /// Returns true if a process reports the expected markers but different content than was recorded earlier. The process must have loaded
+    /// a manual edit that was reverted before the operator observed it.
     /// </summary>
     public override bool HasReadAnEdit(ShardLive shard, ReplicaLive replica) =>
         ShownBy(shard, replica) is { } shows
@@ -199,14 +204,14 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
             };
     }
 
-    /// <summary>What replicas show that run what is published, by the pod's name.</summary>
+    /// <summary>The digest that each replica with the published files reports, keyed by pod name.</summary>
     private ImmutableSortedDictionary<string, ShownByReplica> Shown =>
         Current
             .Select(entry => (Name: Replica(entry.Shard, entry.Replica), Shows: ShownBy(entry.Shard, entry.Replica)))
             .Where(entry => entry.Shows is not null)
             .ToImmutableSortedDictionary(entry => entry.Name, entry => entry.Shows!, StringComparer.Ordinal);
 
-    /// <summary>History that git no longer asks for is still kept, and nobody has approved that it goes.</summary>
+    /// <summary>True if the manifest shortens the retention and the resulting data loss has not been approved.</summary>
     private bool KeepsHistory => !live.Approval.Effects.Contains(Desired.Retention.Effect) && PrometheusLosses.ShortensRetention(this);
 
     private PrometheusFiles? FilesForNow()
@@ -218,7 +223,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
             && VersionGates.Storage.Retention.Admits(PrometheusRendering.VersionOf(Desired))
         )
         {
-            // Git's files have the shorter retention in them.
+            // The files from Git contain the shorter retention, so they must not be published yet.
             return null;
         }
 

@@ -7,10 +7,12 @@ using GitOpsOperator.Reconcile.Approvals;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
-/// <summary>What a change of a Prometheus does to its history and nobody can take back. Pure.</summary>
+/// <summary>Detects the irreversible effects of a change on the data that a Prometheus stores. This class has no side effects.</summary>
 internal static class PrometheusLosses
 {
-    /// <summary>Agents keep no history.</summary>
+    /// <summary>
+    /// Returns the data losses that the change would cause. The result is empty for agents, which store no queryable data.
+    /// </summary>
     public static ImmutableArray<DataEffect> Find(PrometheusComparison s) =>
         s.Desired.IsAgent ? [] : [.. Retention(s), .. Replicas(s), .. Storage(s), .. Version(s)];
 
@@ -29,7 +31,7 @@ internal static class PrometheusLosses
             yield break;
         }
 
-        // The longest, so that it stays the same until the last process has been told.
+        // Use the longest retention, so that the effect does not change until the last process has applied the new retention.
         var before = longer
             .Select(entry => entry.Retention)
             .MaxBy(retention => (retention.Time ?? TimeSpan.MaxValue, retention.Bytes ?? long.MaxValue))!;
@@ -46,7 +48,10 @@ internal static class PrometheusLosses
         );
     }
 
-    /// <summary>Blocks go whole, and hold about as much for each day: what goes can only be told about.</summary>
+    /// <summary>
+    /// Estimates how much data would be deleted. The estimate assumes a constant size per day and ignores that Prometheus deletes whole
+    /// blocks.
+    /// </summary>
     private static string DescribeHistory(string replica, HistoryLive held, Retention desired)
     {
         var beyond = desired.Time is { } time && held.Age > time ? held.Age - time : TimeSpan.Zero;
@@ -64,7 +69,10 @@ internal static class PrometheusLosses
         return bytes > 0 ? $"about {Size(bytes)} go" : "nothing goes yet";
     }
 
-    /// <summary>Returns the retention as the processes report it, or else from their flags, or else from what is stored.</summary>
+    /// <summary>
+    /// Returns a shard's current retention as its processes report it. The fallbacks are the StatefulSet's flags and then the recorded
+    /// retention.
+    /// </summary>
     private static (string Name, Retention Retention, HistoryLive? History)[] Kept(PrometheusComparison s, ShardLive shard)
     {
         var told = shard
@@ -80,13 +88,11 @@ internal static class PrometheusLosses
         return known is null ? [] : [(s.Names.Shard(shard.Index), known, null)];
     }
 
-    /// <summary>Returns by what the history of a shard was last kept. Null if it has neither volumes nor pods.</summary>
+    /// <summary>Returns the recorded version and retention of a shard's data, or null if the shard has neither volumes nor pods.</summary>
     private static KeptHistory? WrittenDown(PrometheusComparison s, ShardLive shard) =>
         shard.Set?.Claim is not null || !shard.Replicas.IsEmpty ? s.Live.Kept : null;
 
-    /// <summary>
-    /// Shards of which neither a pod nor a StatefulSet is left to say by what their volumes were written: what was written down says it.
-    /// </summary>
+    /// <summary>Returns the recorded version and retention for shards that have no pod or StatefulSet but may still have volumes.</summary>
     private static IEnumerable<(string Name, KeptHistory Kept)> LeftBehind(PrometheusComparison s) =>
         s.Live is { Kept: { } kept, Confirmed: { } confirmed } && PrometheusRendering.Claim(s.Desired) is not null
             ? s
@@ -96,7 +102,10 @@ internal static class PrometheusLosses
                 .Select(shard => (s.Names.Shard(shard), kept))
             : [];
 
-    /// <summary>Until the last replica has its volume, so that an approval holds as long.</summary>
+    /// <summary>
+    /// Reports the data loss from moving to persistent volumes. The effect is reported until the last replica has a volume, so that the
+    /// approval remains valid.
+    /// </summary>
     private static IEnumerable<DataEffect> Storage(PrometheusComparison s)
     {
         if (PrometheusRendering.Claim(s.Desired) is null)
@@ -121,7 +130,7 @@ internal static class PrometheusLosses
         }
     }
 
-    /// <summary>Fewer replicas lose history only where it goes with them.</summary>
+    /// <summary>Reports the data loss from scaling down, which occurs only if the data is deleted with the removed replicas.</summary>
     private static IEnumerable<DataEffect> Replicas(PrometheusComparison s)
     {
         if (KeptVolumes.Has(s.Desired.Spec))
@@ -131,7 +140,7 @@ internal static class PrometheusLosses
 
         var claims = PrometheusRendering.Claim(s.Desired) is not null;
 
-        // Pods that still end count: until they are gone this is under way.
+        // Count terminating pods too, because the scale-down is in progress until they are deleted.
         foreach (var shard in s.Running)
         {
             var last = Math.Max(shard.Set!.Replicas, shard.Replicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max());
@@ -157,7 +166,7 @@ internal static class PrometheusLosses
 
     private static IEnumerable<DataEffect> Version(PrometheusComparison s)
     {
-        // Patch releases change no format.
+        // Compare only major and minor versions, because patch releases do not change the storage format.
         var desired = PrometheusRendering.VersionOf(s.Desired);
         var unheard = s.Live.Shards.Where(shard => shard.Replicas.All(replica => replica.Server is null));
         var newer = s

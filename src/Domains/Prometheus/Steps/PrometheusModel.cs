@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
-/// <summary>What becomes of a Prometheus if nothing goes wrong.</summary>
+/// <summary>Predicts how a Prometheus responds to each step if no failures occur.</summary>
 public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes hashes) : ServerModel<PrometheusLive>
 {
     /// <inheritdoc/>
@@ -64,7 +64,10 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
             IsAssumed = replica.Server?.IsAssumed ?? desired.ListensLocally,
         };
 
-    /// <summary>It also keeps its history for as long as before, unless its release reads that with the configuration.</summary>
+    /// <summary>
+    /// Predicts the status of a process after a reload. The version is unchanged. The retention changes only if the version reads it from
+    /// the configuration.
+    /// </summary>
     protected override PrometheusProcess AnswerAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica)
     {
         var before = replica.Process()!;
@@ -104,7 +107,7 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
                 }
         );
 
-    /// <summary>A process that runs the same content of another generation loads it again.</summary>
+    /// <summary>Returns the generation for the next write. A new generation forces a reload even if the content is unchanged.</summary>
     private static string? GenerationAfter(PrometheusLive live) => live.Confirmed is null ? null : NextGeneration;
 
     private static int ScrapingShards(PrometheusLive live, ShardLive shard) =>

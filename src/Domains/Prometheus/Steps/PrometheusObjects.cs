@@ -7,8 +7,8 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
-/// <summary>The Kubernetes objects of one Prometheus, as steps write them.</summary>
-/// <param name="desired">With pods that have a place for all files.</param>
+/// <summary>Provides the Kubernetes objects that steps write for one Prometheus.</summary>
+/// <param name="desired">The desired state, with a pod layout that mounts all files.</param>
 internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLive live, KubernetesView view) : ServerRendering
 {
     /// <inheritdoc/>
@@ -32,8 +32,8 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
     public override string Mask(string words, int shard) => ProcessOutput.Mask(words, view, desired, live, shard);
 
     /// <summary>
-    /// Writes rules first: a configuration that names rule files is never without them. New shards get their configuration while the others
-    /// keep theirs, and the rules that go with it.
+    /// Writes the rules before the configurations, so that a configuration never refers to missing rule files. When shards are added, only
+    /// their configurations are written. The existing configurations and rules remain unchanged.
     /// </summary>
     public override async Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken)
     {
@@ -97,6 +97,6 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
         );
     }
 
-    /// <param name="Generation">Null for the first files of a Prometheus.</param>
+    /// <param name="Generation">The generation marker, or null for the first files of a Prometheus.</param>
     private sealed record Writing(ServerExecution Execution, PrometheusFiles Files, ServerStep.Publish Step, string? Generation);
 }

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 public static partial class PrometheusStep
 {
-    /// <summary>Deletes what ran the agents before their <c>spec.mode</c> was changed, with its pods.</summary>
+    /// <summary>Deletes the workload and pods that ran the agents before <c>spec.mode</c> changed.</summary>
     public sealed record RemoveOtherMode(OtherModeLive Other) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>

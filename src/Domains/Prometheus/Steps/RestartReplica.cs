@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 public static partial class PrometheusStep
 {
-    /// <summary>Deletes the pod of a replica, for its set to make anew.</summary>
+    /// <summary>Deletes the pod of a replica, so that its StatefulSet or DaemonSet recreates it.</summary>
     public sealed record RestartReplica(int Shard, int Ordinal, string PodUid) : ServerStep.Restart(Shard, Ordinal, PodUid)
     {
         /// <inheritdoc/>

@@ -3,12 +3,13 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 /// <summary>
-/// An upgrade to a release that reads its retention from its files, while no pod of that release can start. Replicas of a shard share their
-/// files. The new pod would delete history without the retention in them, and older releases do not start with it.
+/// Detects a stuck upgrade to a version that reads retention from the configuration. The upgrade is stuck if no pod of the new version can
+/// start. The replicas of a shard share one configuration, which cannot suit both versions. Without the retention setting, the new pod
+/// would delete data. With the setting, older versions fail to start.
 /// </summary>
 internal static class StuckUpgrade
 {
-    /// <summary>Returns null if the Prometheus is not in that state.</summary>
+    /// <summary>Returns the blocking decision, or null if the upgrade is not stuck.</summary>
     public static Blocked? Find(PrometheusComparison context)
     {
         if (context.Live.VersionWithoutFiles is not { } older)

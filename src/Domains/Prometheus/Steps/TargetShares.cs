@@ -3,15 +3,18 @@ using GitOpsOperator.Domains.Prometheus.Live;
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 /// <summary>
-/// Which shard has which targets, by the remainder of their hash: shard <c>i</c> of <c>n</c> has those whose hash leaves <c>i</c> when it
-/// is divided by <c>n</c>. Where shards divide by different numbers, as in the middle of a change, all is told by their common multiple.
+/// Calculates which shards scrape which targets. Shard <c>i</c> of <c>n</c> scrapes the targets whose hash modulo <c>n</c> is <c>i</c>.
+/// During resharding, shards use different values of <c>n</c>. Coverage is then checked for every remainder of their least common multiple.
 /// </summary>
 internal static class TargetShares
 {
-    /// <summary>Beyond this many classes of targets, which takes hundreds of shards, nothing is worked out.</summary>
+    /// <summary>
+    /// The maximum number of remainders to check. Above this limit, which requires hundreds of shards, the check is skipped and loading is
+    /// allowed.
+    /// </summary>
     private const long MaxClasses = 100_000;
 
-    /// <summary>Whether a replica can load files without letting go of a target that nobody else has found.</summary>
+    /// <summary>Returns true if a replica can load the files without dropping a target that no other replica has discovered.</summary>
     public static bool CanLoad(PrometheusComparison s, ShardLive shard, ReplicaLive replica, PrometheusFiles files)
     {
         var has = Find(shard, replica);
@@ -43,7 +46,7 @@ internal static class TargetShares
         return true;
     }
 
-    /// <summary>One that does not answer may have any target.</summary>
+    /// <summary>Returns the share of targets that a replica scrapes. An unresponsive replica is assumed to scrape all targets.</summary>
     private static Share Find(ShardLive shard, ReplicaLive replica) =>
         replica.Process() is { } server ? new(shard.Index, server.ScrapingShards) : new(0, 1);
 
@@ -59,7 +62,7 @@ internal static class TargetShares
         return one / a * other;
     }
 
-    /// <param name="Count">By which hashes are divided; 0 where it has no targets.</param>
+    /// <param name="Count">The modulus for target hashes, or 0 if the shard has no targets.</param>
     private readonly record struct Share(int Index, int Count)
     {
         public bool Contains(long remainder) => Count > 0 && remainder % Count == Index;

@@ -4,12 +4,12 @@ using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.Discovery
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
-/// <summary>Clouds that can be asked for their machines.</summary>
+/// <summary>Defines the service discoveries for cloud providers.</summary>
 internal static class Clouds
 {
     /// <summary>
-    /// The release from which on settings are rendered that prometheus-operator has passed on only since it knows that release. What runs
-    /// with an earlier one stays as it is.
+    /// The first Prometheus version for which certain newer settings are rendered. prometheus-operator began rendering these settings when
+    /// it added support for this version. Omitting them for older versions keeps existing configurations unchanged.
     /// </summary>
     private static readonly PrometheusVersion LaterSettings = PrometheusVersion.Parse("3.8.0");
 

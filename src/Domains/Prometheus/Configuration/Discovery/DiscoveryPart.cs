@@ -3,15 +3,15 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
-/// <summary>One entry of a service discovery that is being rendered.</summary>
-/// <param name="Namespace">Where its Secrets are.</param>
-/// <param name="Source">What the document says.</param>
+/// <summary>A service discovery entry that is being rendered.</summary>
+/// <param name="Namespace">The namespace of the Secrets that the entry refers to.</param>
+/// <param name="Source">The entry in the manifest.</param>
 internal sealed record DiscoveryEntry(ConfigMapping Rendered, RenderingContext Context, string Namespace, SpecNode Source);
 
-/// <summary>Renders one field, or a few that go together.</summary>
+/// <summary>Renders one field or a group of related fields.</summary>
 internal delegate void DiscoveryPart(DiscoveryEntry entry);
 
-/// <summary>The vocabulary of the tables of service discoveries.</summary>
+/// <summary>Provides the building blocks for service discovery definitions.</summary>
 internal static class DiscoveryParts
 {
     public static readonly DiscoveryPart BasicAuth = entry =>
@@ -28,7 +28,7 @@ internal static class DiscoveryParts
     public static readonly DiscoveryPart EnableHttp2 = Field("enableHTTP2", VersionGates.EnableHttp2);
     public static readonly DiscoveryPart Filters = AddFilters;
 
-    /// <summary>A key pair, where both are named.</summary>
+    /// <summary>Renders the access key and the secret key if both are specified.</summary>
     public static readonly DiscoveryPart AccessKeys = entry =>
     {
         if (entry.Source["accessKey"].Exists && entry.Source["secretKey"].Exists)
@@ -38,13 +38,13 @@ internal static class DiscoveryParts
         }
     };
 
-    /// <summary>As the document says, where it says it.</summary>
+    /// <summary>Copies a field if the manifest sets it.</summary>
     public static DiscoveryPart Field(string field, string key) => entry => entry.Rendered.Copy(key, entry.Source[field]);
 
     public static DiscoveryPart Field(string field, VersionGate gate) =>
         entry => entry.Rendered.Copy(entry.Context, gate, entry.Source[field]);
 
-    /// <summary>Always there, since the document must have it.</summary>
+    /// <summary>Renders a required field unconditionally.</summary>
     public static DiscoveryPart Required(string field, string key) =>
         entry => entry.Rendered.Add(key, CopiedFields.Copy(entry.Source[field]));
 
@@ -61,7 +61,7 @@ internal static class DiscoveryParts
         entry => entry.Rendered.CopyNonEmpty(entry.Context, gate, entry.Source[field]);
 
     /// <summary>
-    /// A key of a Secret without which the discovery is of no use: the whole configuration is refused where it is missing.
+    /// Renders a Secret value that the service discovery needs in order to work. If the value is missing, the configuration is rejected.
     /// </summary>
     public static DiscoveryPart NeededSecret(string field, string key) =>
         entry =>
@@ -81,12 +81,12 @@ internal static class DiscoveryParts
             }
         };
 
-    /// <summary>A key of a Secret that stays empty where it is missing, as upstream leaves it.</summary>
+    /// <summary>Renders a Secret value. A missing value is rendered as an empty string, as in prometheus-operator.</summary>
     public static DiscoveryPart Secret(string field, string key) =>
         entry => entry.Rendered.Add(key, entry.Context.Secret(entry.Namespace, entry.Source[field]) ?? "");
 
-    /// <summary>A part that only configurations of later releases have.</summary>
-    /// <param name="fields">Those that it is made of.</param>
+    /// <summary>Renders a setting only for the given Prometheus release or later.</summary>
+    /// <param name="fields">The manifest fields of the setting. On an older release, each field that is set produces a warning.</param>
     public static DiscoveryPart Since(PrometheusVersion release, DiscoveryPart part, params string[] fields) =>
         entry =>
         {
@@ -102,7 +102,9 @@ internal static class DiscoveryParts
             }
         };
 
-    /// <summary>Fields that documents may have and prometheus-operator does not render for this discovery: said, not swallowed.</summary>
+    /// <summary>
+    /// Warns about fields that are valid in a manifest but that prometheus-operator does not render for this service discovery.
+    /// </summary>
     public static DiscoveryPart Ignored(params string[] fields) =>
         entry =>
         {

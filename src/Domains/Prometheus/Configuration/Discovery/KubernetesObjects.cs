@@ -2,7 +2,7 @@ using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.Discovery
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
-/// <summary>Objects of a Kubernetes cluster, this one or another.</summary>
+/// <summary>Defines the service discovery for objects in the local or a remote Kubernetes cluster.</summary>
 internal static class KubernetesObjects
 {
     public static readonly ServiceDiscovery Discovery = new(

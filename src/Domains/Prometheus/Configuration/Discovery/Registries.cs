@@ -3,7 +3,7 @@ using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.Discovery
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
-/// <summary>Registries of services, and schedulers that can be asked what they run.</summary>
+/// <summary>Defines the service discoveries for service registries and workload schedulers.</summary>
 internal static class Registries
 {
     public static readonly ServiceDiscovery Consul = new(

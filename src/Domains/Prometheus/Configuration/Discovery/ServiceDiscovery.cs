@@ -3,9 +3,11 @@ using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.Discovery
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
-/// <summary>A way for Prometheus to find targets: which field of a ScrapeConfig it is and what it is made of, in order.</summary>
-/// <param name="Field">In the document.</param>
-/// <param name="Key">In the configuration.</param>
+/// <summary>
+/// Maps a service discovery field of a ScrapeConfig to the Prometheus configuration. The settings are rendered in the listed order.
+/// </summary>
+/// <param name="Field">The field name in the manifest.</param>
+/// <param name="Key">The key in the Prometheus configuration.</param>
 internal sealed record ServiceDiscovery(string Field, string Key, params ImmutableArray<DiscoveryPart> Parts)
 {
     /// <summary>All service discoveries, in the order in which a job lists them.</summary>

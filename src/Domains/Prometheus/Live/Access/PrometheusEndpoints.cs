@@ -9,10 +9,10 @@ using GitOpsOperator.Reconcile.Serving;
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 
 /// <summary>
-/// Asks one Prometheus process, at its pod's own address (https://prometheus.io/docs/prometheus/latest/querying/api/).
+/// Queries the HTTP API of one Prometheus process at its pod's address (https://prometheus.io/docs/prometheus/latest/querying/api/).
 /// </summary>
-/// <param name="areAgents">They can be asked neither for rules nor for samples.</param>
-/// <param name="connections">As <see cref="ServerClient(TimeProvider, PodConnections)"/>.</param>
+/// <param name="areAgents">True if the processes are agents, which serve neither the rules API nor the query API.</param>
+/// <param name="connections">See <see cref="ServerClient(TimeProvider, PodConnections)"/>.</param>
 public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgents = false, PodConnections? connections = null) : IDisposable
 {
     private const string Oldest = "prometheus_tsdb_lowest_timestamp_seconds";
@@ -21,8 +21,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     private readonly ServerClient _client = new(time, connections);
 
     /// <summary>
-    /// Returns what the process says of itself. Null if it does not answer. One with little processor time says at once whether it is
-    /// ready, and takes its time for the rest.
+    /// Returns the status of a process, or null if the process is unresponsive. A CPU-starved process responds to the readiness check
+    /// quickly but is slow on other requests, so those requests have a longer deadline.
     /// </summary>
     public async Task<PrometheusProcess?> StatusAsync(ServerAddress server, CancellationToken cancellationToken)
     {
@@ -41,7 +41,10 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             : null;
     }
 
-    /// <summary>What the process has scraped, by its own series or an agent's list of targets; null where it does not tell.</summary>
+    /// <summary>
+    /// Returns the number of scraped and healthy targets, or null if the request fails. A server is queried for its <c>up</c> series, and
+    /// an agent for its target list.
+    /// </summary>
     public Task<ScrapedTargets?> TargetsAsync(ServerAddress server, CancellationToken cancellationToken)
     {
         return _client.AskAsync<ScrapedTargets>(
@@ -53,7 +56,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             cancellationToken
         );
 
-        // No series at all is no answer, which is none that are up.
+        // The query returns an empty result if no series exist, which counts as 0.
         static async Task<int> ValueAsync(ServerSession session, string query, CancellationToken cancellationToken) =>
             (await GetAsync(session, $"api/v1/query?query={Uri.EscapeDataString(query)}", cancellationToken))
                 .GetProperty("result")
@@ -66,13 +69,13 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
                 .FirstOrDefault();
     }
 
-    /// <summary>What the process holds; null where it does not tell, or holds nothing.</summary>
+    /// <summary>Returns the age and size of the stored data, or null if the request fails or the process has no data.</summary>
     public Task<HistoryLive?> HistoryAsync(ServerAddress server, CancellationToken cancellationToken) =>
         _client.AskAsync<HistoryLive>(
             server,
             async (session, stop) =>
             {
-                // Of the process' own metrics, since no query finds what is older than the lookback.
+                // Read the process's own metrics, because an instant query cannot find samples older than the lookback period.
                 var metrics = await session.MetricsAsync([Oldest, Stored], stop);
                 return
                     metrics[Oldest] is { } seconds
@@ -97,7 +100,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         var runtime = await GetAsync(session, "api/v1/status/runtimeinfo", cancellationToken);
         var configuration = await GetAsync(session, "api/v1/status/config", cancellationToken);
 
-        // While it replays its history the rules are not served yet.
+        // Prometheus does not serve rules while it replays its write-ahead log.
         var groups = ready && !areAgents ? Groups(await GetAsync(session, "api/v1/rules?exclude_alerts=true", cancellationToken)) : [];
         var ruleMarks = groups
             .Where(IsMarker)
@@ -107,7 +110,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             .ToImmutableSortedSet(StringComparer.Ordinal);
         var text = Text(configuration, "yaml") ?? "";
 
-        // Monitors may have been copied from what a Prometheus shows, with the marks in it.
+        // Search only the marker's own section. A monitor that was copied from a running configuration may contain markers too.
         var marks = (areAgents ? AgentJob() : RuleFiles()).Match(text).Value;
         var marker = ConfigurationMarker().Match(marks);
         return new(
@@ -132,8 +135,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     }
 
     /// <summary>
-    /// A configuration is shown without the files of jobs that it names, and a name that matches none is no error: what was read is told by
-    /// the jobs that there are.
+    /// Returns the markers of the loaded job files, read from the list of scrape pools. The configuration API omits the content of job
+    /// files, and Prometheus reports no error if a file pattern has no matches.
     /// </summary>
     private static async Task<ImmutableSortedSet<string>> JobMarksAsync(ServerSession session, CancellationToken cancellationToken) =>
         [
@@ -144,7 +147,10 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
                 .Where(pool => pool.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal)),
         ];
 
-    /// <summary>The whole's own stands first, and is that of no job where jobs are shown.</summary>
+    /// <summary>
+    /// Returns the longest scrape interval of any job. The first match is the global interval, which is used only if the text contains no
+    /// jobs.
+    /// </summary>
     private static TimeSpan LongestInterval(string configuration)
     {
         var all = ScrapeIntervals()
@@ -165,7 +171,10 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
 
     private static List<JsonElement> Groups(JsonElement data) => [.. data.GetProperty("groups").EnumerateArray()];
 
-    /// <summary>Anybody may give a rule of theirs the same labels, such as by exporting what a Prometheus runs.</summary>
+    /// <summary>
+    /// Identifies the marker group by its name and file. Labels are not enough, because user rules that were exported from a running
+    /// Prometheus can have the same labels.
+    /// </summary>
     private static bool IsMarker(JsonElement group) =>
         Text(group, "name") == PrometheusMarkers.RuleGroup
         && Text(group, "file")?.EndsWith($"/{PrometheusMarkers.RuleFile}", StringComparison.Ordinal) == true;

@@ -3,34 +3,33 @@ using System.Globalization;
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 
 /// <summary>
-/// How files say where they are from, so that a process that has read them says so. The digest tells one content from another. It does not
-/// tell a content from somebody's edit of it, which leaves the digest where it stands; so what is written again bears a generation, too.
-/// What was written and the edits of it have one generation; the next writing has another, and a process that shows it has read what was
-/// written then.
+/// Defines the markers that the operator embeds in files to determine which files a process has loaded. The digest identifies the content.
+/// A manual edit leaves the digest marker unchanged, so a rewritten file also contains a generation. Each rewrite uses a new generation. A
+/// process that reports the new generation has therefore loaded the rewritten file.
 /// </summary>
 public static class PrometheusMarkers
 {
-    /// <summary>Before the digest, in a folder's name of <c>rule_files</c>.</summary>
+    /// <summary>The prefix of the digest in a folder name under <c>rule_files</c>.</summary>
     public const string ConfigurationPrefix = "gitops-operator-configuration-";
 
-    /// <summary>Before the generation, in another folder's name of <c>rule_files</c>.</summary>
+    /// <summary>The prefix of the generation in a second folder name under <c>rule_files</c>.</summary>
     public const string GenerationPrefix = "gitops-operator-generation-";
 
     /// <summary>
-    /// A group whose one rule yields nothing and is labelled with the digest. The name stays as it is, so that a change of rules begins no
-    /// new series of Prometheus' own.
+    /// The name of the marker rule group. Its only rule produces no samples and has the digest as a label. The name is constant, so that a
+    /// rule change does not create new series in Prometheus' own metrics.
     /// </summary>
     public const string RuleGroup = "gitops-operator-rules";
 
-    /// <summary>The file with that group.</summary>
+    /// <summary>The name of the file that contains the marker rule group.</summary>
     public const string RuleFile = "gitops-operator-digest.yaml";
 
-    /// <summary>Before what a file of jobs bears, in the name of a job that has no targets.</summary>
+    /// <summary>The name prefix of the marker job in a job file. The marker job has no targets.</summary>
     public const string JobPrefix = "gitops-operator-jobs-";
 
     /// <summary>
-    /// The job by which agents name their configuration, since they take no <c>rule_files</c>. The name stays as it is, so that a change
-    /// begins no new series of Prometheus' own.
+    /// The name of the marker job for agents, which do not accept <c>rule_files</c>. The name is constant, so that a configuration change
+    /// does not create new series in Prometheus' own metrics.
     /// </summary>
     public const string AgentJob = "gitops-operator-files";
 
@@ -39,12 +38,13 @@ public static class PrometheusMarkers
     public const string GenerationLabel = "gitops_operator_generation";
 
     /// <summary>
-    /// The folder by which a configuration names its own digest, and among how many shards it divides targets; 0 where it has none.
+    /// Returns the marker folder name, which contains the configuration's digest and the number of shards that share the targets. The
+    /// number is 0 for a shard that scrapes no targets.
     /// </summary>
     public static string Configuration(string digest, int scrapingShards) =>
         string.Create(CultureInfo.InvariantCulture, $"{ConfigurationPrefix}{digest}-of-{scrapingShards}");
 
-    /// <summary>Returns the number of shards that <see cref="Configuration"/> names in a text; 0 where there is none.</summary>
+    /// <summary>Returns the shard count from the <see cref="Configuration"/> marker in a text, or 0 if the text has no marker.</summary>
     public static int ScrapingShardsIn(string text, string digest)
     {
         var marker = $"{ConfigurationPrefix}{digest}-of-";
@@ -59,18 +59,16 @@ public static class PrometheusMarkers
         return int.Parse(end < 0 ? number : number[..end], NumberStyles.None, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>The job by which a file of jobs names its own digest.</summary>
+    /// <summary>Returns the name of the marker job that contains a job file's digest.</summary>
     public static string Jobs(int index, string digest, string? generation) =>
         string.Create(CultureInfo.InvariantCulture, $"{JobPrefix}{index}-{digest}{(generation is null ? "" : "-")}{generation}");
 
-    /// <summary>Digest and generation together; null where there is no digest.</summary>
+    /// <summary>Combines a digest and a generation into one marker. Returns null if the digest is null.</summary>
     public static string? Combine(string? digest, string? generation) =>
         digest is null || generation is null ? digest : $"{digest} {generation}";
 
-    /// <summary>
-    /// A file that bears its digest, as it is written in a generation: the line with the digest is followed by one with the generation.
-    /// </summary>
-    /// <param name="generation">Null for the first one, which has none.</param>
+    /// <summary>Adds a generation marker to a file, on the line after the digest marker.</summary>
+    /// <param name="generation">The generation, or null for the first write, which has no generation marker.</param>
     public static string Write(string text, string digest, string? generation)
     {
         if (generation is null)

@@ -3,17 +3,17 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 
-/// <summary>How a Prometheus serves.</summary>
+/// <summary>Describes the container and web server of a Prometheus pod.</summary>
 internal static class PrometheusServer
 {
     public static readonly ServingContainer Container = new("prometheus", PrometheusNames.WebPort);
 
-    /// <summary>One that answers inside its pod alone.</summary>
+    /// <summary>Describes a Prometheus that listens only on the pod's loopback interface.</summary>
     public static readonly LocalServer Local = new(PrometheusNames.WebPort);
 
-    /// <summary>The folder of the web server's configuration and the files that it names, the same as prometheus-operator's.</summary>
+    /// <summary>The folder of the web configuration and the files that it refers to. prometheus-operator uses the same path.</summary>
     public const string WebFolder = "/etc/prometheus/web_config";
 
-    /// <summary>Null where the document says nothing of it.</summary>
+    /// <summary>Renders the web configuration file. Returns null if the manifest has no settings that require the file.</summary>
     public static PodFile? Web(SpecNode spec) => WebConfiguration.Render(spec, WebFolder);
 }

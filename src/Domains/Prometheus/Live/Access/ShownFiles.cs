@@ -6,19 +6,19 @@ using System.Text.Json;
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 
 /// <summary>
-/// A process' configuration and rules in its own words, as one digest. It rewrites what it reads: defaults are put in, expressions have a
-/// form of their own, secrets are masked; and each release does that differently. So the digest can be compared only with one of a process
-/// that was started in the same way.
+/// Computes a digest of the configuration and rules that a process reports. Prometheus normalizes its input by adding defaults,
+/// reformatting expressions and masking secrets, and the result differs between releases. The digest is therefore comparable only between
+/// processes that were started in the same way.
 /// </summary>
 internal static class ShownFiles
 {
     private static readonly string[] GroupFields = ["file", "name", "interval", "limit"];
 
-    /// <summary>All that a rule file says. What else is told of a rule changes with each evaluation.</summary>
+    /// <summary>The fields that come from the rule file. The other fields in the API response change with each evaluation.</summary>
     private static readonly string[] RuleFields = ["type", "name", "query", "duration", "keepFiringFor", "labels", "annotations"];
 
-    /// <param name="configuration">Answer of <c>/api/v1/status/config</c>.</param>
-    /// <param name="groups">Of <c>/api/v1/rules</c>.</param>
+    /// <param name="configuration">The response from <c>/api/v1/status/config</c>.</param>
+    /// <param name="groups">The rule groups from <c>/api/v1/rules</c>.</param>
     public static string DigestOf(JsonElement configuration, IEnumerable<JsonElement> groups)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -41,7 +41,7 @@ internal static class ShownFiles
 
         return Convert.ToHexStringLower(hash.GetHashAndReset())[..Digests.Length];
 
-        // As it stands in the answer, where a quote or a bracket ends each value.
+        // Hash the raw JSON. A closing quote or bracket delimits each value, so no separator is needed.
         void Add(JsonElement of, string field)
         {
             if (of.TryGetProperty(field, out var value))
