@@ -11,18 +11,18 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Servers;
 
-/// <summary>A domain whose clusters are groups of processes that load files.</summary>
-/// <typeparam name="TDesired">The desired state of a cluster, made from its document.</typeparam>
-/// <typeparam name="TLive">The live state of a cluster, as observed.</typeparam>
+/// <summary>The base class for domains whose clusters consist of servers that load configuration files.</summary>
+/// <typeparam name="TDesired">The desired state of a cluster, built from its manifest.</typeparam>
+/// <typeparam name="TLive">The observed state of a cluster.</typeparam>
 public abstract class ServerDomain<TDesired, TLive>(DomainServices services, KubernetesView view)
     : ClusterDomain<TDesired, TLive, ServerStep>(services, view)
     where TDesired : ServersDesired
     where TLive : ServersLive
 {
-    /// <summary>Returns the name of the Secret that stores what was last at work.</summary>
+    /// <summary>Returns the name of the Secret that stores the last known good state.</summary>
     protected abstract string GetConfirmedName(ClusterKey cluster);
 
-    /// <summary>Returns a stored document, with the parts that were last at work.</summary>
+    /// <summary>Restores a stored manifest, which uses the last known good versions of its selected resources.</summary>
     protected abstract ClusterDocument Recall(ClusterKey cluster, FollowedDocument followed);
 
     /// <inheritdoc/>
@@ -36,7 +36,8 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
 
         var document = Recall(cluster, accepted) with { Policy = source.Policy };
 
-        // A paused server stores nothing, not even its pause: only the status in git has that. What is not known wakes nobody.
+        // The operator writes no state for a paused cluster, so only the status branch records the pause. If the status cannot be read,
+        // assume that the cluster is paused.
         return DesiredOf(document, new(source.Repository, accepted.Commit, source.Mode), before: null) with
         {
             WasPaused = source.StatusUnread is not null || source.Written()?.Phase == ClusterPhase.Suspended,
@@ -49,7 +50,7 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
     /// <inheritdoc/>
     protected sealed override TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
 
-    /// <summary>Returns whether a shard has no replica that serves.</summary>
+    /// <summary>Returns whether any shard has all of its replicas down.</summary>
     protected sealed override bool IsUrgent(TLive live) =>
         live.Shards.Any(shard =>
             shard.Set is { Replicas: > 0 } && shard.Replicas.All(replica => ServerComparison.StateOf(replica) == Availability.Down)

@@ -5,15 +5,18 @@ using k8s.Models;
 
 namespace GitOpsOperator.Servers.Drifts;
 
-/// <summary>The differences that every kind of server can have. Pure.</summary>
+/// <summary>Detects the kinds of drift that apply to both Prometheus and Alertmanager. The methods have no side effects.</summary>
 public static class ServerDrift
 {
-    /// <summary>Returns false before anything was at work, and where the objects are not certainly ours.</summary>
+    /// <summary>
+    /// Returns whether drift can be detected. Detection requires a desired configuration and a confirmed configuration. It also requires
+    /// that the objects do not belong to another owner or to prometheus-operator.
+    /// </summary>
     public static bool IsPossible(ServerComparison context) =>
         context is { DesiredFiles: not null, Live: { Confirmed: not null, Foreign.IsEmpty: true, OtherOperator: null } };
 
-    /// <summary>Returns what git has changed since the servers were last seen at work.</summary>
-    /// <param name="kind">The kind of the document.</param>
+    /// <summary>Returns the change in Git that the servers have not applied yet.</summary>
+    /// <param name="kind">The kind of the manifest.</param>
     public static IEnumerable<DriftFact> FindDesiredChange(ServerComparison context, string kind)
     {
         var target = $"{kind}/{context.Desired.Cluster.Name}";
@@ -30,10 +33,10 @@ public static class ServerDrift
             new(target, path, DriftClass.Intent, wanted, actual, null, Reverts: false, "carried out as the plan says");
     }
 
-    /// <summary>Compares a pod with what the template of its set makes of it.</summary>
-    /// <param name="replica">Null if the pod is missing.</param>
-    /// <param name="current">The pod. Null if it was made from another template.</param>
-    /// <param name="recovery">Says who recreates a pod.</param>
+    /// <summary>Compares a pod with the pod template of its StatefulSet.</summary>
+    /// <param name="replica">The observed replica, or null if the pod is missing.</param>
+    /// <param name="current">The pod, or null if it was created from a different template.</param>
+    /// <param name="recovery">A message that names the controller that recreates a missing pod.</param>
     public static IEnumerable<DriftFact> ComparePod(V1StatefulSet set, string name, ReplicaLive? replica, V1Pod? current, string recovery)
     {
         if (replica is null)
@@ -46,7 +49,8 @@ public static class ServerDrift
             return [new($"Pod/{name}", "", DriftClass.Drift, "present", "being deleted", null, Reverts: false, recovery)];
         }
 
-        // The spec is the template as the controller copied it, so it is nobody's addition. The template is compared itself.
+        // The controller copies the pod spec from the template, so the spec is not a foreign addition. A separate check detects drift in
+        // the template.
         return current is null
             ? []
             : ObjectDrift
@@ -54,7 +58,7 @@ public static class ServerDrift
                 .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" });
     }
 
-    /// <summary>Compares the digest that a Secret or ConfigMap was written with to that of its content now.</summary>
+    /// <summary>Reports drift if the current digest of a Secret or ConfigMap differs from the digest that the operator wrote.</summary>
     public static IEnumerable<DriftFact> CompareData(string target, string written, string actual, V1ObjectMeta metadata)
     {
         if (written == actual)
@@ -66,7 +70,7 @@ public static class ServerDrift
         return [new(target, "data", DriftClass.Drift, written, actual, editor, Reverts: true, "reverted")];
     }
 
-    /// <summary>Describes a process that runs other files than those that are published.</summary>
+    /// <summary>Describes a server whose loaded configuration differs from the published configuration.</summary>
     public static DriftFact DescribeUnloaded(string target, string pod, string? published, string actual) =>
         new(
             target,

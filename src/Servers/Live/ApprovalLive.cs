@@ -3,9 +3,11 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Servers.Live;
 
-/// <summary>What became of approvals, as it is kept in the cluster.</summary>
-/// <param name="Used">Approvals that have been carried out. It is part of every digest, so that none counts twice.</param>
-/// <param name="Effects">What may be done now, by the names of the effects; empty where no approval is in force.</param>
+/// <summary>The approval state that the operator stores in Kubernetes.</summary>
+/// <param name="Used">
+/// The number of completed approvals. Every approval digest includes this number, so an approval cannot be reused.
+/// </param>
+/// <param name="Effects">The names of the approved data effects. Empty if no approval is active.</param>
 public sealed record ApprovalLive(int Used, ImmutableArray<string> Effects)
 {
     public const string Annotation = "gitops-operator.dev/approval";
@@ -14,7 +16,7 @@ public sealed record ApprovalLive(int Used, ImmutableArray<string> Effects)
 
     public bool InForce => !Effects.IsEmpty;
 
-    /// <summary>Nothing readable is nothing approved.</summary>
+    /// <summary>Parses the annotation. A missing or invalid value means that no change is approved.</summary>
     public static ApprovalLive Read(string? text)
     {
         try

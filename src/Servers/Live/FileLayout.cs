@@ -1,11 +1,11 @@
 namespace GitOpsOperator.Servers.Live;
 
 /// <summary>
-/// How many objects with files pods mount, whether these exist or not. Up to that number files can be spread over more and fewer objects
-/// while pods run.
+/// The number of ConfigMaps and Secrets that each pod mounts, including objects that do not exist yet. Within these limits, the operator
+/// can redistribute files among the objects without restarting the pods.
 /// </summary>
-/// <param name="RuleMaps">ConfigMaps of rules.</param>
-/// <param name="JobSecrets">Secrets beside that of the configuration; 0 if that holds everything.</param>
+/// <param name="RuleMaps">The number of ConfigMaps for rule files.</param>
+/// <param name="JobSecrets">The number of additional Secrets for scrape jobs, or 0 if the main Secret contains all jobs.</param>
 public sealed record FileLayout(int RuleMaps, int JobSecrets)
 {
     /// <inheritdoc cref="ServerNames.FilesApart"/>

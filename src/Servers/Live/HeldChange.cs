@@ -3,19 +3,22 @@ using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Servers.Live;
 
-/// <summary>A reviewed change that is held back, as it is kept in the cluster.</summary>
-/// <param name="Change">Hash of the servers' own document. An earlier release has added a slash and the digest of the files.</param>
+/// <summary>A reviewed change that the operator has put on hold. This record is stored in Kubernetes.</summary>
+/// <param name="Change">The hash of the server manifest. Older operator releases append a slash and the configuration digest.</param>
 public sealed record HeldChange(string Change, ReviewedPlan Reviewed)
 {
     public const string Annotation = "gitops-operator.dev/held-change";
 
-    /// <summary>The last commit that had changed the document. Null if an earlier release has written it down.</summary>
+    /// <summary>The last commit that changed the manifest, or null if an older operator release wrote this record.</summary>
     public string? Commit { get; init; }
 
-    /// <summary>Returns whether git still says what is held back. Whoever commits the document again has seen why it waits.</summary>
+    /// <summary>
+    /// Returns whether Git still contains the held change. A new commit to the manifest releases the hold, because its author is assumed to
+    /// have seen the reason for the hold.
+    /// </summary>
     public bool IsOf(string desiredHash, string commit) => Change.Split('/')[0] == desiredHash && (Commit is null || Commit == commit);
 
-    /// <summary>Nothing readable is nothing held back.</summary>
+    /// <summary>Parses the annotation. Returns null if the value is missing or invalid.</summary>
     public static HeldChange? Read(string? text)
     {
         try

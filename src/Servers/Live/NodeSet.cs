@@ -3,8 +3,8 @@ using k8s.Models;
 namespace GitOpsOperator.Servers.Live;
 
 /// <summary>
-/// Agents on each node are a DaemonSet. What decides and compares sees it as a StatefulSet with one replica for each node, so that all that
-/// holds for replicas holds for them; only where it is written and read it is what it is.
+/// Converts between a DaemonSet of per-node agents and a StatefulSet with one replica for each node. The planner sees only the StatefulSet,
+/// so the same rules apply to agents and to other replicas. Only API reads and writes use the DaemonSet.
 /// </summary>
 public static class NodeSet
 {
@@ -29,8 +29,8 @@ public static class NodeSet
         };
 
     /// <param name="live">
-    /// As Kubernetes has it. Its controller counts the nodes, and beside them those that would get no pod now and keep the one that they
-    /// have, as while they are silent. Of one that is not ours no more than its metadata may be known.
+    /// The DaemonSet in Kubernetes. Its controller separately counts nodes that keep their pod but would not get a new pod, such as
+    /// unresponsive nodes. If the DaemonSet has another owner, only its metadata may be available.
     /// </param>
     public static V1StatefulSet AsStatefulSet(V1DaemonSet live) =>
         new()
@@ -49,8 +49,8 @@ public static class NodeSet
         };
 
     /// <summary>
-    /// Whether a DaemonSet's controller has made a pod, and not a StatefulSet's, which labels each with its name. Owners do not tell: there
-    /// is none while pods run on without a DaemonSet.
+    /// Returns whether a pod was created by a DaemonSet. Only the StatefulSet controller labels each pod with the pod's name. Owner
+    /// references cannot be used, because pods that outlive their DaemonSet have no owner.
     /// </summary>
     public static bool Has(V1Pod pod) => pod.GetLabel(NameOfStatefulSetPod) is null;
 }

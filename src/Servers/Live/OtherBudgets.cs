@@ -11,16 +11,18 @@ using k8s.Models;
 namespace GitOpsOperator.Servers.Live;
 
 /// <summary>
-/// Finds disruption budgets of somebody else, such as those that kube-prometheus brings. Kubernetes evicts no pod that has two, so that its
-/// node could never be drained.
+/// Finds PodDisruptionBudgets that this operator does not own, such as the budgets installed by kube-prometheus. Kubernetes refuses to
+/// evict a pod that has two budgets, so the pod's node could never be drained.
 /// </summary>
 public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
 {
-    /// <summary>What the budgets of a namespace select. Watches have only their names, and tell when one has changed.</summary>
+    /// <summary>
+    /// The full budgets, cached by namespace. The watch provides only metadata, which is enough to invalidate this cache.
+    /// </summary>
     private readonly ConcurrentDictionary<string, (string Versions, ImmutableArray<V1PodDisruptionBudget> Budgets)> _known = [];
 
-    /// <summary>Returns whether one of them covers any of the pods, or has a name that ours would have.</summary>
-    /// <param name="names">Names of our budgets.</param>
+    /// <summary>Returns whether another owner's budget selects any of the pods or uses a name that the operator needs.</summary>
+    /// <param name="names">The names of the operator's budgets.</param>
     public async Task<bool> CoverAsync(
         ServersDesired desired,
         IEnumerable<string> names,
@@ -52,11 +54,13 @@ public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
 
         return known.Budgets.Where(IsOther).Any(budget => pods.Any(pod => Selects(budget.Spec?.Selector, pod)));
 
-        // Each of ours covers the pods of one cluster.
+        // The operator's budgets cannot overlap, because each budget selects the pods of only one cluster.
         bool IsOther(V1PodDisruptionBudget budget) => !Ownership.IsOurs(budget.Metadata, desired.Owner);
     }
 
-    /// <summary>An empty selector selects every pod, and none at all selects none.</summary>
+    /// <summary>
+    /// Returns whether a selector matches a pod. An empty selector matches every pod, and a null selector matches no pods.
+    /// </summary>
     private static bool Selects(V1LabelSelector? selector, V1Pod pod) =>
         selector is not null
         && new LabelSelector(SpecNode.Parse(KubernetesJson.Serialize(selector))).Mismatch(pod.Metadata.Labels.AsReadOnly()) is null;

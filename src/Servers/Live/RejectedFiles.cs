@@ -3,39 +3,39 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Servers.Live;
 
-/// <summary>Files that a running server has refused, as they are remembered in the cluster.</summary>
-/// <param name="Digest">Digest of the files as a whole.</param>
-/// <param name="Error">In the server's own words.</param>
+/// <summary>A configuration that a running server rejected. This record is stored in Kubernetes.</summary>
+/// <param name="Digest">The combined digest of all configuration files.</param>
+/// <param name="Error">The server's error message.</param>
 public sealed record RejectedFiles(string Digest, string Error)
 {
     /// <summary>
-    /// Template hash of the pods that refused them. Pods of another version, image or argument may take the same files. Null if it was not
-    /// written down.
+    /// The template hash of the pods that rejected the configuration, or null if it was not recorded. Pods with a different version, image
+    /// or argument may accept the same configuration.
     /// </summary>
     public string? Template { get; init; }
 
-    /// <summary>Digest of the files that were published in their place, and were refused as well. Null if none were.</summary>
+    /// <summary>The digest of the fallback configuration if the server also rejected the fallback, otherwise null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fallback { get; init; }
 
-    /// <summary>When they were last refused. Null if it was not written down.</summary>
+    /// <summary>The time of the last rejection, or null if it was not recorded.</summary>
     public DateTimeOffset? At { get; init; }
 
-    /// <summary>How often they were refused in a row, beyond the first time.</summary>
+    /// <summary>The number of consecutive rejections after the first rejection.</summary>
     public int Repeated { get; init; }
 
     /// <summary>
-    /// It is time to try them once more: what a server refused may have been a full disk, or a file that its kubelet had not brought yet. A
-    /// refused reload harms nobody.
+    /// Whether a retry is due. A rejection can have a temporary cause, such as a full disk or a file that the kubelet has not delivered
+    /// yet. Retrying is safe, because a failed reload does not affect the server.
     /// </summary>
     [JsonIgnore]
     public bool IsDueAgain { get; init; }
 
-    /// <summary>Returns the same as it is at a moment. The pause doubles with each try.</summary>
+    /// <summary>Returns a copy with <c>IsDueAgain</c> evaluated at the given time. The retry delay doubles after each attempt.</summary>
     public RejectedFiles AsOf(DateTimeOffset now) => this with { IsDueAgain = At is { } at && now - at >= Pause.After(Repeated + 1) };
 
     private static readonly Backoff Pause = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(160));
 }
 
-/// <param name="Digest">Digest of the files that were to be loaded.</param>
+/// <param name="Digest">The digest of the configuration that the server failed to load.</param>
 public sealed record ReloadError(string Digest, string Error);

@@ -5,9 +5,9 @@ using GitOpsOperator.Reconcile.Serving;
 namespace GitOpsOperator.Servers.Live;
 
 /// <summary>One replica of a shard.</summary>
-/// <param name="TemplateHash">Hash of the template that the pod was made from. Null if the pod is not of our making.</param>
-/// <param name="Ready">Its kubelet finds the server's own container ready. Other containers of the pod have no say in it.</param>
-/// <param name="Address">Where its server is asked. Null while its pod has no address, and if it answers inside the pod alone.</param>
+/// <param name="TemplateHash">The hash of the pod's template, or null if the template did not come from this operator.</param>
+/// <param name="Ready">Whether the kubelet reports the server container as ready. Other containers are ignored.</param>
+/// <param name="Address">The server's API address. Null if the pod has no IP address or the server listens only on localhost.</param>
 public sealed record ReplicaLive(
     int Ordinal,
     string PodUid,
@@ -18,53 +18,56 @@ public sealed record ReplicaLive(
     ServerAddress? Address
 )
 {
-    /// <summary>Kubernetes finds its pod ready, with all containers. Services lead nobody to one that is not.</summary>
+    /// <summary>Whether the whole pod is ready, including all containers. Services route traffic only to ready pods.</summary>
     public bool IsPodReady { get; init; } = true;
 
-    /// <summary>Null if it follows from the ordinal. On each node it is Kubernetes' choice.</summary>
+    /// <summary>The name that Kubernetes generated for a DaemonSet pod, or null if the name is derived from the ordinal.</summary>
     public string? PodName { get; init; }
 
     public string? PodIp { get; init; }
 
-    /// <summary>When its pod was made, by the API server's clock. Null if that is not known.</summary>
+    /// <summary>The pod's creation time according to the API server's clock, or null if unknown.</summary>
     [JsonIgnore]
     public DateTime? Made { get; init; }
 
-    /// <summary>Somebody has asked for a restart since it was made.</summary>
+    /// <summary>Whether a user requested a restart after the pod was created.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestartDue { get; init; }
 
     /// <inheritdoc cref="PodMessages.IsNodeSilent"/>
     public bool IsNodeSilent { get; init; }
 
-    /// <summary>What its server says. Null if it does not answer.</summary>
+    /// <summary>The status that the server reports, or null if the server does not respond.</summary>
     public ServerLive? Server { get; init; }
 
-    /// <summary>Its kubelet finds it ready, and it has not answered for longer than a slow answer takes.</summary>
+    /// <summary>
+    /// Whether the server is unreachable: the kubelet reports it as ready, but it has been unresponsive for longer than a slow response
+    /// would explain.
+    /// </summary>
     public bool IsOutOfReach { get; init; }
 
-    /// <summary>It has been ready, or has served, for <c>minReadySeconds</c>.</summary>
+    /// <summary>Whether the replica has been ready or serving for at least <c>minReadySeconds</c>.</summary>
     public bool HasBeenReady { get; init; } = true;
 
-    /// <summary>What its pod mounts. Null if that is what its set's template says.</summary>
+    /// <summary>The objects that the pod mounts, or null if they match the current pod template.</summary>
     public FileLayout? Layout { get; init; }
 
-    /// <summary>Its data is in the pod, and goes with it.</summary>
+    /// <summary>Whether the replica has no PVC, so that deleting the pod also deletes its data.</summary>
     public bool DataInPod { get; init; }
 
-    /// <summary>Arguments of the containers of its pod.</summary>
+    /// <summary>The arguments of all containers in the pod.</summary>
     public ImmutableArray<string> Arguments { get; init; } = [];
 
-    /// <summary>Why its pod is not ready, in Kubernetes' words. Null if it is, or if nothing is known to be wrong.</summary>
+    /// <summary>The reason that Kubernetes reports for an unready pod. Null if the pod is ready or no problem is known.</summary>
     public string? NotReadyReason { get; init; }
 
     /// <summary>
-    /// Why its process last ended at start, if its own words blame the configuration. It may be running once more
-    /// (<see cref="Running"/>), and has not got any further yet.
+    /// The configuration error that last made the server exit during startup, or null if there was no such error. The error remains set
+    /// while a restarted container is <see cref="Running"/> but not yet ready.
     /// </summary>
     public string? StartError { get; init; }
 
-    /// <summary>Its process does not get as far as to serve, and its configuration is not to blame.</summary>
+    /// <summary>Whether the server fails to start for a reason other than its configuration.</summary>
     public bool CannotStart =>
         this
             is {
@@ -74,21 +77,28 @@ public sealed record ReplicaLive(
                 NotReadyReason: not (null or "ContainerCreating" or "PodInitializing")
             };
 
-    /// <summary>The pod was made after its configuration was last written, so what it says of one concerns that one.</summary>
+    /// <summary>
+    /// Whether the pod was created after the configuration was last written. If so, any startup error refers to the current configuration.
+    /// </summary>
     public bool MadeAfterFiles { get; init; }
 
-    /// <summary>What its server answered to the last reload that it refused. Null once one has succeeded since.</summary>
+    /// <summary>The error from the last failed reload, or null if there was no failure or a later reload succeeded.</summary>
     public ReloadError? Refusal { get; init; }
 }
 
-/// <summary>One server process by its own word, unless it <see cref="IsAssumed"/>. Each domain derives its own.</summary>
-/// <param name="Ready">It serves. A process that only replays its data does not yet.</param>
-/// <param name="ReloadSucceeded">Whether the last reload, of whatever files, succeeded.</param>
+/// <summary>
+/// The status that a server process reports, or an inferred status if <see cref="IsAssumed"/> is true. Each domain defines a subtype.
+/// </summary>
+/// <param name="Ready">Whether the server is serving. False while the server is still replaying its data.</param>
+/// <param name="ReloadSucceeded">Whether the last reload succeeded, regardless of which configuration it loaded.</param>
 public abstract record ServerLive(string Version, bool Ready, bool ReloadSucceeded)
 {
-    /// <summary>It has run its files for as long as it needs to do all the work that they give it.</summary>
+    /// <summary>Whether the server has run its configuration long enough to start all of the configured work.</summary>
     public bool HasSettled { get; init; }
 
-    /// <summary>It answers inside its pod alone. Nothing here is its own word: it has had the time to load what is published.</summary>
+    /// <summary>
+    /// Whether the status is inferred because the server listens only on localhost. The operator assumes that the server has loaded the
+    /// published configuration once enough time has passed.
+    /// </summary>
     public bool IsAssumed { get; init; }
 }

@@ -6,8 +6,8 @@ using k8s.Models;
 
 namespace GitOpsOperator.Servers.Live;
 
-/// <summary>Looks at replicas: each pod, and what its server says of itself.</summary>
-/// <param name="dataFolder">Where the server's container has its data.</param>
+/// <summary>Observes replicas by combining each pod's status with the status that its server reports.</summary>
+/// <param name="dataFolder">The data directory in the server container.</param>
 public sealed class ReplicaReader(
     KubernetesView view,
     ServingContainer container,
@@ -16,15 +16,18 @@ public sealed class ReplicaReader(
     TimeProvider time
 )
 {
-    /// <summary>What a server answered to a reload cannot be read again. If it is forgotten, the server is asked once more.</summary>
+    /// <summary>
+    /// The last reload error of each pod. A server returns the error only in its reload response. If the operator loses this cache, it
+    /// repeats the reload.
+    /// </summary>
     private readonly ConcurrentDictionary<string, ReloadError> _refusals = [];
 
-    /// <summary>When a replica was first seen to be ready, or to serve.</summary>
+    /// <summary>The time at which each replica was first observed to be ready or serving.</summary>
     private readonly ConcurrentDictionary<string, long> _readySince = [];
 
     private readonly SilentPods _silent = new(time);
 
-    /// <summary>Keeps what a pod's server said against files. Null if it took them.</summary>
+    /// <summary>Records the error from a pod's reload. Pass null after a successful reload.</summary>
     public void Note(string podUid, ReloadError? refusal)
     {
         if (refusal is null)
@@ -37,9 +40,9 @@ public sealed class ReplicaReader(
         }
     }
 
-    /// <param name="filesWrittenAt">When the configuration was last written. Null if there is none.</param>
-    /// <param name="ask">Asks a server how it is.</param>
-    /// <param name="assume">Says what is assumed of a server that answers inside its pod alone.</param>
+    /// <param name="filesWrittenAt">The time at which the configuration was last written, or null if no configuration exists.</param>
+    /// <param name="ask">A function that queries a server's status.</param>
+    /// <param name="assume">A function that infers the status of a server that listens only on localhost.</param>
     public async Task<ReplicaLive> ReadAsync(
         ServersDesired desired,
         V1Pod pod,
@@ -83,7 +86,7 @@ public sealed class ReplicaReader(
         var status = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container.Name);
         var isNodeSilent = PodMessages.IsNodeSilent(pod);
 
-        // What containers were last told to be says nothing once nobody hears from their node.
+        // Container statuses are stale if the node is unresponsive.
         var ready = status?.Ready == true && !isNodeSilent;
         var unready = ready ? pod.Status?.ContainerStatuses?.FirstOrDefault(other => !other.Ready) : null;
         return new(
@@ -120,7 +123,7 @@ public sealed class ReplicaReader(
             HasBeenReady = (replica.Ready || replica.Server is { Ready: true }) && HasBeenReady(desired, replica.PodUid),
         };
 
-    /// <summary>For as long as the document asks for.</summary>
+    /// <summary>Returns whether the pod has been ready for at least <c>minReadySeconds</c>.</summary>
     private bool HasBeenReady(ServersDesired desired, string podUid)
     {
         if (!_readySince.ContainsKey(podUid))

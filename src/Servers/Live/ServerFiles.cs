@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Servers.Live;
 
-/// <summary>All files that the pods of one document read. Their content may hold secrets.</summary>
+/// <summary>All configuration files that the pods of one cluster read. The files may contain secrets.</summary>
 public abstract record ServerFiles
 {
-    /// <summary>Digest of everything together.</summary>
+    /// <summary>The combined digest of all files.</summary>
     public abstract string Digest { get; }
 }

@@ -4,23 +4,25 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Servers.Live;
 
 /// <summary>
-/// Names of the objects of one document's servers. They are prometheus-operator's, so that volumes stay with whoever comes from there.
+/// The names of a cluster's Kubernetes objects. They match the names that prometheus-operator uses, so users keep their volumes when they
+/// migrate.
 /// </summary>
 public abstract record ServerNames(ClusterKey Cluster)
 {
     /// <summary>
-    /// Files have names of their own, since prometheus-operator's use the usual ones: its pods read those until the last of them is
-    /// restarted, and it finds them unchanged if it comes back.
+    /// Whether the configuration objects use alternative names because prometheus-operator's objects occupy the default names. Pods created
+    /// by prometheus-operator keep reading the original objects until they restart. The originals also remain intact in case the user
+    /// migrates back.
     /// </summary>
     public bool FilesApart { get; init; }
 
-    /// <summary>The Service that all clusters of a kind in a namespace share.</summary>
+    /// <summary>The name of the Service that all clusters of one kind share within a namespace.</summary>
     public abstract string GoverningService { get; }
 
-    /// <summary>The StatefulSet or DaemonSet of a shard.</summary>
+    /// <summary>Returns the name of a shard's StatefulSet or DaemonSet.</summary>
     public abstract string Shard(int index);
 
-    /// <summary>The Secret that remembers what was last in force.</summary>
+    /// <summary>The name of the Secret that stores the last known good state.</summary>
     public abstract string Confirmed { get; }
 
     public string DisruptionBudget(int shard) => Shard(shard);

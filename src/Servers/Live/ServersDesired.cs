@@ -6,13 +6,13 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Servers.Live;
 
-/// <summary>The desired state of one document's servers.</summary>
-/// <param name="Commit">The last commit that changed the document.</param>
-/// <param name="RepositoryMode">What is done about drift.</param>
+/// <summary>The desired state of the servers that one manifest defines.</summary>
+/// <param name="Commit">The last commit that changed the manifest.</param>
+/// <param name="RepositoryMode">The repository's policy for handling drift.</param>
 public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string Repository, string Commit, DriftMode RepositoryMode)
     : IDesired
 {
-    /// <summary>The document in git.</summary>
+    /// <summary>The manifest in Git.</summary>
     public abstract ClusterDocument Source { get; }
 
     public abstract SpecNode Spec { get; }
@@ -20,41 +20,42 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     /// <summary>The plan that a reviewer saw before the merge. Null if the change was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
 
-    /// <summary>What pods mount. It follows from the files that exist.</summary>
+    /// <summary>The ConfigMaps and Secrets that the pods mount. The layout depends on the existing configuration files.</summary>
     public abstract FileLayout Layout { get; init; }
 
-    /// <summary>At least 1.</summary>
+    /// <summary>The number of shards, which is at least 1.</summary>
     public virtual int Shards => 1;
 
     /// <summary>The number of replicas of each shard.</summary>
     public abstract int Replicas { get; }
 
-    /// <summary>One replica runs on each node, as a DaemonSet.</summary>
+    /// <summary>Whether the servers run as a DaemonSet, with one replica on each node.</summary>
     public virtual bool OnEachNode => false;
 
-    /// <summary>Returns whether the replicas of a shard end once others do their work.</summary>
+    /// <summary>Returns whether a shard is being removed. Its replicas terminate after other shards have taken over its work.</summary>
     public virtual bool IsLeaving(ShardLive shard) => shard.Index >= Shards;
 
     /// <summary>
-    /// Returns the number of replicas that a shard is to have. How many are left of one that is leaving is for the planner.
+    /// Returns the desired replica count of a shard. A shard that is being removed keeps its current count, because the planner decides
+    /// when to scale it down.
     /// </summary>
     public int ReplicasOf(ShardLive shard) => IsLeaving(shard) ? shard.Set?.Replicas ?? 0 : Replicas;
 
     /// <summary>
-    /// Pods are also restarted if this version of the operator renders the same document differently. An annotation, since the document's
-    /// fields are prometheus-operator's.
+    /// Whether pods also restart when a new operator version renders an unchanged manifest differently. This option is an annotation
+    /// because prometheus-operator defines the manifest's fields.
     /// </summary>
     public bool RollsForRendering =>
         Source.Annotations.GetValueOrDefault(ClusterDocument.RolloutPolicyAnnotation) == nameof(RolloutPolicy.Always);
 
-    /// <summary>Servers answer inside their pods alone.</summary>
+    /// <summary>Whether the servers listen only on localhost.</summary>
     public bool ListensLocally => Spec["listenLocal"].Boolean == true;
 
-    /// <summary>The document is recalled from the cluster, and a later one had paused it.</summary>
+    /// <summary>Whether this manifest was restored from Kubernetes and a later revision had paused the cluster.</summary>
     public bool WasPaused { get; init; }
 
     public bool Paused => WasPaused || Spec["paused"].Boolean == true;
 
-    /// <summary>What servers put before every path, without slashes at its ends.</summary>
+    /// <summary>The prefix of all HTTP paths, without leading or trailing slashes.</summary>
     public string RoutePrefix => (Spec["routePrefix"].NonEmptyText ?? "/").Trim('/');
 }

@@ -7,8 +7,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Servers.Live;
 
 /// <summary>
-/// The servers of one document as observed at one moment: plain facts, no clients, no clock. Null means not observed, which is neither
-/// healthy nor absent. Each domain derives its own with what only its servers have.
+/// A snapshot of the servers that one manifest defines. The snapshot is plain data and has no access to clients or a clock. A null value
+/// means "not observed" and must not be treated as healthy or absent. Each domain adds its own properties in a subtype.
 /// </summary>
 public abstract record ServersLive
 {
@@ -16,10 +16,12 @@ public abstract record ServersLive
 
     public abstract ServerNames Names { get; }
 
-    /// <summary>Objects with the names of ours that belong to somebody else, as <c>Kind/name</c>.</summary>
+    /// <summary>The objects that use this cluster's names but have another owner, formatted as <c>Kind/name</c>.</summary>
     public ImmutableArray<string> Foreign { get; init; } = [];
 
-    /// <summary>What prometheus-operator does with sets that it has made of the same document. Null if there are none.</summary>
+    /// <summary>
+    /// Whether prometheus-operator still manages the workloads that it created from the same manifest. Null if no such workloads exist.
+    /// </summary>
     public OtherOperatorState? OtherOperator { get; init; }
 
     /// <inheritdoc cref="ServerNames.FilesApart"/>
@@ -28,37 +30,47 @@ public abstract record ServersLive
     /// <summary>Hash of the governing Service. Null if it does not exist.</summary>
     public string? ServiceHash { get; init; }
 
-    /// <summary>The governing Service is prometheus-operator's. It equals ours, and goes with the last cluster of that operator.</summary>
+    /// <summary>
+    /// Whether prometheus-operator owns the governing Service. That Service is equivalent to this operator's Service, and Kubernetes
+    /// deletes it together with the last cluster of prometheus-operator.
+    /// </summary>
     public bool ServiceIsOthers { get; init; }
 
-    /// <summary>Somebody else has a disruption budget for the pods, or one with the name of ours.</summary>
+    /// <summary>Whether another owner's PodDisruptionBudget selects the pods or uses a name that the operator needs.</summary>
     public bool HasOtherBudget { get; init; }
 
-    /// <summary>Whether the API server has PodDisruptionBudgets of policy/v1. Kubernetes before 1.21 has not.</summary>
+    /// <summary>Whether the API server serves policy/v1 PodDisruptionBudgets, which require Kubernetes 1.21 or later.</summary>
     public bool ServesDisruptionBudgets { get; init; } = true;
 
-    /// <summary>Every shard of which anything exists, by index.</summary>
+    /// <summary>The shards that have at least one Kubernetes object, ordered by index.</summary>
     public ImmutableArray<ShardLive> Shards { get; init; } = [];
 
-    /// <summary>The last files that every answering replica had loaded. Null before the first time.</summary>
+    /// <summary>The last known good configuration, which every responsive replica loaded. Null until the first confirmation.</summary>
     public ServerFiles? Confirmed { get; init; }
 
-    /// <summary>Files that a running server has refused. Null if none, or if other files have been confirmed since.</summary>
+    /// <summary>
+    /// The configuration that a running server rejected. Null if there was no rejection, or if a newer configuration from Git has been
+    /// confirmed since then.
+    /// </summary>
     public RejectedFiles? Rejected { get; init; }
 
-    /// <summary>Parts that stay as they were, since a server has refused files with them.</summary>
+    /// <summary>
+    /// The selected resources that keep their previous version because a server rejected a configuration that included them.
+    /// </summary>
     public SuspectParts Suspects { get; init; } = SuspectParts.None;
 
-    /// <summary>The approved effects on data, and how many approvals were used.</summary>
+    /// <summary>The approved data effects and the number of completed approvals.</summary>
     public ApprovalLive Approval { get; init; } = ApprovalLive.None;
 
-    /// <summary>Hash of the document when all of it was last in force. Null before the first time.</summary>
+    /// <summary>
+    /// The hash of the last manifest that was fully applied. Null before the first rollout completes and during later rollouts.
+    /// </summary>
     public string? Reached { get; init; }
 
-    /// <summary>A change that is held back since its plan is worse than what was reviewed.</summary>
+    /// <summary>The change that is on hold because its plan is worse than the reviewed plan. Null if no change is on hold.</summary>
     public HeldChange? Held { get; init; }
 
-    /// <summary>Marks the replicas of which people have asked for a restart.</summary>
+    /// <summary>Returns the shards with <c>IsRestartDue</c> set on each replica that has a pending restart request.</summary>
     public ImmutableArray<ShardLive> WithRestarts(ServersDesired desired, RestartRequests requests) =>
         [
             .. Shards.Select(shard =>
@@ -77,21 +89,26 @@ public abstract record ServersLive
             ),
         ];
 
-    /// <summary>Whether a server has refused files, now or since files were last confirmed.</summary>
+    /// <summary>Whether a replica currently reports a configuration error, or a rejection is on record.</summary>
     public bool HasRefusal =>
         Rejected is not null
         || Shards.SelectMany(shard => shard.Replicas).Any(replica => replica.Refusal is not null || replica.StartError is not null);
 
-    /// <summary>Digest of the files that are in Kubernetes now, which pods may not have yet. Null if there are none.</summary>
+    /// <summary>
+    /// The digest of the configuration that is stored in Kubernetes, or null if no configuration is stored. The pods may not have received
+    /// this configuration yet.
+    /// </summary>
     public abstract string? PublishedDigest { get; }
 
-    /// <summary>What differs from git. The drift detection adds it, not the observer.</summary>
+    /// <summary>The differences from Git. Drift detection sets this property after the observer has run.</summary>
     public ImmutableArray<DriftFact> Drifts { get; init; } = [];
 
     public ShardLive? Shard(int index) => Shards.FirstOrDefault(shard => shard.Index == index);
 
-    /// <summary>Returns why a part of the files stays as it was last at work. Null if it does not.</summary>
-    /// <param name="digest">Digest of what git makes of it now.</param>
+    /// <summary>
+    /// Returns the reason why a selected resource keeps its last known good version, or null if the resource is not held back.
+    /// </summary>
+    /// <param name="digest">The digest of the resource as rendered from Git.</param>
     public string? GetPostponementReason(string part, string digest)
     {
         var suspect = Suspects.ByName.GetValueOrDefault(part);
@@ -99,7 +116,8 @@ public abstract record ServersLive
     }
 
     /// <summary>
-    /// Whether a pod of another template serves, which may take what others refused. Until then it would have to start with that.
+    /// Returns whether a pod with a newer template is serving. That pod may accept a resource that the old pods rejected. An earlier retry
+    /// would force the new pod to start with the suspect resource.
     /// </summary>
     private bool IsAnotherServing(string? template) =>
         Shard(0) is { Set.TemplateHash: { } made } first

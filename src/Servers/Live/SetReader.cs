@@ -7,17 +7,17 @@ using k8s.Models;
 
 namespace GitOpsOperator.Servers.Live;
 
-/// <summary>Reads what Kubernetes has of a shard, as the watches have it.</summary>
+/// <summary>Reads the Kubernetes objects of a shard from the watch cache.</summary>
 public static class SetReader
 {
-    /// <summary>Stands for templates of prometheus-operator: no pod of ours has it, and none of its own.</summary>
+    /// <summary>A placeholder hash for templates created by prometheus-operator. It never matches the template hash of a pod.</summary>
     public const string OthersTemplate = "prometheus-operator";
 
-    /// <summary>Prometheus-operator's templates have it, too.</summary>
+    /// <summary>The version label, which prometheus-operator also sets on its templates.</summary>
     private const string VersionLabel = "app.kubernetes.io/version";
 
-    /// <param name="container">Name of the server's container.</param>
-    /// <param name="isOthers">Whether prometheus-operator has made it.</param>
+    /// <param name="container">The name of the server container.</param>
+    /// <param name="isOthers">Whether prometheus-operator created the StatefulSet.</param>
     public static ShardSetLive Read(V1StatefulSet set, string container, bool isOthers)
     {
         var template = set.Spec.Template;
@@ -40,10 +40,10 @@ public static class SetReader
     }
 
     /// <summary>
-    /// Finds the claims of a shard's replicas. They bear what their template says, which need not be our labels: what makes one ours is its
-    /// name, by which our StatefulSet takes it.
+    /// Finds the PVCs of a shard's replicas by name, as the StatefulSet controller does. A PVC gets its labels from the claim template, so
+    /// it may lack the operator's labels.
     /// </summary>
-    /// <param name="podPrefix">Names of the pods without their number.</param>
+    /// <param name="podPrefix">The pod name without its ordinal.</param>
     public static IEnumerable<ReplicaClaimLive> Claims(KubernetesView view, string @namespace, ClaimTemplate? template, string podPrefix)
     {
         if (template is null)
@@ -63,15 +63,18 @@ public static class SetReader
             };
     }
 
-    /// <summary>Returns the number at the end of a name. Null if it is not a replica's.</summary>
-    /// <param name="prefix">The name without the number.</param>
+    /// <summary>Returns the ordinal at the end of a name, or null if the name does not belong to a replica.</summary>
+    /// <param name="prefix">The name without its ordinal.</param>
     public static int? OrdinalOf(string name, string prefix) =>
         name.StartsWith(prefix, StringComparison.Ordinal)
         && int.TryParse(name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var ordinal)
             ? ordinal
             : null;
 
-    /// <summary>Returns when we last wrote an object, by the API server's clock, like the making of pods; to the second.</summary>
+    /// <summary>
+    /// Returns the time at which the operator last wrote an object, to the second. The time comes from the API server's clock, so it is
+    /// comparable with pod creation times.
+    /// </summary>
     public static DateTime? WrittenAt(IKubernetesObject<V1ObjectMeta>? written) =>
         written?.Metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Select(entry => entry.Time).Max();
 

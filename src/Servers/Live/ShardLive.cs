@@ -4,87 +4,90 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Servers.Live;
 
-/// <summary>One shard: a set of replicas that load the same files. Alertmanager has one.</summary>
+/// <summary>A group of replicas that load the same configuration. An Alertmanager cluster has one shard.</summary>
 public sealed record ShardLive(int Index)
 {
-    /// <summary>Null if it does not exist.</summary>
+    /// <summary>The shard's StatefulSet or DaemonSet, or null if it does not exist.</summary>
     public ShardSetLive? Set { get; init; }
 
-    /// <summary>It was removed, and its pods have been kept for queries as long as the document asks for.</summary>
+    /// <summary>Whether the retention period of a removed shard has expired. Until then, its pods keep serving queries.</summary>
     public bool IsRetentionOver { get; init; }
 
-    /// <summary>Digest that the configuration's Secret was written with. Null if it does not exist.</summary>
+    /// <summary>The digest that the operator recorded when it wrote the configuration Secret. Null if the Secret does not exist.</summary>
     public string? ConfigurationDigest { get; init; }
 
-    /// <summary>The generation in which the configuration was written. Null for the first.</summary>
+    /// <summary>The generation that identifies the last write of the configuration. Null for the initial configuration.</summary>
     public string? ConfigurationGeneration { get; init; }
 
-    /// <summary>Secrets beside the configuration's, by their number.</summary>
+    /// <summary>The additional configuration Secrets, ordered by number.</summary>
     public ImmutableArray<FurtherFilesLive> FurtherFiles { get; init; } = [];
 
     public ImmutableArray<ReplicaLive> Replicas { get; init; } = [];
 
-    /// <summary>Without replicas that their set takes away: these serve until they are gone, and are nobody to count on.</summary>
+    /// <summary>
+    /// The replicas that remain after a scale-down. Excess replicas serve until they terminate, but the planner must not rely on them.
+    /// </summary>
     public IEnumerable<ReplicaLive> Staying => Replicas.Where(replica => Set is not { Replicas: var count } || replica.Ordinal < count);
 
-    /// <summary>Volume claims of its replicas, also of those that no longer exist.</summary>
+    /// <summary>The shard's PVCs, including the PVCs of replicas that no longer exist.</summary>
     public ImmutableArray<ReplicaClaimLive> Claims { get; init; } = [];
 
-    /// <summary>Hash of its disruption budget. Null if it has none.</summary>
+    /// <summary>The hash of the shard's PodDisruptionBudget, or null if the shard has no budget.</summary>
     public string? DisruptionBudgetHash { get; init; }
 }
 
-/// <summary>A Secret with files beside the configuration's.</summary>
-/// <param name="Digest">Digest that it was written with.</param>
-/// <param name="Generation">In which it was written. Null for the first.</param>
+/// <summary>An additional Secret that contains configuration files.</summary>
+/// <param name="Digest">The digest that the operator recorded when it wrote the Secret.</param>
+/// <param name="Generation">The generation that identifies the last write. Null for the initial configuration.</param>
 public sealed record FurtherFilesLive(string Digest, string? Generation);
 
 /// <param name="Size">The requested size.</param>
 public sealed record ReplicaClaimLive(int Ordinal, string Uid, Quantity Size)
 {
-    /// <summary>The size that its volume has. Null if Kubernetes does not report it.</summary>
+    /// <summary>The actual size of the volume, or null if Kubernetes does not report it.</summary>
     public Quantity? Capacity { get; init; }
 
-    /// <summary>Why the volume does not become as large as requested. Null if Kubernetes reports no reason.</summary>
+    /// <summary>The reason why the volume expansion failed, or null if Kubernetes reports no reason.</summary>
     public string? GrowthFault { get; init; }
 }
 
-/// <summary>The StatefulSet of a shard, or a DaemonSet represented as one.</summary>
-/// <param name="Hash">Hash of the rendering that it was last applied with.</param>
-/// <param name="Replicas">The number in its spec.</param>
+/// <summary>The StatefulSet of a shard, or a DaemonSet that is represented as a StatefulSet.</summary>
+/// <param name="Hash">The hash of the rendered object that the operator last applied.</param>
+/// <param name="Replicas">The replica count in the spec.</param>
 public sealed record ShardSetLive(string Uid, string? Hash, int Replicas, bool Terminating)
 {
-    /// <summary>Hash that its template gives to pods. It covers everything that a pod has to be restarted for.</summary>
+    /// <summary>The hash that the template assigns to new pods. It covers every setting whose change requires a pod restart.</summary>
     public string? TemplateHash { get; init; }
 
-    /// <summary>Hash of the document that it was last applied for. Null if that was not written down.</summary>
+    /// <summary>The hash of the manifest from which this workload was last applied, or null if the hash was not recorded.</summary>
     public string? DesiredHash { get; init; }
 
-    /// <summary>Made by prometheus-operator, and not taken over yet.</summary>
+    /// <summary>Whether prometheus-operator created this workload and this operator has not taken it over yet.</summary>
     public bool IsOthers { get; init; }
 
-    /// <summary>What its pods mount.</summary>
+    /// <summary>The ConfigMaps and Secrets that the pods mount.</summary>
     public FileLayout Layout { get; init; } = new(0, 0);
 
     public string? ServiceName { get; init; }
 
-    /// <summary><c>OrderedReady</c> if pods are made one after the other.</summary>
+    /// <summary>The pod management policy. With <c>OrderedReady</c>, Kubernetes creates one pod at a time.</summary>
     public string? PodManagement { get; init; }
 
-    /// <summary>Why Kubernetes makes no pod of it, in the words of its controller. Null if it does, or has not said why not.</summary>
+    /// <summary>The controller's error message if it cannot create a pod, or null if the controller reports no error.</summary>
     public string? PodRefusal { get; init; }
 
-    /// <summary>The servers' version by the template's label. Null if it has none.</summary>
+    /// <summary>The server version from the template's label, or null if the label is missing.</summary>
     public string? Version { get; init; }
 
-    /// <summary>Null if its replicas have no claims.</summary>
+    /// <summary>The PVC template, or null if the replicas have no PVCs.</summary>
     public ClaimTemplate? Claim { get; init; }
 
-    /// <summary>Arguments of the server's container in the template.</summary>
+    /// <summary>The arguments of the server container in the template.</summary>
     public ImmutableArray<string> Arguments { get; init; } = [];
 
     /// <summary>
-    /// Returns whether Kubernetes makes no replica beyond this one. Its pod has no volume yet, and cannot be changed into one that has.
+    /// Returns whether this replica prevents the StatefulSet controller from creating pods with higher ordinals. This happens if the pod
+    /// lacks the PVC that the template requires, because Kubernetes cannot add a volume to an existing pod.
     /// </summary>
     public bool StopsAt(ReplicaLive replica) => Claim is not null && replica is { DataInPod: true, Terminating: false };
 }

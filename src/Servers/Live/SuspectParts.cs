@@ -5,42 +5,42 @@ using System.Text.Json.Serialization;
 namespace GitOpsOperator.Servers.Live;
 
 /// <summary>
-/// Parts that stay as they were last at work since a server has refused files with them. A part is what one document gives to the files,
-/// such as a monitor, a rule or an AlertmanagerConfig.
+/// The selected resources that keep their last known good version because a server rejected a configuration that included them. A selected
+/// resource is a manifest that contributes to the configuration, such as a monitor, a rule or an AlertmanagerConfig.
 /// </summary>
 public sealed record SuspectParts(ImmutableSortedDictionary<string, SuspectPart> ByName)
 {
-    /// <summary>Name of the entry in the Secret that keeps them.</summary>
+    /// <summary>The Secret key under which the suspects are stored.</summary>
     public const string Entry = "suspects.json";
 
-    /// <summary>What the document of the servers itself gives to the files.</summary>
+    /// <summary>The key for the portion of the configuration that comes from the server manifest itself.</summary>
     public const string Own = "";
 
     public static readonly SuspectParts None = new(ImmutableSortedDictionary.Create<string, SuspectPart>(StringComparer.Ordinal));
 
     /// <summary>
-    /// What was refused is tried again after this time. The cause may have been a full disk, or a file that the kubelet had not brought
-    /// yet.
+    /// The delay before a rejected resource is retried. A rejection can have a temporary cause, such as a full disk or a file that the
+    /// kubelet has not delivered yet.
     /// </summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(30);
 
-    /// <summary>Some were refused with others, and have not been tried without these.</summary>
+    /// <summary>Whether any resource was rejected as part of a group and has not been retried yet.</summary>
     public bool IsAnyUntried => ByName.Values.Any(part => part.IsUntried);
 
-    /// <summary>Returns the same with further parts, or with another verdict on them.</summary>
+    /// <summary>Returns a copy in which the given suspects are added or replaced.</summary>
     public SuspectParts With(IEnumerable<KeyValuePair<string, SuspectPart>> parts) => new(ByName.SetItems(parts));
 
-    /// <summary>Returns the same with each part tried that was not.</summary>
+    /// <summary>Returns a copy in which every untried suspect is released for a retry.</summary>
     public SuspectParts Released() =>
         With(
             ByName.Where(part => part.Value.IsUntried).Select(part => KeyValuePair.Create(part.Key, part.Value with { IsReleased = true }))
         );
 
-    /// <summary>Returns those that still count at a moment.</summary>
+    /// <summary>Returns a copy without the suspects that have expired by the given time.</summary>
     public SuspectParts AsOf(DateTimeOffset now) =>
         new(ByName.RemoveRange(ByName.Where(part => now - part.Value.At >= Pause).Select(part => part.Key)));
 
-    /// <summary>Nothing readable is nothing suspected.</summary>
+    /// <summary>Parses the Secret entry. Returns an empty collection if the entry is missing or invalid.</summary>
     public static SuspectParts Read(byte[]? content)
     {
         try
@@ -55,23 +55,24 @@ public sealed record SuspectParts(ImmutableSortedDictionary<string, SuspectPart>
         }
     }
 
-    /// <summary>Returns null if there is none.</summary>
+    /// <summary>Serializes the suspects. Returns null if there are no suspects.</summary>
     public byte[]? Write() => ByName.IsEmpty ? null : JsonSerializer.SerializeToUtf8Bytes(ByName);
 }
 
-/// <param name="Digest">Digest of what the part was when it was refused. Once its author changes it, it is another one.</param>
-/// <param name="Template">Hash of the pods' template. Pods of another version, image or argument may take the same.</param>
-/// <param name="Error">In the server's words. Null if the part was refused together with others.</param>
+/// <param name="Digest">The digest of the rejected version of the resource. An edited resource is no longer a suspect.</param>
+/// <param name="Template">The pod template hash. Pods with a different version, image or argument may accept the resource.</param>
+/// <param name="Error">The server's error message, or null if the resource was rejected as part of a group.</param>
 public sealed record SuspectPart(string Digest, string Template, string? Error)
 {
     public DateTimeOffset At { get; init; }
 
     /// <summary>
-    /// Digest of the same part with the servers' document as git has it. Null unless it was refused with that document as it was before.
+    /// The digest of the same resource when rendered with the server manifest in Git. Null unless the rejected configuration was rendered
+    /// with the previous server manifest.
     /// </summary>
     public string? DigestInGit { get; init; }
 
-    /// <summary>It is part of the files again, to see whether a server takes it now.</summary>
+    /// <summary>Whether the resource is included in the configuration again, to test whether a server accepts it.</summary>
     public bool IsReleased { get; init; }
 
     public bool IsOf(string digest) => digest == Digest || digest == DigestInGit;

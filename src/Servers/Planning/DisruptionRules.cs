@@ -4,12 +4,12 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 
 namespace GitOpsOperator.Servers.Planning;
 
-/// <summary>How many replicas a drain of nodes may take at once.</summary>
+/// <summary>Rules that limit how many replicas a node drain can evict at the same time.</summary>
 internal static class DisruptionRules
 {
     /// <summary>
-    /// Keeps a disruption budget for two replicas and more. One alone could never be evicted. If somebody else has a budget for these pods,
-    /// a second one would forbid every eviction.
+    /// Maintains a PodDisruptionBudget for each shard that has two or more replicas. A single replica gets no budget, so that its node can
+    /// be drained. Pods that already have another owner's budget are skipped, because a second budget blocks all evictions.
     /// </summary>
     public static Act? Budget(ServerComparison context) =>
         context
@@ -24,7 +24,7 @@ internal static class DisruptionRules
             return shard.DisruptionBudgetHash is null ? null : new(new ServerStep.DeleteDisruptionBudget(shard.Index));
         }
 
-        // Mode report is for what somebody has changed: a newer release of the operator is no reason to call anybody.
+        // Report mode exists to flag manual changes. A budget that a new operator release renders differently must not raise an alert.
         return DriftRules.IsReportOnly(context) || shard.DisruptionBudgetHash == context.DisruptionBudgetHash(shard.Index)
             ? null
             : new(new ServerStep.ApplyDisruptionBudget(shard.Index));

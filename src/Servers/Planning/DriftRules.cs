@@ -6,17 +6,17 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 
 namespace GitOpsOperator.Servers.Planning;
 
-/// <summary>What somebody has changed of the live objects: reverted, or left in mode <c>report</c>.</summary>
+/// <summary>Rules that revert manual changes to live objects, unless the repository is in <c>report</c> mode.</summary>
 internal static class DriftRules
 {
     private static readonly string[] FileKinds = ["ConfigMap/", "Secret/"];
 
-    /// <summary>What processes read is put back whatever the pods wait for.</summary>
+    /// <summary>Reverts edits to the configuration files, even while a pod rollout is waiting.</summary>
     public static Act? RevertFiles(ServerComparison context) => Revert(context, IsFile);
 
     public static Act? Revert(ServerComparison context) => Revert(context, fact => !IsFile(fact));
 
-    /// <summary>Everything that git says was in force, and the mode lets nothing else be changed.</summary>
+    /// <summary>Returns whether the repository is in <c>report</c> mode and the desired state has already been fully applied.</summary>
     public static bool IsReportOnly(ServerComparison context) =>
         context.Desired.RepositoryMode == DriftMode.Report
         && context.IsReached
@@ -24,8 +24,8 @@ internal static class DriftRules
         && context.Live.Confirmed?.Digest == files.Digest;
 
     /// <summary>
-    /// Returns whether a step answers nobody's edit: it only writes something down, or takes back files that were published for git and
-    /// never confirmed. A reload comes only while all files are as they were written.
+    /// Returns whether a step completes the operator's own change instead of correcting a manual edit. Such steps record state or replace a
+    /// published configuration that was never confirmed. A reload also qualifies, because it runs only if no file was edited.
     /// </summary>
     public static bool EndsOwnChange(ServerComparison context, ServerStep step) =>
         step switch

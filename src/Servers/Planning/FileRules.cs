@@ -6,12 +6,13 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// How files get into force: published, loaded by every process, confirmed; or refused by one, and taken back by all. Nothing of it waits
-/// for a change of the pods. What git says later takes the place of what has not been decided yet.
+/// Rules that roll out a configuration. The operator publishes the files, reloads every server and then confirms the configuration. If one
+/// server rejects it, the operator rolls back all servers. These rules never wait for a pod rollout. A newer commit replaces a
+/// configuration that has not been confirmed or rejected yet.
 /// </summary>
 internal static class FileRules
 {
-    /// <summary>Until something has been in force there is nothing to keep: pods start with what is desired.</summary>
+    /// <summary>Publishes the desired configuration if no configuration has been confirmed yet, so that the pods start with it.</summary>
     public static Act? FirstFiles(ServerComparison context)
     {
         if (context.DesiredFiles is not { } files || context.Live.Confirmed is not null || context.Published == files.Digest)
@@ -23,7 +24,10 @@ internal static class FileRules
         return new(new ServerStep.Publish(files, shards, PublishReason.Change));
     }
 
-    /// <summary>While what git says is refused and has no fallback, what was last in force is published, whatever came between.</summary>
+    /// <summary>
+    /// Restores the last known good configuration if the configuration in Git was rejected and has no fallback. Any configuration that was
+    /// published in between is overwritten.
+    /// </summary>
     public static Act? RollBack(ServerComparison context)
     {
         if (
@@ -44,7 +48,7 @@ internal static class FileRules
         return context.IsRejected || isReplaced ? Write(context, confirmed, PublishReason.RollBack) : null;
     }
 
-    /// <summary>What one process refuses is taken back from all.</summary>
+    /// <summary>Records that a server rejected the configuration, which triggers a rollback on all servers.</summary>
     public static Act? Reject(ServerComparison context)
     {
         if (
@@ -73,7 +77,8 @@ internal static class FileRules
         context.FilesToPublish is { } files && !context.IsPublished(files) ? Write(context, files, PublishReason.Change) : null;
 
     /// <summary>
-    /// Written once more, files are told apart from what a process has read of them, whoever had them in hand since.
+    /// Republishes the configuration if a server has loaded a manually edited copy. The new generation lets the operator distinguish the
+    /// correct files from the edited files.
     /// </summary>
     public static Act? EditLoaded(ServerComparison context)
     {
@@ -87,10 +92,10 @@ internal static class FileRules
     }
 
     /// <summary>
-    /// Whoever runs something else than what is published is told to read it, also a pod that is due for a restart: that may have to wait.
-    /// A pod that cannot see it yet is asked again, after those that are ready. If work goes from one shard to another, the one that gets
-    /// it comes first, and has to have taken it up before the other lets go. What is published only in part, or is not desired any more, is
-    /// nothing to load.
+    /// Reloads a server that does not run the published configuration. Pods that are due for a restart are included, because the restart
+    /// may be delayed. Ready pods are reloaded first, and a pod that has not received the files yet is retried later. If targets move
+    /// between shards, the receiving shard must pick them up before the other shard drops them. A configuration that is partly published or
+    /// no longer desired is never loaded.
     /// </summary>
     public static Decision<ServerStep>? Reload(ServerComparison context)
     {
@@ -120,13 +125,14 @@ internal static class FileRules
             );
         }
 
-        // Who does not exist yet may be the one to take them; otherwise each gives to the other, and one has to begin.
+        // Wait if a replica that has not started yet may take over the targets. Otherwise, the shards are exchanging targets with each
+        // other, and one shard has to reload first.
         return context.IsSomebodyToCome(files) ? null : Load(due[0].Shard, due[0].Replica, files);
     }
 
     /// <summary>
-    /// What every answering replica has loaded is what a refusal goes back to. So it is remembered also while some replica, or all of a
-    /// shard, is down or a change of the pods waits, which may take weeks.
+    /// Confirms the configuration that every responsive replica has loaded, so that it becomes the rollback target. This rule does not wait
+    /// for unavailable replicas or shards, or for a pending pod rollout, because these can take weeks.
     /// </summary>
     public static Act? KeepLoaded(ServerComparison context)
     {
@@ -135,7 +141,7 @@ internal static class FileRules
             return null;
         }
 
-        // A shard that is only kept for queries runs no jobs, and shows nothing of them.
+        // A shard that is retained only for queries runs no scrape jobs, so it cannot show that the jobs are valid.
         var serving = context
             .Live.Shards.Where(shard => !context.Desired.IsLeaving(shard) && shard.Replicas.Any(ServerComparison.Serves))
             .ToList();
@@ -160,18 +166,18 @@ internal static class FileRules
             )
             : null;
 
-    /// <summary>Returns the published files that a process refuses, and what it has against them.</summary>
+    /// <summary>Returns the published configuration that a server rejects, together with the server's error.</summary>
     public static (ServerFiles? Files, RejectedFiles? Rejected) RefusedFiles(ServerComparison context) =>
         RefusalOf(context) is (_, { } rejected)
             ? (FilesOnTrial(context).First(files => files.Digest == rejected.Digest), rejected)
             : (null, null);
 
     /// <summary>
-    /// Returns what a process has against the published files. One that ends at start because of its configuration has refused it as well
-    /// as one that was told to load it.
+    /// Returns a server's rejection of the published configuration. Both a failed reload and a configuration error during startup count as
+    /// a rejection.
     /// </summary>
     private static (ShardLive? Shard, RejectedFiles? Rejected) RefusalOf(ServerComparison context) =>
-        // If only some pods are of the template that git asks for, a refusal says nothing of either.
+        // While only some shards use the desired pod template, a rejection cannot be attributed to either template.
         context.IsHalfApplied
             ? (null, null)
             : FilesOnTrial(context)
@@ -210,7 +216,10 @@ internal static class FileRules
         return replica.MadeAfterFiles && (!replica.Running || context.Live.Confirmed is null) ? replica.StartError : null;
     }
 
-    /// <summary>What is published is all that there is to go back to, and was not in force with the pods of now.</summary>
+    /// <summary>
+    /// Returns whether there is no configuration to roll back to. Either no configuration was ever confirmed, or the current configuration
+    /// was confirmed only with a previous server manifest.
+    /// </summary>
     private static bool HasNoOther(ServerComparison context) =>
         context.Live.Confirmed is null || (context.Live.Confirmed.Digest == context.Files?.Digest && !context.IsReached);
 
@@ -220,8 +229,8 @@ internal static class FileRules
         && !IsLeftBehind(context, shard, replica, files);
 
     /// <summary>
-    /// It has refused what is published, and is to be replaced by a pod of another template: what it says means nothing. Or it mounts too
-    /// little to read all of it.
+    /// Returns whether reloading a replica is pointless. This is true if the pod does not mount all of the files. It is also true if the
+    /// server has rejected the files, and either its template is outdated or no rollback is possible.
     /// </summary>
     private static bool IsLeftBehind(ServerComparison context, ShardLive shard, ReplicaLive replica, ServerFiles files)
     {
@@ -234,7 +243,10 @@ internal static class FileRules
         return replica.Refusal?.Digest == files.Digest && (isOutdated || HasNoOther(context));
     }
 
-    /// <summary>Some replica of the shard runs them, and none that answers and gets files runs something else.</summary>
+    /// <summary>
+    /// Returns whether at least one replica of the shard runs the published configuration, and no other responsive replica still needs a
+    /// reload.
+    /// </summary>
     private static bool HasLoaded(ServerComparison context, ShardLive shard, ServerFiles files)
     {
         var behind = shard.Replicas.Where(replica =>

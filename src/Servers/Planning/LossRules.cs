@@ -6,8 +6,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// What loses data is done only if the document approves just that. An approval that was taken up holds until the change is through, since
-/// half of it changes what exists; then it is written off, and counts no more.
+/// Rules that allow a change that loses data only if the manifest approves that exact change. An accepted approval remains valid until the
+/// change completes, because a partly applied change alters the live state that was approved. After that, the approval is marked as used
+/// and cannot be reused.
 /// </summary>
 internal static class LossRules
 {

@@ -4,15 +4,15 @@ using GitOpsOperator.Servers.Steps;
 
 namespace GitOpsOperator.Servers.Planning;
 
-/// <summary>The rules that a domain has beside those of all servers, by the place at which they are asked.</summary>
+/// <summary>The rules that a domain adds to the shared server rules, grouped by their position in the evaluation order.</summary>
 public sealed record OwnRules<TContext>
 {
-    /// <summary>Before anything is done.</summary>
+    /// <summary>The rules that are evaluated before any step is taken.</summary>
     public ImmutableArray<Rule<TContext, ServerStep>> Safety { get; init; } = [];
 
-    /// <summary>Before a set is taken over, made or changed.</summary>
+    /// <summary>The rules that are evaluated before a StatefulSet or DaemonSet is taken over, created or updated.</summary>
     public ImmutableArray<Rule<TContext, ServerStep>> BeforeSets { get; init; } = [];
 
-    /// <summary>Once all replicas serve.</summary>
+    /// <summary>The rules that are evaluated after all replicas are serving.</summary>
     public ImmutableArray<Rule<TContext, ServerStep>> AfterReplicas { get; init; } = [];
 }

@@ -7,12 +7,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 
 namespace GitOpsOperator.Servers.Planning;
 
-/// <summary>Pods: one replica of a shard at a time is taken down, and only while the others do its work.</summary>
+/// <summary>
+/// Rules that restart pods. The operator restarts one replica of a shard at a time, and only while the other replicas can cover its work.
+/// </summary>
 public static class ReplicaRules
 {
     /// <summary>
-    /// One that ended at start because of files that have been written anew since is not left to its back-off, and what it says next is of
-    /// these.
+    /// Restarts a pod that crashed on a configuration that has since been rewritten. This skips the kubelet's back-off, and ensures that
+    /// the next startup error refers to the new configuration.
     /// </summary>
     internal static Act? StartAgain(ServerComparison context) =>
         context
@@ -55,15 +57,16 @@ public static class ReplicaRules
         new($"somebody to delete pod {context.Replica(shard, next)}, which is outdated: spec.updateStrategy.type is OnDelete");
 
     /// <summary>
-    /// One that does not serve costs nothing, and one that Services do not lead to costs little. Then the highest ordinal comes first, as
-    /// Kubernetes would. Those that get their first volume are restarted from the lowest ordinal: Kubernetes' controller stops at the first
-    /// pod whose volumes are others than the StatefulSet's, and makes none beyond it.
+    /// Chooses the next replica to restart. Replicas that are down come first, followed by unready replicas, because restarting them is
+    /// least disruptive. Ties are broken by the highest ordinal, as in Kubernetes. Replicas that are getting their first PVC are an
+    /// exception and restart from the lowest ordinal. The StatefulSet controller creates no pods beyond the first pod whose volumes differ
+    /// from the template.
     /// </summary>
     private static ReplicaLive Next(ShardLive shard, IReadOnlyCollection<ReplicaLive> outdated) =>
         outdated.Where(replica => shard.Set!.StopsAt(replica)).MinBy(replica => replica.Ordinal)
         ?? outdated.OrderBy(ServerComparison.StateOf).ThenBy(ServerComparison.IsReady).ThenByDescending(replica => replica.Ordinal).First();
 
-    /// <summary>A replica that serves is taken down only while every other one of its shard can do its work.</summary>
+    /// <summary>Delays the restart of a serving replica until every other replica of the shard can cover its work.</summary>
     private static Decision<ServerStep>? WaitForOthers(ServerComparison context, ShardLive shard, ReplicaLive next)
     {
         var before = $"before {context.Replica(shard, next)} is restarted";
@@ -76,7 +79,7 @@ public static class ReplicaRules
         var expected = shard.Set!.Replicas - 1 - shard.Replicas.Count(context.IsPassedOver);
         if (shard.Set.StopsAt(next) && (others.Count > 0 || context.Live.Approval.InForce))
         {
-            // Those beyond it that are missing are made once it has its volume.
+            // The controller creates missing replicas with higher ordinals only after this replica has its PVC.
             expected = Math.Min(expected, next.Ordinal + others.Count(other => other.Ordinal > next.Ordinal));
         }
 
@@ -87,7 +90,7 @@ public static class ReplicaRules
             );
         }
 
-        // It comes back with the files that are published, which may give its work to another shard.
+        // The restarted pod loads the published configuration, which may move its targets to another shard.
         return context.FilesToLoad is { } files && shard.Index < context.ShardsIn(files) && !context.CanLoad(shard, next, files)
             ? Unanswered(context, context.Readers, before)
                 ?? new Progress($"another shard to find the targets of {context.Replica(shard, next)} before that is restarted")
@@ -98,8 +101,9 @@ public static class ReplicaRules
         Because(others.Find(other => !CanStandIn(context, shard, other))?.NotReadyReason);
 
     /// <summary>
-    /// Returns whether a replica can do the work of those that go. A pod of the template that git asks for also has to be ready: if it does
-    /// not become so, the others stay as they are. That an outdated one is not may be just what the change or the restart mends.
+    /// Returns whether a replica can cover for replicas that are restarted or removed. An up-to-date pod must also be ready, so that a
+    /// broken template stops the rollout. An outdated pod does not have to be ready, because the rollout or restart may be the fix for its
+    /// problem.
     /// </summary>
     internal static bool CanStandIn(ServerComparison context, ShardLive shard, ReplicaLive other)
     {
@@ -108,10 +112,11 @@ public static class ReplicaRules
     }
 
     /// <summary>
-    /// A replica that its kubelet finds ready most likely serves everybody else. It is waited for, and after a while somebody has to open
-    /// the way to it. Returns null if every replica answers, or is down.
+    /// Waits for a replica that is ready but does not respond to the operator, because it probably still serves other clients. If the
+    /// replica remains unreachable, returns a blocker so that a user restores network access. Returns null if every replica is either
+    /// responsive or down.
     /// </summary>
-    /// <param name="before">What waits for it.</param>
+    /// <param name="before">A clause for the status message that describes the delayed action.</param>
     public static Decision<ServerStep>? Unanswered(
         ServerComparison context,
         IEnumerable<(ShardLive Shard, ReplicaLive Replica)> replicas,
@@ -129,7 +134,7 @@ public static class ReplicaRules
             : new Progress($"{context.Replica(shard, silent)} to answer {before}");
     }
 
-    /// <summary>Says how to open the way to a replica that is ready and does not answer.</summary>
+    /// <summary>Returns a blocker that explains how to restore access to a ready but unresponsive replica.</summary>
     internal static Blocked Unreachable(ServerComparison context, ShardLive shard, ReplicaLive silent) =>
         new(
             OtherOperator.Unreachable(
@@ -142,7 +147,7 @@ public static class ReplicaRules
 
     internal static Decision<ServerStep>? Replicas(ServerComparison context)
     {
-        // A new shard whose first configuration was refused has none to go back to; that it was refused says all of it.
+        // Skip new shards whose first configuration was rejected. They have no rollback target, and the rejection is already reported.
         var known = context.Live.Confirmed is { } confirmed ? context.ShardsIn(confirmed) : 0;
         foreach (var shard in context.Running.Where(shard => !context.IsRejected || shard.Index < known))
         {
@@ -163,7 +168,7 @@ public static class ReplicaRules
         return null;
     }
 
-    /// <summary>Returns what is missing until a replica does its work with the published files. Null if nothing is.</summary>
+    /// <summary>Returns the reason to wait for a replica, or null if the replica is ready and runs the published configuration.</summary>
     private static Decision<ServerStep>? Awaited(ServerComparison context, ShardLive shard, int ordinal)
     {
         var replica = shard.Replicas.FirstOrDefault(candidate => candidate.Ordinal == ordinal);

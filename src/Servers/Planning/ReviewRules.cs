@@ -6,10 +6,10 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 
 namespace GitOpsOperator.Servers.Planning;
 
-/// <summary>A change that was reviewed is begun only while its plan is no worse than the reviewed one.</summary>
+/// <summary>Rules that start a reviewed change only if its current plan is no worse than the reviewed plan.</summary>
 internal static class ReviewRules
 {
-    /// <param name="unfold">Returns the plan for the change.</param>
+    /// <param name="unfold">A function that computes the plan for the change.</param>
     public static Decision<ServerStep>? WorseThanReviewed(ServerComparison context, Func<PlanForecast> unfold)
     {
         if (IsBegun(context) || IsInForce(context))
@@ -30,7 +30,7 @@ internal static class ReviewRules
             : new Blocked(PlanReview.Blocks(reviewed, worse));
     }
 
-    /// <summary>Half of it is in force, or all of it, or nothing was before: then it goes on.</summary>
+    /// <summary>Returns whether the change has already started, or is the first deployment. Such a change is never put on hold.</summary>
     private static bool IsBegun(ServerComparison context) =>
         context.Live.Reached is null || context.Published != context.Live.Confirmed?.Digest;
 

@@ -4,7 +4,7 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 
 namespace GitOpsOperator.Servers.Planning;
 
-/// <summary>Is this ours, and is it known what is desired?</summary>
+/// <summary>Rules that check that the operator may manage the cluster and that the desired state is known.</summary>
 internal static class SafetyRules
 {
     public static Refused? ForeignObjects(ServerComparison context)
@@ -21,7 +21,9 @@ internal static class SafetyRules
         );
     }
 
-    /// <summary>Two operators that act on one StatefulSet restart its pods for ever.</summary>
+    /// <summary>
+    /// Blocks changes while prometheus-operator is active. Two operators would restart the pods of one StatefulSet endlessly.
+    /// </summary>
     public static Blocked? OtherOperator(ServerComparison context) => context.OtherOperatorBlocker is { } blocker ? new(blocker) : null;
 
     public static Blocked? Paused(ServerComparison context) =>

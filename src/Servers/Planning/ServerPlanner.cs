@@ -6,8 +6,8 @@ using GitOpsOperator.Servers.Steps;
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// Decides what to do next to servers that load files. Pure: no clock, no network, no memory but what the live state holds. It may be asked
-/// at any moment, whatever has or has not happened before.
+/// Decides the next step for a Prometheus or Alertmanager cluster. The decision depends only on the desired and live states, and uses no
+/// clock, network or other memory. The planner can therefore be called at any point of a change.
 /// </summary>
 public sealed class ServerPlanner<TContext>
     where TContext : ServerComparison
@@ -16,18 +16,18 @@ public sealed class ServerPlanner<TContext>
 
     private readonly Func<TContext, PlanForecast> _unfold;
 
-    /// <param name="unfold">Returns the plan for a change, as if nobody had reviewed it.</param>
+    /// <param name="unfold">A function that computes the plan for a change while ignoring any review.</param>
     public ServerPlanner(OwnRules<TContext> own, Func<TContext, PlanForecast> unfold)
     {
         _unfold = unfold;
         _rules = new([
-            // Is this ours, and do we know what is desired?
+            // Check ownership and whether changes are allowed.
             new("foreign-objects", SafetyRules.ForeignObjects),
             new(ReconcileBlockers.OtherOperatorActive.Id, SafetyRules.OtherOperator),
             .. own.Safety,
             new("paused", SafetyRules.Paused),
             new(ReconcileBlockers.ReportOnly.Id, ReportOnly),
-            // Files for what runs, whatever the pods wait for: loaded by every process that answers, or taken back.
+            // Roll out or roll back the configuration on the running servers, even if a pod rollout is waiting.
             new("first-files", FileRules.FirstFiles),
             new("hold-back", SuspectRules.HoldBack),
             new("reject", FileRules.Reject),
@@ -42,7 +42,7 @@ public sealed class ServerPlanner<TContext>
             new("refused-by-server", FileRules.RefusedByServer),
             new("start-again", ReplicaRules.StartAgain),
             new("disruption-budget", DisruptionRules.Budget),
-            // The pods, and what has to exist before one can start.
+            // Create or update the pods and the objects that they depend on.
             new("storage-change", StorageRules.StorageChange),
             new(ReconcileBlockers.WorseThanReviewed.Id, context => ReviewRules.WorseThanReviewed(context, () => _unfold(context))),
             new(ReconcileBlockers.NeedsApproval.Id, LossRules.NeedsApproval),
@@ -58,7 +58,7 @@ public sealed class ServerPlanner<TContext>
             new("orphaned-shard", SetRules.OrphanedShard),
             new("statefulset", SetRules.StatefulSet),
             new("restart-outdated", ReplicaRules.RestartOutdated),
-            // Is everything in force?
+            // Verify that the desired state is fully applied.
             new("replicas", ReplicaRules.Replicas),
             .. own.AfterReplicas,
             new("confirm", FileRules.Confirm),
@@ -68,13 +68,15 @@ public sealed class ServerPlanner<TContext>
         ]);
     }
 
-    /// <summary>The ids of the rules in the order in which they are asked.</summary>
+    /// <summary>The rule IDs in evaluation order.</summary>
     public ImmutableArray<string> RuleIds => _rules.Ids;
 
-    /// <summary>Returns the decision with the id of the rule that made it, or <c>converged</c> if no rule applies.</summary>
+    /// <summary>Returns the decision and the ID of the rule that made it, or <c>converged</c> if no rule applies.</summary>
     public (Decision<ServerStep> Decision, string Rule) Decide(TContext context) => _rules.Decide(context);
 
-    /// <summary>Remembers what replicas have loaded, unless <see cref="FileRules.Confirm"/> comes next and remembers more.</summary>
+    /// <summary>
+    /// Confirms the loaded configuration, unless the next step is the full confirmation by <see cref="FileRules.Confirm"/>.
+    /// </summary>
     private Decision<ServerStep>? KeepLoaded(TContext context)
     {
         var keep = FileRules.KeepLoaded(context);
@@ -84,8 +86,8 @@ public sealed class ServerPlanner<TContext>
     }
 
     /// <summary>
-    /// Once everything that git says was in force, mode <c>report</c> lets no rule below act: whatever they would do answers a change of
-    /// the live servers. A change of git is carried out until it is in force, or is taken back.
+    /// Blocks the steps of all later rules in <c>report</c> mode once the desired state has been fully applied. At that point, those steps
+    /// could only be correcting drift. A change in Git still proceeds until it is applied or rolled back.
     /// </summary>
     private Decision<ServerStep>? ReportOnly(TContext context)
     {

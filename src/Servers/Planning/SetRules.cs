@@ -5,7 +5,7 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 
 namespace GitOpsOperator.Servers.Planning;
 
-/// <summary>The governing Service, and a StatefulSet or DaemonSet for each shard.</summary>
+/// <summary>Rules that apply the governing Service and each shard's StatefulSet or DaemonSet.</summary>
 internal static class SetRules
 {
     public static Act? GoverningService(ServerComparison context)
@@ -18,7 +18,7 @@ internal static class SetRules
         return DriftRules.IsReportOnly(context) && context.IsServiceOfOurs ? null : new(new ServerStep.ApplyService());
     }
 
-    /// <summary>Servers that prometheus-operator runs go over with their pods and volumes, once that one releases them.</summary>
+    /// <summary>Takes over the pods and volumes of a shard after prometheus-operator has released them.</summary>
     public static Decision<ServerStep>? TakeOver(ServerComparison context)
     {
         if (context.Running.FirstOrDefault(shard => shard.Set!.IsOthers) is not { } shard)
@@ -32,8 +32,8 @@ internal static class SetRules
     }
 
     /// <summary>
-    /// Before a set is made into what git asks for now, what it asked for before is forgotten: otherwise a commit that goes back to that
-    /// would find it all in force already.
+    /// Clears the hash of the last applied manifest before a workload changes. Otherwise, a commit that reverts to that manifest would
+    /// appear to be applied already.
     /// </summary>
     public static Act? Begin(ServerComparison context)
     {
@@ -49,7 +49,7 @@ internal static class SetRules
     }
 
     /// <summary>
-    /// New shards first, and only then do the others drop work: for a moment some of it is done twice, none is not done at all.
+    /// Creates new shards before existing shards drop targets. Some targets are briefly scraped twice, but no target is missed.
     /// </summary>
     public static Decision<ServerStep>? NewShards(ServerComparison context)
     {
@@ -61,8 +61,8 @@ internal static class SetRules
                 continue;
             }
 
-            // What has been refused is no configuration to begin with, and a shard whose configuration is gone gets its own back before
-            // another.
+            // A shard must not start with a rejected configuration. If an existing shard has lost its configuration, restore its last known
+            // good configuration first.
             var now = context.Files ?? context.DesiredFiles!;
             var hasOwn = context.Live.Confirmed is { } confirmed && shard < context.ShardsIn(confirmed);
             var files = (context.IsRejected || live.Set is not null) && hasOwn ? context.Live.Confirmed! : now;
@@ -76,7 +76,8 @@ internal static class SetRules
                 return new Act(new ServerStep.Publish(files, [shard], PublishReason.NewShards));
             }
 
-            // Pods may exist although their set does not: it takes them all, and drops some only when the others do their work.
+            // Pods can outlive their StatefulSet. The new StatefulSet adopts all of them, and is scaled down later, when the remaining
+            // replicas can cover the work.
             var there = live.Replicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max();
             return new Act(context.ApplySet(shard, Math.Max(context.Desired.Replicas, there), isNew: true));
         }
@@ -84,7 +85,7 @@ internal static class SetRules
         return null;
     }
 
-    /// <summary>The pods of a removed shard get their set back if it was deleted for a change that it could not take.</summary>
+    /// <summary>Recreates the StatefulSet of a removed shard if the operator deleted it to change an immutable field.</summary>
     public static Act? OrphanedShard(ServerComparison context)
     {
         var shard = context.Live.Shards.FirstOrDefault(one =>
@@ -104,7 +105,7 @@ internal static class SetRules
             return null;
         }
 
-        // Fewer replicas: those that stay have to do the work of those that go.
+        // Before a scale-down, the remaining replicas must be able to cover the work of the removed replicas.
         var replicas = context.ReplicasOf(shard);
         var staying = shard.Replicas.Where(replica => replica.Ordinal < replicas).ToList();
         var canStandIn = staying.Count >= replicas && staying.TrueForAll(replica => ReplicaRules.CanStandIn(context, shard, replica));

@@ -8,9 +8,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// What Kubernetes does not let a StatefulSet be changed into. A larger volume is requested of each claim, and then the StatefulSet is made
-/// anew around its pods. Replicas without volumes get theirs one after the other. Any other change of a volume is refused, since it would
-/// be another one.
+/// Rules for changes to immutable StatefulSet fields. To expand volumes, the operator resizes each PVC and then recreates the StatefulSet
+/// without deleting its pods. Replicas without PVCs receive them one at a time. Any other storage change is refused, because it would
+/// replace the volumes.
 /// </summary>
 internal static class StorageRules
 {
@@ -29,7 +29,7 @@ internal static class StorageRules
                 );
             }
 
-            // A size that no volume has reached can be taken back, as one that was a typing error.
+            // A requested size can be reduced if no volume has grown beyond the new size. This allows users to correct a typo.
             if (desired.Size < has.Size && shard.Claims.Any(claim => (claim.Capacity ?? claim.Size) > desired.Size))
             {
                 return Refuse(context, shard, $"{has.Size} -> {desired.Size} would need smaller volumes, and Kubernetes shrinks none");
@@ -59,10 +59,14 @@ internal static class StorageRules
         ).FirstOrDefault();
     }
 
-    /// <summary>More was asked for than the volume ever got, as by a typing error, and less is larger than what it has.</summary>
+    /// <summary>
+    /// Returns whether a PVC requests more than the desired size while its capacity is still below that size, as after a typo.
+    /// </summary>
     private static bool IsTooMuchAsked(ReplicaClaimLive claim, Quantity desired) => claim.Capacity < desired && claim.Size > desired;
 
-    /// <summary>Volumes are as large as git says only once Kubernetes reports that, which some classes never do.</summary>
+    /// <summary>
+    /// Waits until Kubernetes reports the desired capacity for every volume. Some storage classes never complete an expansion.
+    /// </summary>
     public static Decision<ServerStep>? Growing(ServerComparison context)
     {
         if (context.Claim is not { } desired)
@@ -96,7 +100,9 @@ internal static class StorageRules
             ? new(new ServerStep.OrphanStatefulSet(shard.Index, shard.Set!.Uid))
             : null;
 
-    /// <summary>A change of git reaches the set of a removed shard, too, until its pods have ended.</summary>
+    /// <summary>
+    /// Returns whether changes in Git apply to a shard's workload. They also apply to a removed shard until it is scaled to zero.
+    /// </summary>
     private static bool IsApplied(ServerComparison context, ShardLive shard)
     {
         var hasEnded = context.Desired.IsLeaving(shard) && shard.Set!.Replicas == 0;
@@ -108,7 +114,7 @@ internal static class StorageRules
         var set = shard.Set!;
         var isOtherSet = set.ServiceName != context.ServiceName || set.PodManagement != context.PodManagement;
 
-        // A webhook may add labels to every set that is made, so they count only while the set has to be applied.
+        // A webhook may add labels to every new StatefulSet, so compare labels only if the StatefulSet needs an update anyway.
         var hasOtherLabels =
             set.Claim?.Metadata != context.Claim?.Metadata && !context.IsReached && set.Hash != context.SetHash(shard.Index);
         return set.Claim?.Size != context.Claim?.Size || hasOtherLabels || (isOtherSet && !context.Desired.OnEachNode);

@@ -5,8 +5,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// Files are made of what several people have written, and a server that refuses them rarely says whose part it is for. Parts that have
-/// changed are held back, half by half, until that is known. All others go on.
+/// Rules that find the selected resource that made a server reject its configuration. The server's error rarely identifies the resource, so
+/// the operator bisects the changed resources by holding back half of them at a time. Changes to all other resources are still applied.
 /// </summary>
 internal static class SuspectRules
 {
@@ -17,7 +17,7 @@ internal static class SuspectRules
             return null;
         }
 
-        // Whether the document itself is to blame shows with its fallback, which keeps nobody's change back.
+        // Try the fallback first. It tests whether the server manifest caused the rejection, without holding back any resource.
         if (context.Fallback is { } fallback && fallback.Digest != files.Digest)
         {
             return null;
@@ -30,7 +30,8 @@ internal static class SuspectRules
             return null;
         }
 
-        // Without a fallback the document itself is tried without any of them first. That is known once they were held back for it.
+        // Without a fallback, test a changed server manifest by holding back all changed resources. A released suspect shows that this test
+        // has already run.
         var known = context.Live.Suspects;
         var isOwnTried = parts.Exists(part =>
             known.ByName.GetValueOrDefault(part.Key) is { IsReleased: true } one && one.Digest == part.Value
@@ -53,7 +54,7 @@ internal static class SuspectRules
         );
     }
 
-    /// <summary>Once everything else is at work, parts that were only held back with others are tried.</summary>
+    /// <summary>Retries the resources that were held back as a group, once the rest of the configuration is confirmed.</summary>
     public static Act? TryAgain(ServerComparison context) =>
         context.Live.Suspects.IsAnyUntried
         && (context.FilesToPublish ?? context.Files) is { } files
@@ -62,7 +63,8 @@ internal static class SuspectRules
             : null;
 
     /// <summary>
-    /// Somebody has deleted what was written down of it. Then nothing is held back: servers that run would lose all that they have.
+    /// Returns whether servers are running without a stored last known good configuration, for example because its Secret was deleted.
+    /// Holding back resources would then remove all of them from the running servers.
     /// </summary>
     private static bool IsAtWorkUnknown(ServerComparison context) =>
         context.Live.Confirmed is null && context.Readers.Any(entry => ServerComparison.Serves(entry.Replica));

@@ -6,21 +6,23 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Servers.Spec;
 
-/// <summary>Checks fields that take any text and become the value of a flag, where the program ends at its start on a wrong one.</summary>
+/// <summary>Validates free-text fields that become flag values, because the server exits during startup if a value is invalid.</summary>
 /// <param name="read">The spec with the API server's defaults.</param>
-/// <param name="container">The name of the program's container.</param>
-/// <param name="rule">The rule of the findings.</param>
+/// <param name="container">The name of the server container.</param>
+/// <param name="rule">The rule under which errors are reported.</param>
 public sealed partial class FlagValues(Fields spec, SpecNode read, string container, Rule rule)
 {
-    /// <summary>The document gives all arguments of the container itself, so that no field becomes one.</summary>
+    /// <summary>Whether the manifest overrides the container's arguments. In that case, no field becomes a flag.</summary>
     private bool AreReplaced => read["containers"].Items.Any(given => given["name"].Text == container && given["args"].Count > 0);
 
-    /// <summary>Returns whether Go's <c>url.Parse</c> may take a text. It finds only what that certainly refuses.</summary>
+    /// <summary>
+    /// Returns false if Go's <c>url.Parse</c> is certain to reject the text. A true result does not guarantee a valid URL.
+    /// </summary>
     public static bool MayBeUrl(string text) => !NoUrl().IsMatch(text);
 
-    /// <summary>Reports a text, or each text of a list, that the program does not start with.</summary>
-    /// <param name="path">The field below <c>spec</c>, with dots.</param>
-    /// <param name="remedy">What to give instead.</param>
+    /// <summary>Reports an error for each value of a string or list field that would prevent the server from starting.</summary>
+    /// <param name="path">The dot-separated path of the field below <c>spec</c>.</param>
+    /// <param name="remedy">A message that describes a valid value.</param>
     public void Require(string path, Func<string, bool> isValid, string remedy)
     {
         var node = path.Split('.').Aggregate((YamlNode?)spec.Mapping, (parent, name) => (parent as YamlMapping)?[name]);
@@ -30,7 +32,8 @@ public sealed partial class FlagValues(Fields spec, SpecNode read, string contai
             return;
         }
 
-        // An empty field gives no flag, and an empty item of a list does. Kubernetes replaces $(NAME) by a variable of the container.
+        // An empty field produces no flag, but an empty list item does. Values that contain $(NAME) cannot be validated, because Kubernetes
+        // expands them from the container's environment.
         IEnumerable<string> texts = value.NonEmptyText is { } single ? [single] : value.Texts;
         foreach (var text in texts.Where(text => !text.Contains("$(", StringComparison.Ordinal) && !isValid(text)))
         {
@@ -38,7 +41,7 @@ public sealed partial class FlagValues(Fields spec, SpecNode read, string contai
         }
     }
 
-    /// <summary>A control character or a wrong escape before the query, a space in the host, or a port without a scheme.</summary>
+    /// <summary>Matches a control character, an invalid escape before the query, a space in the host, or a port without a scheme.</summary>
     [GeneratedRegex(
         @"\A[^#]*[\x00-\x1f\x7f]|\A(?:[a-zA-Z][a-zA-Z0-9+.-]*://)?[^:?#]*%(?![0-9a-fA-F]{2})"
             + @"|\A[a-zA-Z][a-zA-Z0-9+.-]*://[^/?#]* |\A[0-9][^/?#]*:",

@@ -7,11 +7,13 @@ namespace GitOpsOperator.Servers.Spec;
 public static class Selectors
 {
     /// <summary>
-    /// Returns a former spec with the selectors that git has now. Labels change together with selectors, so the former ones may select
-    /// nothing of git's documents.
+    /// Returns a previous spec with the current selectors from Git. Users often change labels and selectors together, so the previous
+    /// selectors may no longer match any manifest in Git.
     /// </summary>
-    /// <param name="prefixes">One for each kind that is selected: <c>rule</c> for <c>ruleSelector</c> and that of its namespaces.</param>
-    /// <param name="restrictions">Fields that restrict what is selected. They are copied with changed selectors.</param>
+    /// <param name="prefixes">
+    /// The field prefix for each selected kind. For example, <c>rule</c> covers <c>ruleSelector</c> and <c>ruleNamespaceSelector</c>.
+    /// </param>
+    /// <param name="restrictions">The fields that restrict the selected resources. They are copied only if a selector changed.</param>
     public static SpecNode CopyFromGit(SpecNode former, SpecNode git, IEnumerable<string> prefixes, IEnumerable<string> restrictions)
     {
         string[] selectors = [.. prefixes.SelectMany(prefix => new[] { $"{prefix}Selector", $"{prefix}NamespaceSelector" })];

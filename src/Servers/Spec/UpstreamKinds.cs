@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Servers.Spec;
 
-/// <summary>Kinds of prometheus-operator. Prometheus and Alertmanager each take the documents of some of them.</summary>
+/// <summary>
+/// The resource kinds of prometheus-operator. The Prometheus and Alertmanager domains each handle a subset of these kinds.
+/// </summary>
 public static class UpstreamKinds
 {
     /// <summary>All kinds of the API group <c>monitoring.coreos.com</c>.</summary>

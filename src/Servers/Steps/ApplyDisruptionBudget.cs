@@ -5,7 +5,7 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Has nodes drained of one replica of a shard at a time.</summary>
+    /// <summary>Applies a PodDisruptionBudget that lets node drains evict only one replica of a shard at a time.</summary>
     public sealed record ApplyDisruptionBudget(int Shard) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>

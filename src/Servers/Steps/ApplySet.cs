@@ -5,10 +5,10 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Applies the set of a shard. It restarts no pod.</summary>
+    /// <summary>Applies the StatefulSet or DaemonSet of a shard without restarting any pod.</summary>
     public abstract record ApplySet(int Shard, int Replicas, bool IsNew) : ServerStep
     {
-        /// <summary>The set is a DaemonSet, and the number of replicas is that of the nodes.</summary>
+        /// <summary>Whether the workload is a DaemonSet. If so, the replica count is the number of nodes.</summary>
         public bool OnEachNode { get; init; }
 
         public override StepDescription Describe(ServersLive before) =>
@@ -43,10 +43,10 @@ public abstract partial record ServerStep
                 shard => shard with { Set = model.Compare(live).SetAfter(Shard, Replicas, shard.Set?.Uid ?? $"new-{Shard}") }
             );
 
-        /// <summary>What a new set is part of, such as <c>the shard</c>.</summary>
+        /// <summary>The noun that the undo message uses for a new workload, such as <c>the shard</c>.</summary>
         protected abstract string What { get; }
 
-        /// <summary>What clients notice.</summary>
+        /// <summary>Describes the effect of this step on clients.</summary>
         protected abstract string Impact(ServersLive before);
 
         protected bool HasPods(ServersLive before) => before.Shard(Shard) is { Replicas.IsEmpty: false };

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Servers.Steps;
 public abstract partial record ServerStep
 {
     /// <summary>
-    /// Writes down that sets are about to become something else than what was in force. Otherwise a commit that goes back to that would
-    /// find it all in force already.
+    /// Records the start of a rollout by clearing the hash of the last applied manifest. Otherwise, a commit that reverts to that manifest
+    /// would appear to be applied already.
     /// </summary>
     public sealed record Begin : ServerStep
     {

@@ -5,10 +5,10 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Writes down which files every answering replica has loaded, to go back to them.</summary>
+    /// <summary>Stores the configuration that every responsive replica has loaded, so that it can be restored by a rollback.</summary>
     public sealed record Confirm(ServerFiles Files) : ServerStep
     {
-        /// <summary>Every replica answers, and everything that git asks for is in force.</summary>
+        /// <summary>Whether every replica is responsive and the desired state is fully applied.</summary>
         public bool IsAllSo { get; init; } = true;
 
         public override StepDescription Describe(ServersLive before) => Note(before, Sentence(before));

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Requests a larger volume for a replica. Most storage classes enlarge it while it is in use.</summary>
+    /// <summary>Requests a larger volume for a replica. Most storage classes can expand a volume while it is in use.</summary>
     public sealed record GrowClaim(int Shard, int Ordinal, string ClaimUid, Quantity From, Quantity To) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>

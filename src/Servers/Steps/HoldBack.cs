@@ -5,7 +5,7 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Writes down that a change is held back, so that it stays held back after a restart of the operator.</summary>
+    /// <summary>Records that a change is on hold, so that the hold survives an operator restart.</summary>
     public sealed record HoldBack(HeldChange Held) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>

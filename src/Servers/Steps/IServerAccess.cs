@@ -3,15 +3,17 @@ using GitOpsOperator.Servers.Live;
 
 namespace GitOpsOperator.Servers.Steps;
 
-/// <summary>Asks running servers.</summary>
+/// <summary>Sends requests to running servers.</summary>
 public interface IServerAccess
 {
-    /// <summary>Returns what a server says of itself. Null if it does not answer.</summary>
+    /// <summary>Returns the status that a server reports, or null if the server does not respond.</summary>
     Task<ServerLive?> StatusAsync(ServerAddress server, CancellationToken cancellationToken);
 
-    /// <summary>Has a server read its files again. Returns its words if it refuses them.</summary>
+    /// <summary>Makes a server reload its configuration. Returns the server's error message, or null if the reload succeeds.</summary>
     Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken);
 
-    /// <summary>Keeps what a pod's server said against files, which nobody can read again. Null if it took them.</summary>
+    /// <summary>
+    /// Records the error from a pod's reload, because the error cannot be queried later. Pass null after a successful reload.
+    /// </summary>
     void Note(string podUid, ReloadError? refusal);
 }

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Servers.Steps;
 public abstract partial record ServerStep
 {
     /// <summary>
-    /// Deletes the StatefulSet of a shard and leaves its pods, for one that Kubernetes does not let it be changed into. Recreated, it takes
-    /// the same pods and claims.
+    /// Deletes a shard's StatefulSet but keeps its pods, so that an immutable field can be changed. The recreated StatefulSet adopts the
+    /// same pods and PVCs.
     /// </summary>
     public sealed record OrphanStatefulSet(int Shard, string Uid) : ServerStep
     {

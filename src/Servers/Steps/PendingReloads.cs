@@ -4,19 +4,21 @@ using GitOpsOperator.Reconcile.Serving;
 namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>
-/// Reloads that servers are working on. A request outlives the step that has sent it, and a later step takes its answer: a server says
-/// only there that it refuses files, and a second request would take as long as the first.
+/// Tracks reload requests that are in progress, so that a later step can collect the response to an earlier step's request. A server
+/// reports a configuration error only in that response, and a second request would be just as slow as the first.
 /// </summary>
 public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
 {
-    /// <summary>How long one step waits for the answer. Between two steps newer commits are read.</summary>
+    /// <summary>The maximum time that one step waits for a response. The operator picks up new commits between steps.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
 
     private readonly ConcurrentDictionary<string, Request> _byPod = [];
 
-    /// <summary>Has a server read its files, unless it is doing so already. Returns its words if it refuses them.</summary>
-    /// <param name="digest">Digest of the files that are published.</param>
-    /// <exception cref="ServerCallException">The server has not answered yet, or cannot be asked.</exception>
+    /// <summary>
+    /// Starts a reload, or waits for a reload that is already in progress. Returns the server's error message, or null on success.
+    /// </summary>
+    /// <param name="digest">The digest of the published configuration.</param>
+    /// <exception cref="ServerCallException">The server has not responded yet or is unreachable.</exception>
     public async Task<string?> ReloadAsync(string podUid, ServerAddress server, string digest, CancellationToken cancellationToken)
     {
         ForgetOutdated();
@@ -37,7 +39,10 @@ public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
         return await request.Answer;
     }
 
-    /// <summary>Nobody takes the answer of a server that has loaded its files meanwhile, or whose pod has gone.</summary>
+    /// <summary>
+    /// Removes expired requests. A response is never collected if the pod was deleted, or if an observation already showed that the reload
+    /// succeeded.
+    /// </summary>
     private void ForgetOutdated()
     {
         foreach (var entry in _byPod.Where(entry => time.GetElapsedTime(entry.Value.SentAt) > 2 * ServerClient.ReloadDeadline))

@@ -6,12 +6,12 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Writes files to Kubernetes for pods to read. No server is told.</summary>
+    /// <summary>Writes the configuration files to Kubernetes for the pods to mount. This step does not reload the servers.</summary>
     /// <param name="Shards">The shards whose configuration is written.</param>
     public sealed record Publish(ServerFiles Files, ImmutableArray<int> Shards, PublishReason Reason) : ServerStep
     {
         /// <summary>
-        /// Returns whether a file is written. One that is there already is left alone, unless a process has read an edit of it.
+        /// Returns whether a file must be written. An unchanged file is skipped, unless a server has loaded a manually edited copy.
         /// </summary>
         public bool Writes(string? there, string digest) => there != digest || Reason == PublishReason.EditLoaded;
 
@@ -39,7 +39,7 @@ public abstract partial record ServerStep
             return Done;
         }
 
-        /// <summary>What servers have refused before means nothing for what is written now.</summary>
+        /// <summary>Applies the step to the model and clears earlier reload errors, which do not apply to the new configuration.</summary>
         public override ServersLive ApplyTo(ServersLive live, ServerModel model)
         {
             var published = model.Publish(live, this);
@@ -69,15 +69,15 @@ public abstract partial record ServerStep
 
 public enum PublishReason
 {
-    /// <summary>For shards that are about to be made.</summary>
+    /// <summary>New shards need a configuration before they are created.</summary>
     NewShards,
 
-    /// <summary>Git's documents come to something else than before.</summary>
+    /// <summary>The configuration rendered from Git has changed.</summary>
     Change,
 
-    /// <summary>A server has read an edit of what is published, which was undone before anybody saw it.</summary>
+    /// <summary>A server loaded a manual edit that was undone before the operator observed it.</summary>
     EditLoaded,
 
-    /// <summary>What was published last was refused; what was last in force comes back.</summary>
+    /// <summary>A server rejected the published configuration, so the last known good configuration is restored.</summary>
     RollBack,
 }

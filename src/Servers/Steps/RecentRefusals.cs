@@ -6,17 +6,23 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>
-/// The files that each cluster's servers have last refused. Pods keep them until their kubelets bring the next ones, and a server does not
-/// say which files it refuses. Without this, whatever is published after refused files would be blamed as well.
+/// Tracks the last rejected configuration of each cluster. A pod keeps the rejected files until its kubelet delivers new files, and a
+/// reload error does not identify the version that failed. Without this record, the operator would also blame the next configuration for
+/// the old error.
 /// </summary>
 public sealed class RecentRefusals(TimeProvider time)
 {
-    /// <summary>https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically</summary>
+    /// <summary>
+    /// The time allowed for the kubelet to update a mounted Secret
+    /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically).
+    /// </summary>
     private static readonly TimeSpan KubeletDelay = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<ClusterKey, Refusal> _last = [];
 
-    /// <summary>Notes that a pod has loaded some files. If others are published by now, it will not get the refused ones.</summary>
+    /// <summary>
+    /// Records a successful reload. If a newer configuration is published, the pod can no longer receive the rejected files.
+    /// </summary>
     public void NoteLoaded(ClusterKey cluster, string podUid, string digest)
     {
         if (!_last.TryGetValue(cluster, out var last) || last.Error.Digest == digest)
@@ -34,7 +40,7 @@ public sealed class RecentRefusals(TimeProvider time)
         _last[cluster] = last with { Pods = pods };
     }
 
-    /// <summary>Notes a refusal. Returns false while it may be about the files that were refused before.</summary>
+    /// <summary>Records a rejection. Returns false if the error may still refer to the previously rejected configuration.</summary>
     public bool TryNote(ServersLive live, string podUid, ReloadError error)
     {
         if (_last.TryGetValue(live.Cluster, out var last) && last.IsRepeatedBy(podUid, error))
@@ -51,10 +57,12 @@ public sealed class RecentRefusals(TimeProvider time)
         return true;
     }
 
-    /// <param name="Pods">The pods that may still have the refused files.</param>
+    /// <param name="Pods">The UIDs of the pods that may still have the rejected files.</param>
     private sealed record Refusal(ReloadError Error, ImmutableHashSet<string> Pods)
     {
-        /// <summary>When the same words were first said after other files were published. Null until then.</summary>
+        /// <summary>
+        /// The time at which the same error first recurred after a new configuration was published. Null until it recurs.
+        /// </summary>
         public long? RepeatedSince { get; init; }
 
         public bool IsRepeatedBy(string podUid, ReloadError error) =>

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Writes down that a running server has refused files.</summary>
+    /// <summary>Records that a running server rejected a configuration.</summary>
     public sealed record Reject(RejectedFiles Rejected) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>

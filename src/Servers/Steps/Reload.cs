@@ -7,16 +7,16 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Has a replica read its files again, and waits until it runs them.</summary>
+    /// <summary>Makes a replica reload its configuration, and waits until the new configuration is active.</summary>
     public sealed record Reload(int Shard, int Ordinal, string PodUid, string Digest) : ServerStep
     {
         /// <summary>
-        /// Seconds until what a server has read is in force. New jobs of Prometheus are handed on every five seconds, and as often by the
-        /// scrape manager (discovery/manager.go and scrape/manager.go of Prometheus).
+        /// The maximum number of polls, one second apart, for a loaded configuration to become active. In Prometheus, new jobs pass through
+        /// the discovery manager and the scrape manager, and each can add five seconds (discovery/manager.go and scrape/manager.go).
         /// </summary>
         private const int MaxLooks = 15;
 
-        /// <summary>The wait for the reload, then the looks, and some time for each answer.</summary>
+        /// <summary>The step's time limit, which covers the reload, the status polls and their response times.</summary>
         private static readonly TimeSpan LongestReload =
             PendingReloads.LongestWait + ServerClient.BusyDeadline + TimeSpan.FromSeconds(2 * MaxLooks);
 
@@ -84,13 +84,13 @@ public abstract partial record ServerStep
 
             execution.Servers.Note(PodUid, error);
 
-            // What is known to work is asked for again; what is new is judged by the planner, which sees the refusal.
+            // Retry if the server rejected the last known good configuration. For a new configuration, the planner handles the error.
             return Digest == execution.Live.Confirmed?.Digest ? new StepOutcome.NotYet(error.Error) : Done;
         }
 
         /// <summary>
-        /// Asks what runs after a reload. Its "200" says that some files were read, not which: the kubelet may not have brought the new
-        /// ones yet.
+        /// Polls the server to verify that it runs the published configuration. HTTP 200 from a reload does not prove this, because the
+        /// kubelet may not have delivered the new files yet.
         /// </summary>
         private static async Task<bool> IsRunningAsync(
             ServerExecution execution,

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Deletes the pod of a replica, for its set to make anew.</summary>
+    /// <summary>Deletes a replica's pod so that the StatefulSet or DaemonSet recreates it.</summary>
     public abstract record Restart(int Shard, int Ordinal, string PodUid) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
@@ -36,7 +36,7 @@ public abstract partial record ServerStep
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
             ServerModel.With(live, Shard, shard => shard with { Replicas = shard.Replicas.RemoveAll(replica => replica.PodUid == PodUid) });
 
-        /// <summary>What clients notice.</summary>
+        /// <summary>Describes the effect of this step on clients.</summary>
         protected abstract string Impact(ServersLive before);
 
         protected abstract RiskClass Risk(ServersLive before);

@@ -5,8 +5,8 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Puts an object back that somebody has changed.</summary>
-    /// <param name="Target">Kind and name, such as <c>StatefulSet/prometheus-main</c>.</param>
+    /// <summary>Reverts a manual change to an object.</summary>
+    /// <param name="Target">The object's kind and name, such as <c>StatefulSet/prometheus-main</c>.</param>
     public sealed record RevertDrift(string Target) : ServerStep, IRevertStep
     {
         public override StepDescription Describe(ServersLive before) =>
@@ -40,7 +40,9 @@ public abstract partial record ServerStep
                 Drifts = live.Drifts.RemoveAll(fact => fact.Target == Target),
             };
 
-        /// <summary>A StatefulSet also has its number of replicas again, whatever was changed of it.</summary>
+        /// <summary>
+        /// Returns the modeled state after the revert. Reverting any field of a StatefulSet also restores its replica count.
+        /// </summary>
         private ServersLive Reverted(ServersLive live, ServerModel model)
         {
             if (HasOtherFiles(live))
@@ -59,7 +61,7 @@ public abstract partial record ServerStep
             var context = model.Compare(live);
             var replicas = context.ReplicasOf(changed);
 
-            // Pods stay as an earlier version of this operator has rendered them.
+            // If an older operator version rendered the pod template, the revert keeps that template.
             var isOlder = live.Drifts.Any(fact => fact.Target == Target && fact.IsOlderRendering);
             return ServerModel.With(
                 live,
@@ -72,7 +74,10 @@ public abstract partial record ServerStep
             );
         }
 
-        /// <summary>A server may have read them. What is put back is told apart from that, so that all are told to load it.</summary>
+        /// <summary>
+        /// Returns whether the object's data was edited. A server may have loaded the edit, so the restored files get a new generation,
+        /// which makes all servers reload.
+        /// </summary>
         private bool HasOtherFiles(ServersLive live) => live.Drifts.Any(fact => fact.Target == Target && fact.Path == "data");
     }
 }

@@ -8,8 +8,8 @@ using GitOpsOperator.Servers.Live;
 namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>
-/// One desired and one live state side by side, in the terms that rules, steps and reports share. Pure. A domain derives its own, and says
-/// there how its files, pods and processes are compared.
+/// Compares a desired state with a live state on behalf of rules, steps and reports. The members have no side effects. Each domain defines
+/// a subclass that compares its own files, pods and processes.
 /// </summary>
 public abstract class ServerComparison
 {
@@ -19,115 +19,126 @@ public abstract class ServerComparison
 
     public abstract ServerMessages Words { get; }
 
-    /// <summary>The files that git asks for. Null if none can be made of its documents.</summary>
+    /// <summary>The configuration rendered from Git, or null if the manifests cannot be rendered.</summary>
     public abstract ServerFiles? DesiredFiles { get; }
 
     /// <summary>
-    /// The files that processes are to run now. While a change of the pods waits, they are what git says for the pods that run. Null while
-    /// only pods that are changed first can read them.
+    /// The configuration that the servers should run now. While a pod rollout is pending, it is rendered from Git for the existing pods.
+    /// Null if only updated pods can read the configuration.
     /// </summary>
     public abstract ServerFiles? Files { get; }
 
-    /// <summary>What git says for the release, the shards and the retention that run. Null if that is <see cref="DesiredFiles"/>.</summary>
+    /// <summary>
+    /// The configuration from Git, rendered for the running version, shard count and retention. Null if it equals
+    /// <see cref="DesiredFiles"/>.
+    /// </summary>
     protected abstract ServerFiles? FilesForWhatRuns { get; }
 
     /// <summary>
-    /// What git says of monitors, rules or receivers, with the servers' own document and its Secrets as they were last at work. Null while
-    /// nothing is refused.
+    /// A configuration that combines the selected resources in Git with the last known good server manifest and its Secrets. Null unless a
+    /// configuration was rejected.
     /// </summary>
     public abstract ServerFiles? Fallback { get; }
 
-    /// <summary>Why nothing is done with what git says, and the remediation. Null if nothing is wrong.</summary>
+    /// <summary>The reason why the manifests in Git cannot be applied, and the remediation. Null if there is no error.</summary>
     public abstract (string Reason, string Remediation)? RenderingFault { get; }
 
-    /// <summary>What prometheus-operator has to do before anything is done here. Null if nothing.</summary>
+    /// <summary>A blocker if prometheus-operator must release the cluster before this operator can act, otherwise null.</summary>
     public abstract Blocker? OtherOperatorBlocker { get; }
 
-    /// <summary>Hash of everything that the document says. No version of this operator changes it.</summary>
+    /// <summary>The hash of the manifest's spec. This hash is stable across operator versions.</summary>
     public abstract string DesiredHash { get; }
 
-    /// <summary>Hash of a shard's set as it would be rendered, without the number of replicas.</summary>
+    /// <summary>Returns the hash of a shard's rendered workload, excluding the replica count.</summary>
     public abstract string SetHash(int shard);
 
-    /// <summary>Hash of everything that the pods of a shard would have to be restarted for.</summary>
+    /// <summary>Returns the hash of all settings whose change requires a restart of the shard's pods.</summary>
     public abstract string TemplateHash(int shard);
 
     public abstract string DisruptionBudgetHash(int shard);
 
-    /// <summary>Hash of the governing Service as it would be rendered.</summary>
+    /// <summary>The hash of the rendered governing Service.</summary>
     public abstract string ServiceHash { get; }
 
-    /// <summary>Whether an earlier version of this operator, or a neighbour, has rendered the governing Service like this.</summary>
+    /// <summary>Whether this operator rendered the live governing Service, either in an older version or for another cluster.</summary>
     public virtual bool IsServiceOfOurs => false;
 
-    /// <summary>The volume of each replica. Null if data is in the pod and goes with it.</summary>
+    /// <summary>The PVC template for the replicas, or null if they use ephemeral storage.</summary>
     public abstract ClaimTemplate? Claim { get; }
 
     public abstract string ServiceName { get; }
 
     public virtual string PodManagement => "Parallel";
 
-    /// <summary>What a shard's set would be once it is applied.</summary>
+    /// <summary>Returns the expected state of a shard's workload after it is applied.</summary>
     public abstract ShardSetLive SetAfter(int shard, int replicas, string uid);
 
-    /// <summary>Whether a process runs the files that are published for its shard.</summary>
+    /// <summary>Returns whether a server runs the configuration that is published for its shard.</summary>
     public abstract bool RunsPublished(ShardLive shard, ReplicaLive replica);
 
-    /// <summary>A process has read what is published, and not all of it is in force yet.</summary>
+    /// <summary>Returns whether a server has read the published configuration but has not fully activated it yet.</summary>
     public virtual bool IsLoading(ShardLive shard, ReplicaLive replica) => false;
 
-    /// <summary>Whether files are in Kubernetes as they are. What is there for shards beyond theirs does not matter.</summary>
+    /// <summary>Returns whether Kubernetes stores exactly these files. Leftover files of removed shards are ignored.</summary>
     public abstract bool IsPublished(ServerFiles files);
 
-    /// <summary>Whether other files than these were written. An object that somebody has edited or deleted does not count.</summary>
+    /// <summary>
+    /// Returns whether the operator has published a different configuration. Manually edited or deleted objects are ignored.
+    /// </summary>
     public virtual bool HasPublishedOtherThan(ServerFiles files) => Published is { } digest && digest != files.Digest;
 
-    /// <summary>Whether a pod that its set makes now loses nothing if it starts with files that were made for other pods.</summary>
+    /// <summary>
+    /// Returns whether a new pod can start without data loss on a configuration that was rendered for a different pod template.
+    /// </summary>
     public virtual bool CanStartWith(ServerFiles files) => true;
 
-    /// <summary>Returns the shards whose configuration is not what these files say.</summary>
+    /// <summary>Returns the shards whose published configuration differs from the given files.</summary>
     public abstract ImmutableArray<int> Differing(ServerFiles files, IEnumerable<int> shards);
 
-    /// <summary>The number of shards that files are for.</summary>
+    /// <summary>Returns the number of shards for which the files were rendered.</summary>
     public abstract int ShardsIn(ServerFiles files);
 
-    /// <summary>Whether pods with a layout can read all of these files.</summary>
+    /// <summary>Returns whether pods with the given layout mount all of the files.</summary>
     public virtual bool CanRead(FileLayout layout, ServerFiles files) => true;
 
-    /// <summary>What each document gives to files, as a digest by its name (<see cref="SuspectParts"/>).</summary>
+    /// <summary>Returns a digest of each manifest's contribution to the files, keyed by name (see <see cref="SuspectParts"/>).</summary>
     public abstract ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files);
 
-    /// <summary>What is lost for ever by what git asks for.</summary>
+    /// <summary>The permanent data losses that the desired change would cause.</summary>
     public virtual ImmutableArray<DataEffect> Losses => [];
 
-    /// <summary>Says what is lost, and how to approve that.</summary>
+    /// <summary>Returns a blocker that describes the data losses and explains how to approve them.</summary>
     public virtual Blocker NeedsApproval(ImmutableArray<DataEffect> losses, string digest) =>
         ApprovalRules.Needed(Desired.Source, losses, digest);
 
-    /// <summary>Whether a replica can load files now: nothing may be left undone that only it does.</summary>
+    /// <summary>Returns whether a replica can load the files without dropping work that no other replica performs.</summary>
     public virtual bool CanLoad(ShardLive shard, ReplicaLive replica, ServerFiles files) => true;
 
-    /// <summary>Whether somebody who takes over the work of others may still come.</summary>
+    /// <summary>Returns whether a replica that is not serving yet may still take over work from other shards.</summary>
     public virtual bool IsSomebodyToCome(ServerFiles files) => false;
 
-    /// <summary>A process bears what was written, and shows that it was started with somebody's edit of it.</summary>
+    /// <summary>Returns whether a server was started with a manually edited copy of the published configuration.</summary>
     public virtual bool HasReadAnEdit(ShardLive shard, ReplicaLive replica) => false;
 
-    /// <summary>It serves, and can do the work of the other replicas of its shard.</summary>
+    /// <summary>Returns whether a replica is serving and can cover the work of the other replicas in its shard.</summary>
     public virtual bool HasCaughtUp(ReplicaLive replica) => Serves(replica) && replica.HasBeenReady && replica.Server!.HasSettled;
 
-    /// <summary>Somebody deletes outdated pods by hand.</summary>
+    /// <summary>Whether users delete outdated pods manually.</summary>
     public virtual bool IsRestartedByHand => false;
 
-    /// <summary>Whether nobody waits for a replica, since its node is silent and no other replica does the same work.</summary>
+    /// <summary>
+    /// Returns whether the planner skips a replica. A per-node agent on an unresponsive node is skipped, because other agents do not share
+    /// its work.
+    /// </summary>
     public bool IsPassedOver(ReplicaLive replica) => Desired.OnEachNode && replica.IsNodeSilent;
 
-    /// <summary>Whether a replica does all that it is for, so that nobody has to wait for it.</summary>
+    /// <summary>Returns whether a replica is fully operational, so that the planner does not need to wait for it.</summary>
     public virtual bool IsAtWork(ReplicaLive replica) => Serves(replica);
 
     /// <summary>
-    /// One replica alone could never be evicted, and Kubernetes evicts no pod that has two budgets. Several keep the one that they have
-    /// until one replica is left: an approval for that may take days.
+    /// Returns whether a shard needs a PodDisruptionBudget. A single replica gets no budget, so that it can be evicted. Pods that have
+    /// another owner's budget are skipped, because Kubernetes refuses to evict a pod that has two budgets. A shard keeps its budget until a
+    /// scale-down to one replica takes place, because the approval may take days.
     /// </summary>
     public bool WantsDisruptionBudget(ShardLive shard) =>
         (Desired.Replicas > 1 || (shard.DisruptionBudgetHash is not null && (shard.Set?.Replicas ?? shard.Replicas.Length) > 1))
@@ -135,26 +146,26 @@ public abstract class ServerComparison
         && !Desired.IsLeaving(shard)
         && Live is { ServesDisruptionBudgets: true, HasOtherBudget: false };
 
-    /// <summary>The number of replicas that a shard is to have now.</summary>
+    /// <summary>Returns the number of replicas that a shard should have now.</summary>
     public virtual int ReplicasOf(ShardLive shard) => Desired.ReplicasOf(shard);
 
-    /// <summary>Compares the first replica of the new template with the others. Null if nothing is against restarting these.</summary>
+    /// <summary>Compares the first updated replica with the outdated replicas. Returns null if the rollout can continue.</summary>
     public virtual Decision<ServerStep>? JudgeFirst(ShardLive shard) => null;
 
     /// <summary>Returns a blocker if outdated replicas are at risk while they wait for their restart, otherwise null.</summary>
     public virtual Decision<ServerStep>? JudgeWait() => null;
 
-    /// <summary>Restarts a replica, in the domain's words.</summary>
+    /// <summary>Creates the domain-specific step that restarts a replica.</summary>
     public abstract ServerStep.Restart Restart(ShardLive shard, ReplicaLive replica);
 
-    /// <summary>Applies the set of a shard, in the domain's words.</summary>
+    /// <summary>Creates the domain-specific step that applies a shard's workload.</summary>
     public abstract ServerStep.ApplySet ApplySet(int shard, int replicas, bool isNew);
 
-    /// <summary>Whether more has to be written down than that the files are in force.</summary>
+    /// <summary>Whether the domain has additional state to store, even if the configuration is already confirmed.</summary>
     protected virtual bool IsMoreToRemember => false;
 
-    /// <summary>Returns what is remembered once replicas have loaded files.</summary>
-    /// <param name="isAllSo">Every replica answers, and everything that git asks for is in force.</param>
+    /// <summary>Returns the state to store after the replicas have loaded a configuration.</summary>
+    /// <param name="isAllSo">Whether every replica is responsive and the desired state is fully applied.</param>
     public virtual ServersLive Remember(ServerFiles files, bool isAllSo, DateTimeOffset now)
     {
         var loaded = Live with { Confirmed = files, Rejected = IsRejected ? Live.Rejected : null };
@@ -166,41 +177,45 @@ public abstract class ServerComparison
     public string? Published => Live.PublishedDigest;
 
     /// <summary>
-    /// What git says, once with everything that it asks for and once for the pods that exist. A refusal itself may change which of them is
-    /// to run now.
+    /// The configurations rendered from Git, both for the desired pods and for the existing pods. Callers must check every variant, because
+    /// a rejection can change which variant is current.
     /// </summary>
     public IEnumerable<ServerFiles> FilesOfGit =>
         new[] { Files, DesiredFiles, FilesForWhatRuns }.OfType<ServerFiles>().DistinctBy(files => files.Digest);
 
-    /// <summary>What git says has been refused, in either form.</summary>
+    /// <summary>Whether a server has rejected any variant of the configuration in Git.</summary>
     public bool IsRejected => FilesOfGit.Any(IsKnownAsRefused);
 
-    /// <summary>Pods of the template that runs, or of the one that git asks for, have refused them.</summary>
+    /// <summary>Returns whether pods with the current or desired template have rejected the files, and no retry is due.</summary>
     public bool IsKnownAsRefused(ServerFiles files) =>
         Live.Rejected is { IsDueAgain: false } rejected
         && (rejected.Digest == files.Digest || rejected.Fallback == files.Digest)
         && (rejected.Template is null || rejected.Template == PodsTemplate || rejected.Template == TemplateHash(0));
 
-    /// <summary>The template hash of the first shard. It stands for all, since their templates differ only in the shard's number.</summary>
+    /// <summary>
+    /// The template hash of the first shard. It represents all shards, because their templates differ only in the shard number.
+    /// </summary>
     public string PodsTemplate => Live.Shard(0)?.Set?.TemplateHash ?? TemplateHash(0);
 
-    /// <summary>Some shards' pods are made from what git asks for now, and others' are not yet.</summary>
+    /// <summary>Whether some shards already use the desired pod template and other shards do not.</summary>
     public bool IsHalfApplied => Active.Select(IsTemplateAsAsked).Distinct().Count() > 1;
 
-    /// <summary>The shards that git wants.</summary>
+    /// <summary>The indexes of the desired shards.</summary>
     public IEnumerable<int> ActiveShards => Enumerable.Range(0, Desired.Shards);
 
-    /// <summary>Shards that have a set, also those that are only kept for queries.</summary>
+    /// <summary>The shards that have a workload, including removed shards that are retained for queries.</summary>
     public IEnumerable<ShardLive> Running => Live.Shards.Where(shard => shard.Set is not null);
 
-    /// <summary>Shards that git wants and that have a set.</summary>
+    /// <summary>The desired shards that have a workload.</summary>
     public IEnumerable<ShardLive> Active => Running.Where(shard => shard.Index < Desired.Shards);
 
-    /// <summary>Replicas of removed shards do what they did until they end, which is when others do it.</summary>
+    /// <summary>
+    /// The shards that are not being removed. A shard that is being removed runs unchanged until other shards take over its work.
+    /// </summary>
     private IEnumerable<ShardLive> Staying => Running.Where(shard => !Desired.IsLeaving(shard));
 
     /// <summary>
-    /// Replicas that are what their set makes now, and not on their way out. One that is restarted on request counts until then.
+    /// The replicas that match their current pod template and are not terminating. A replica with a pending restart request is included.
     /// </summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> Current =>
         Replicas(
@@ -209,8 +224,8 @@ public abstract class ServerComparison
         );
 
     /// <summary>
-    /// Replicas that read what is published: those that another operator has made read its files. Their set may be missing, as while the
-    /// next one is refused.
+    /// The replicas that read the published configuration. Pods created by another operator are excluded, because they read that operator's
+    /// files. A shard may have no workload, for example if the replacement workload was rejected.
     /// </summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> Readers =>
         Replicas(
@@ -218,7 +233,7 @@ public abstract class ServerComparison
             (_, replica) => replica is { Terminating: false, IsNodeSilent: false, TemplateHash: not null }
         );
 
-    /// <summary>Replicas that are due for a restart.</summary>
+    /// <summary>The replicas that are due for a restart.</summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> Outdated =>
         Replicas(
             Staying,
@@ -229,15 +244,16 @@ public abstract class ServerComparison
     private static bool IsOutdated(ShardLive shard, ReplicaLive replica) =>
         replica.IsRestartDue || replica.TemplateHash != shard.Set!.TemplateHash;
 
-    /// <summary>Everything that git asks for was in force before, and it asks for nothing else since.</summary>
+    /// <summary>Whether the current manifest has been fully applied at some point since it last changed.</summary>
     public bool IsReached => Live.Reached is { } reached && reached == DesiredHash;
 
-    /// <summary>A set was applied for what the document says now.</summary>
+    /// <summary>Returns whether a workload was applied from the current manifest.</summary>
     protected virtual bool IsAppliedAsAsked(ShardSetLive set) => IsReached;
 
     /// <summary>
-    /// Whether a shard's set is what git asks for. That this version of the operator would render the same document differently counts only
-    /// if the document says so, and is applied with its next change. Nothing is asked of a shard whose replicas leave.
+    /// Returns whether a shard's workload matches the desired state. A rendering difference between operator versions counts only if the
+    /// manifest opts in. Otherwise, that difference is applied with the next change to the manifest. A shard that is being removed always
+    /// matches.
     /// </summary>
     public bool IsAsAsked(ShardLive shard) =>
         Desired.IsLeaving(shard)
@@ -247,13 +263,18 @@ public abstract class ServerComparison
             && (IsUnchanged(set) || (set.Hash == SetHash(shard.Index) && set.TemplateHash == TemplateHash(shard.Index)))
         );
 
-    /// <summary>Whether the pods that a shard's set makes are what git asks for; as above.</summary>
+    /// <summary>
+    /// Returns whether a shard's pod template matches the desired state. Rendering differences are treated as in <c>IsAsAsked</c>.
+    /// </summary>
     public bool IsTemplateAsAsked(ShardLive shard) =>
         shard.Set is { } set && (IsUnchanged(set) || set.TemplateHash == TemplateHash(shard.Index));
 
     private bool IsUnchanged(ShardSetLive set) => IsAppliedAsAsked(set) && !Desired.RollsForRendering && set.Layout.Covers(Desired.Layout);
 
-    /// <summary>What is to be published. While git's files are refused, that is their fallback. Null if there is nothing to try.</summary>
+    /// <summary>
+    /// The configuration to publish, which is the fallback if the configuration in Git was rejected. Null if there is no configuration left
+    /// to try.
+    /// </summary>
     public ServerFiles? FilesToPublish
     {
         get
@@ -263,7 +284,7 @@ public abstract class ServerComparison
         }
     }
 
-    /// <summary>What every process is to load. Null while something else is about to be published.</summary>
+    /// <summary>The configuration that every server should load. Null while a different configuration is about to be published.</summary>
     public ServerFiles? FilesToLoad
     {
         get
@@ -277,14 +298,16 @@ public abstract class ServerComparison
         }
     }
 
-    /// <summary>What git says is in force and remembered, with everything that belongs to it.</summary>
+    /// <summary>
+    /// Whether the desired state is fully applied, and its configuration and related state are stored as last known good.
+    /// </summary>
     public bool IsConfirmed => Live.Confirmed?.Digest == DesiredFiles!.Digest && IsReached && !IsMoreToRemember;
 
     public string Replica(ShardLive shard, ReplicaLive replica) => replica.PodName ?? Names.Pod(shard.Index, replica.Ordinal);
 
     /// <summary>
-    /// A server's own word counts most. Its kubelet may find it unready since a probe was too slow, and its pod since another container
-    /// fails.
+    /// Returns a replica's availability. The server's own status takes precedence over Kubernetes readiness, which can be false because of
+    /// a slow probe or another failing container.
     /// </summary>
     public static Availability StateOf(ReplicaLive replica) =>
         replica switch
@@ -294,10 +317,10 @@ public abstract class ServerComparison
             _ => replica.Ready ? Availability.Silent : Availability.Down,
         };
 
-    /// <summary>Whether a replica does what replicas are for, be its pod ready or not.</summary>
+    /// <summary>Returns whether a replica is serving, regardless of its pod's readiness.</summary>
     public static bool Serves(ReplicaLive replica) => replica is { Terminating: false, Server.Ready: true };
 
-    /// <summary>Whether a replica serves, and Services lead to its pod.</summary>
+    /// <summary>Returns whether a replica is serving and its pod is ready to receive Service traffic.</summary>
     public static bool IsReady(ReplicaLive replica) => Serves(replica) && replica is { Ready: true, IsPodReady: true };
 
     private static IEnumerable<(ShardLive Shard, ReplicaLive Replica)> Replicas(

@@ -5,9 +5,9 @@ using GitOpsOperator.Servers.Live;
 
 namespace GitOpsOperator.Servers.Steps;
 
-/// <summary>What a step works on and with: what is desired, what was seen, and the clients.</summary>
-/// <param name="Context">The states that the step was decided on.</param>
-/// <param name="Generation">Of the files that the step writes. No other step has the same.</param>
+/// <summary>The desired state, observed state and clients that a step needs during execution.</summary>
+/// <param name="Context">The states from which the planner chose the step.</param>
+/// <param name="Generation">An identifier for the files that the step writes. It is unique to this step.</param>
 public sealed record ServerExecution(
     ServerComparison Context,
     ServerRendering Rendering,
@@ -29,7 +29,7 @@ public sealed record ServerExecution(
 
     public ObjectKey Key(string name) => new(Desired.Cluster.Namespace, name);
 
-    /// <summary>Writes down what has to be known after a restart of the operator.</summary>
+    /// <summary>Stores the state that must survive an operator restart.</summary>
     public async Task<StepOutcome> RememberAsync(ServersLive remembered, CancellationToken cancellationToken)
     {
         foreach (var secret in Rendering.Remembered(remembered, name => View.Secrets?.Find(Desired.Cluster.Namespace, name)))

@@ -2,26 +2,26 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Servers.Steps;
 
-/// <summary>What people call the servers of a domain, and the blockers by which they know them.</summary>
-/// <param name="Name">Such as Prometheus.</param>
-/// <param name="Port">Where servers are asked.</param>
+/// <summary>The domain-specific names, phrases and blocker rules that appear in status messages.</summary>
+/// <param name="Name">The product name, such as Prometheus.</param>
+/// <param name="Port">The port on which the operator queries the servers.</param>
 public sealed record ServerMessages(string Name, int Port)
 {
-    /// <summary>The document says <c>spec.paused: true</c>.</summary>
+    /// <summary>The blocker for a manifest that sets <c>spec.paused: true</c>.</summary>
     public required BlockerRule Paused { get; init; }
 
-    /// <summary>No configuration can be made from the documents.</summary>
+    /// <summary>The blocker for manifests that cannot be rendered into a configuration.</summary>
     public required BlockerRule RenderingRefused { get; init; }
 
-    /// <summary>A server refuses its configuration, and there is no earlier one to go back to.</summary>
+    /// <summary>The blocker for a rejected configuration when no earlier configuration can be restored.</summary>
     public required BlockerRule RefusedByServer { get; init; }
 
-    /// <summary>A server has refused a configuration, and runs on with the one before.</summary>
+    /// <summary>The blocker for a rejected configuration when the server continues to run the previous configuration.</summary>
     public required BlockerRule ConfigurationRejected { get; init; }
 
-    /// <summary>What another replica has to do before one can go, such as <c>to serve</c>.</summary>
+    /// <summary>A phrase for the condition that other replicas must meet before a replica is stopped, such as <c>to serve</c>.</summary>
     public string ToCatchUp { get; init; } = "to serve";
 
-    /// <summary>What to fix if a configuration is refused.</summary>
+    /// <summary>A phrase that names the object that the user must fix after a configuration is rejected.</summary>
     public string ToFix { get; init; } = "the document";
 }

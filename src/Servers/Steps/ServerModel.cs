@@ -4,34 +4,36 @@ using GitOpsOperator.Servers.Live;
 namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>
-/// What steps do to the world if nothing goes wrong, and what the world then does by itself. Pure; plans are unfolded on it.
+/// Simulates the effects of successful steps, and the reactions of Kubernetes and the servers. Plans are computed on this model. The
+/// methods have no side effects.
 /// </summary>
 public abstract class ServerModel
 {
-    /// <summary>The generation that the model gives to files that are written again.</summary>
+    /// <summary>The generation that the model assigns to rewritten files.</summary>
     public const string NextGeneration = "next";
 
     public abstract ServerComparison Compare(ServersLive live);
 
-    /// <summary>Returns the state once files are written.</summary>
+    /// <summary>Returns the state after the configuration is published.</summary>
     public abstract ServersLive Publish(ServersLive live, ServerStep.Publish step);
 
-    /// <summary>Returns the state once an object's files are written in another generation.</summary>
+    /// <summary>Returns the state after an object's files are rewritten with a new generation.</summary>
     public virtual ServersLive InNextGeneration(ServersLive live, string target) => live;
 
-    /// <summary>Returns what a server says that runs what is published for its shard.</summary>
+    /// <summary>Returns the simulated status of a server that runs its shard's published configuration.</summary>
     protected abstract ServerLive Answer(ServersLive live, ShardLive shard, ReplicaLive replica);
 
-    /// <summary>Returns what a server says that has loaded what is published, and stays the release that it is.</summary>
+    /// <summary>Returns the simulated status of a server after a reload, which does not change the server's version.</summary>
     protected abstract ServerLive AnswerAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica);
 
-    /// <summary>Lets the replicas of a shard find each other.</summary>
+    /// <summary>Simulates peer discovery among the replicas of a shard.</summary>
     protected virtual IEnumerable<ReplicaLive> Meet(ImmutableArray<ReplicaLive> replicas) => replicas;
 
     public ServersLive Apply(ServersLive live, ServerStep step) => step.ApplyTo(live, this);
 
     /// <summary>
-    /// Lets the pods of one shard come, start and serve, and those too many go. Returns the same object if nothing is left to happen.
+    /// Advances one shard: missing pods are created, all pods start serving, and excess pods are removed. Returns the same object if no
+    /// shard can advance.
     /// </summary>
     public ServersLive Advance(ServersLive live)
     {
@@ -49,10 +51,10 @@ public abstract class ServerModel
         return live;
     }
 
-    /// <summary>Returns a replica that runs what is published for its shard.</summary>
+    /// <summary>Returns the replica as it would be when serving its shard's published configuration.</summary>
     public ReplicaLive Serving(ServersLive live, ShardLive shard, ReplicaLive replica) => Up(replica, Answer(live, shard, replica));
 
-    /// <summary>Returns a replica that has loaded what is published.</summary>
+    /// <summary>Returns the replica as it would be after reloading the published configuration.</summary>
     public ReplicaLive Loaded(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         Up(replica, replica.Server is null ? Answer(live, shard, replica) : AnswerAfterReload(live, shard, replica));
 
@@ -142,7 +144,7 @@ public abstract class ServerModel
         };
 }
 
-/// <summary>The same for a domain's own live state.</summary>
+/// <summary>A server model that is typed for one domain's live state.</summary>
 public abstract class ServerModel<TLive> : ServerModel
     where TLive : ServersLive
 {

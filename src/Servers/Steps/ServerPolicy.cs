@@ -2,10 +2,13 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Servers.Steps;
 
-/// <summary>Judges the steps of servers whose document was recalled from the cluster by the policy of its repository.</summary>
+/// <summary>Enforces the repository's policy on steps for a manifest that was restored from Kubernetes.</summary>
 public static class ServerPolicy
 {
-    /// <summary>Returns why the step is forbidden. Null if it may run, as do those that give running servers their configuration.</summary>
+    /// <summary>
+    /// Returns the policy violation that forbids a step, or null if the step is allowed. Violations of the pod policy do not forbid
+    /// configuration updates for running servers.
+    /// </summary>
     public static Finding? FindViolation(PolicyViolations violations, ServerStep step) =>
         violations.Cluster ?? (LeadsToPod(step) ? violations.Pods : null);
 

@@ -4,8 +4,8 @@ using GitOpsOperator.Servers.Live;
 namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>
-/// One thing to do to the servers of a document. Each step has a file in this folder with its parameters, its description, its execution
-/// and its effect on the model. A step may be interrupted anywhere and executed again: it finds what is done already.
+/// One action on a Prometheus or Alertmanager cluster. Each step has a file in this folder with its parameters, description, execution and
+/// effect on the model. Steps are idempotent, so an interrupted step can be executed again.
 /// </summary>
 public abstract partial record ServerStep : IStep<ServersLive>
 {
@@ -21,10 +21,10 @@ public abstract partial record ServerStep : IStep<ServersLive>
 
     public abstract Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken);
 
-    /// <summary>Returns the state right after the step's calls have succeeded. Pure.</summary>
+    /// <summary>Returns the expected state immediately after the step succeeds. This method has no side effects.</summary>
     public abstract ServersLive ApplyTo(ServersLive live, ServerModel model);
 
-    /// <summary>Describes a step that only writes something down, which nobody has to be shown.</summary>
+    /// <summary>Describes a minor bookkeeping step that does not need to be shown to users.</summary>
     protected static StepDescription Note(ServersLive before, string sentence) =>
         new()
         {

@@ -5,8 +5,8 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Writes down which parts of the files stay as they were last at work, since a server has refused files with them.</summary>
-    /// <param name="Why">For people to read.</param>
+    /// <summary>Records which selected resources keep their last known good version after a server rejected the configuration.</summary>
+    /// <param name="Why">The description that is shown to users.</param>
     public sealed record Suspect(SuspectParts Parts, string Why) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) => Note(before, Why);

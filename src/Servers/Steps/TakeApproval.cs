@@ -5,8 +5,8 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Writes down which effects on data are approved from now on, or that an approval has been carried out.</summary>
-    /// <param name="Digest">Digest of what is approved. Null if the approval is over.</param>
+    /// <summary>Records the approved data effects, or marks the active approval as used.</summary>
+    /// <param name="Digest">The digest of the approved change, or null to mark the approval as used.</param>
     public sealed record TakeApproval(ApprovalLive Approval, string? Digest) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>

@@ -7,12 +7,12 @@ namespace GitOpsOperator.Servers.Steps;
 public abstract partial record ServerStep
 {
     /// <summary>
-    /// Deletes the set of a shard that prometheus-operator has made and released. Its pods run on with our labels, for a set of ours to
-    /// take them with their claims.
+    /// Deletes a workload that prometheus-operator created and released. The pods keep running and receive this operator's labels, so that
+    /// a new workload can adopt them and their PVCs.
     /// </summary>
     public sealed record TakeOver(int Shard, string Uid) : ServerStep
     {
-        /// <summary>The set is a DaemonSet.</summary>
+        /// <summary>Whether the workload is a DaemonSet.</summary>
         public bool OnEachNode { get; init; }
 
         public override StepDescription Describe(ServersLive before) =>
@@ -28,7 +28,8 @@ public abstract partial record ServerStep
                     + What(before),
                 IsMinor = false,
 
-                // Its pods read no new files until they are restarted, which waits for the same window.
+                // Adopted pods receive no configuration updates until they restart, so the takeover waits for the same maintenance window
+                // as the restart.
                 IsDisruptive = true,
             };
 
