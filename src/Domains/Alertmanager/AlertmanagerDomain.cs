@@ -25,7 +25,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager;
 
-/// <summary>Alertmanager: what watches, observes, decides on and changes it, put together.</summary>
+/// <summary>Manages Alertmanager clusters by connecting the watches, the observer, the planner and the step executor.</summary>
 public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, AlertmanagerLive>
 {
     private readonly ClusterObjects _objects;
@@ -68,7 +68,8 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     public override ViewAge? Stale => base.Stale ?? _objects.Stale;
 
     /// <summary>
-    /// Compares the Alertmanager's own document only. Earlier AlertmanagerConfigs are not kept, and their changes restart nothing.
+    /// Returns whether the Alertmanager manifest differs from the applied manifest. AlertmanagerConfigs are ignored, because their previous
+    /// versions are not stored and changing them does not restart pods.
     /// </summary>
     public override bool IsChange(ClusterDocument document) =>
         View.StatefulSets.Find(document.Key.Namespace, new AlertmanagerNames(document.Key).Set) is { } set
@@ -76,7 +77,9 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         && set.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } asked
         && asked != AlertmanagerRendering.DesiredHash(DesiredOf(document, new("", ""), before: null));
 
-    /// <summary>The plan, and of each AlertmanagerConfig of git and the cluster whether it is selected, and why.</summary>
+    /// <summary>
+    /// Returns the plan, preceded by the selection result and its reason for each AlertmanagerConfig in Git or in the cluster.
+    /// </summary>
     protected override string Explain(AlertmanagerDesired desired, AlertmanagerLive live) =>
         string.Join('\n', [.. AlertmanagerReport.Selection(live.Rendered), "", base.Explain(desired, live)]);
 
@@ -89,7 +92,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     }
 
     /// <summary>
-    /// An AlertmanagerConfig whose document cannot be read now is kept as it last was: a slip in one file must silence nobody.
+    /// Keeps the previous version of each AlertmanagerConfig whose manifest is now invalid. A typo in one file must not stop notifications.
     /// </summary>
     internal static AlertmanagerDocument KeepingBroken(AlertmanagerDocument document, AlertmanagerDocument? before) =>
         before is null ? document : (AlertmanagerDocument)document.After(before);
@@ -140,7 +143,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
             Unread = UnreadFiles.All,
         };
 
-    /// <summary>As long as it is controlled, what it selects from in the cluster is watched.</summary>
+    /// <summary>Watches the AlertmanagerConfigs in the cluster for as long as the operator manages this Alertmanager.</summary>
     protected override IDisposable WatchReferences(AlertmanagerDesired desired) => _objects.Watch(takesFromCluster: null);
 
     /// <inheritdoc/>

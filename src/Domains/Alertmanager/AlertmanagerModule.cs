@@ -6,7 +6,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager;
 
-/// <summary>Alertmanager on Kubernetes, from prometheus-operator's own documents.</summary>
+/// <summary>The module that runs Alertmanager on Kubernetes from prometheus-operator manifests.</summary>
 public sealed class AlertmanagerModule : IDomainModule
 {
     private readonly AlertmanagerOptions _options = new();

@@ -1,23 +1,25 @@
 namespace GitOpsOperator.Domains.Alertmanager;
 
-/// <summary>What the management of Alertmanagers needs from outside git.</summary>
+/// <summary>The operator's settings for managing Alertmanager.</summary>
 public sealed class AlertmanagerOptions
 {
     internal const string EnabledVariable = "GITOPS_OPERATOR_ALERTMANAGER";
 
     /// <summary>
-    /// Whether documents of kind Alertmanager and AlertmanagerConfig are taken. It needs the rights in deploy/alertmanager, since
-    /// configurations lie in Secrets. That component sets the environment variable <c>GITOPS_OPERATOR_ALERTMANAGER</c> to <c>true</c>,
-    /// which is the default then.
+    /// Whether the operator manages Alertmanager and AlertmanagerConfig manifests. This requires the permissions in deploy/alertmanager,
+    /// because configurations are stored in Secrets. That component sets the environment variable <c>GITOPS_OPERATOR_ALERTMANAGER</c> to
+    /// <c>true</c>, which enables this option by default.
     /// </summary>
     public bool Enabled { get; set; } = Environment.GetEnvironmentVariable(EnabledVariable) == "true";
 
-    /// <summary>Folder with <c>VERSION/amtool</c>, which reads configurations before an Alertmanager gets them.</summary>
+    /// <summary>
+    /// The directory that contains <c>VERSION/amtool</c>. The operator uses amtool to validate a configuration before publishing it.
+    /// </summary>
     public string Amtool { get; set; } = "/usr/local/lib/amtool";
 
     /// <summary>
-    /// Whether an Alertmanager selects also from the AlertmanagerConfigs that the cluster itself has, such as those that charts install,
-    /// beside those of git.
+    /// Whether an Alertmanager can also select AlertmanagerConfigs that exist only in the Kubernetes cluster and not in Git, such as
+    /// resources installed by Helm charts.
     /// </summary>
     public bool ObjectsFromCluster { get; set; }
 }

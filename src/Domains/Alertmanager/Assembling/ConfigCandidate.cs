@@ -4,13 +4,15 @@ using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
-/// <summary>An AlertmanagerConfig that an Alertmanager may select: one of its repository, or one that only the cluster has.</summary>
-/// <param name="Place">File and line in git, or that it is in the cluster.</param>
+/// <summary>An AlertmanagerConfig that an Alertmanager may select, either from its repository or from the Kubernetes cluster.</summary>
+/// <param name="Place">The file and line in Git, or a marker for a resource that exists only in the cluster.</param>
 internal sealed record ConfigCandidate(AlertmanagerConfigDocument Config, string Place)
 {
-    /// <summary>A config in Git hides its copy in the cluster, even while its manifest or file has an error.</summary>
-    /// <param name="cluster">Null where only git is looked into.</param>
-    /// <param name="active">The last confirmed configuration, which records the file of each config.</param>
+    /// <summary>
+    /// Collects the candidates. An AlertmanagerConfig in Git hides its copy in the cluster, even if its manifest or file is invalid.
+    /// </summary>
+    /// <param name="cluster">The resources in the cluster, or null to select only from Git.</param>
+    /// <param name="active">The last confirmed configuration, which records the source file of each AlertmanagerConfig.</param>
     public static IReadOnlyList<ConfigCandidate> Collect(
         AlertmanagerDocument document,
         ISelectableObjects? cluster,

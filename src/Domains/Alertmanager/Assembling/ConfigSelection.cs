@@ -4,15 +4,14 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// Selection as upstream does it: no selector selects nothing, an empty one everything; without a selector of namespaces only the
-/// Alertmanager's own is looked into, with an empty one all are.
+/// Selects AlertmanagerConfigs by the rules of prometheus-operator. A missing label selector matches no resources, and an empty label
+/// selector matches all resources. A missing namespace selector matches only the Alertmanager's namespace, and an empty namespace selector
+/// matches all namespaces.
 /// </summary>
 internal static class ConfigSelection
 {
-    /// <param name="namespaceLabels">
-    /// The labels of the object's namespace. Null where only those are known that every namespace has.
-    /// </param>
-    /// <returns>Whether it is selected, and for a person why.</returns>
+    /// <param name="namespaceLabels">The labels of the resource's namespace, or null if only the built-in labels are known.</param>
+    /// <returns>Whether the resource is selected, and a human-readable reason.</returns>
     public static (bool IsSelected, string Reason) Evaluate(
         AlertmanagerDocument alertmanager,
         AlertmanagerConfigDocument config,
@@ -41,7 +40,7 @@ internal static class ConfigSelection
         );
     }
 
-    /// <summary>Whether it selects by labels that not every namespace has.</summary>
+    /// <summary>Returns whether the namespace selector uses labels other than the built-in labels that every namespace has.</summary>
     public static bool NeedsNamespaceLabels(AlertmanagerDocument alertmanager) =>
         alertmanager.Spec["alertmanagerConfigNamespaceSelector"] is { Exists: true, IsBlank: false } selector
         && !NamespaceLabels.Suffice(new(selector));

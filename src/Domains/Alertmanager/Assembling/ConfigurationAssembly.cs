@@ -10,11 +10,12 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// Makes one configuration of an Alertmanager's documents and what they refer to. An AlertmanagerConfig that cannot be used stays as it was
-/// last at work (<see cref="FormerConfigs"/>), or is left out if it never was, with a note that names it; the others go on. While the base
-/// cannot be used, they are merged into the one that was last at work (<see cref="FormerBase"/>).
+/// Builds one configuration from an Alertmanager's manifests and the objects that they reference. An invalid AlertmanagerConfig keeps its
+/// last known good version (see <see cref="FormerConfigs"/>), or is omitted if it was never active. The operator reports that resource in a
+/// note and still applies the other resources. If the base configuration is invalid, the resources are merged into the last known good base
+/// (see <see cref="FormerBase"/>).
 /// </summary>
-/// <param name="cluster">What the cluster itself has to select from; null where only git is looked into.</param>
+/// <param name="cluster">The selectable resources in the cluster, or null to select only from Git.</param>
 internal sealed class ConfigurationAssembly(
     AmtoolCheck amtool,
     IReferencedObjects referenced,
@@ -24,7 +25,7 @@ internal sealed class ConfigurationAssembly(
 {
     private readonly IncompleteParts _incomplete = new(time);
 
-    /// <param name="live">What there is of it; null where nobody looked.</param>
+    /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     public async Task<RenderedConfiguration> RenderAsync(
         AlertmanagerDocument document,
         AlertmanagerLive? live,
@@ -72,7 +73,9 @@ internal sealed class ConfigurationAssembly(
         live.Confirmed is { } confirmed
         && (rendered.Files is null || live.HasRefusal || (rendered.MissingBase is not null && !BaseConfiguration.IsOfNobody(confirmed)));
 
-    /// <summary>Returns git's AlertmanagerConfigs in the base that was last at work. Null where that is not known.</summary>
+    /// <summary>
+    /// Merges the AlertmanagerConfigs in Git into the last known good base configuration. Returns null if that base is unknown.
+    /// </summary>
     private async Task<RenderedConfiguration?> FallbackAsync(
         AlertmanagerDocument document,
         AlertmanagerLive live,
@@ -89,8 +92,8 @@ internal sealed class ConfigurationAssembly(
         return await RenderAsync(former, OldestRelease(former, live), live, @base, cancellationToken);
     }
 
-    /// <param name="version">Of the Alertmanager that is to read it.</param>
-    /// <param name="formerBase">What is merged into. Null for the base that the document names.</param>
+    /// <param name="version">The Alertmanager version that will load the configuration.</param>
+    /// <param name="formerBase">The base configuration to merge into, or null to use the base that the manifest specifies.</param>
     private async Task<RenderedConfiguration> RenderAsync(
         AlertmanagerDocument document,
         AlertmanagerVersion version,
@@ -150,7 +153,7 @@ internal sealed class ConfigurationAssembly(
 
         configs.Note("spec.alertmanagerConfiguration", @base.Notes);
 
-        // AlertmanagerConfigs without any Secret are an ordinary setup.
+        // Using AlertmanagerConfigs without a base Secret is a common setup and needs no warning.
         if (@base.Missing is { } gone && (@base.HasSecret || configs.Merged.All(config => config.Route is null)))
         {
             configs.Note($"{gone}, so that alerts go to nobody but the receivers of AlertmanagerConfigs");
@@ -170,7 +173,7 @@ internal sealed class ConfigurationAssembly(
 
         RenderedConfiguration Refuse(string why) => new(null, why, configs.Verdicts, [.. configs.Notes]);
 
-        // An older amtool may refuse what it does not know yet: then the running Alertmanager is the judge.
+        // An older amtool may reject newer fields, so in that case validation is left to the running Alertmanager.
         async Task<string?> FaultAsync(IReadOnlyCollection<ConfigRendering> merged) =>
             amtool.IsOlder(version) ? null : await amtool.ConfigurationAsync(version, @base.TextWith(document, merged), cancellationToken);
     }
@@ -213,7 +216,8 @@ internal sealed class ConfigurationAssembly(
     }
 
     /// <summary>
-    /// Returns those of the API server, or those that every namespace has. Null where there may be others that are not known.
+    /// Returns a namespace's labels from the API server, falling back to the built-in labels. Returns null if the operator cannot read
+    /// namespaces.
     /// </summary>
     private IReadOnlyDictionary<string, string>? LabelsOf(string @namespace)
     {

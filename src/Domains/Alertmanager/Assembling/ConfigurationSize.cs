@@ -5,10 +5,12 @@ using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
-/// <summary>What each AlertmanagerConfig contributes to the size of a configuration with its files.</summary>
+/// <summary>Calculates how much each AlertmanagerConfig adds to the size of the configuration and its files.</summary>
 internal sealed class ConfigurationSize
 {
-    /// <summary>A Secret holds 1 MiB, the names of its entries and what is stored beside them included.</summary>
+    /// <summary>
+    /// The size limit for the files. A Secret can store 1 MiB, which must also cover the keys and the operator's bookkeeping data.
+    /// </summary>
     public const int MaxBytes = 1000 << 10;
 
     private readonly MergedConfiguration _merging;
@@ -16,7 +18,7 @@ internal sealed class ConfigurationSize
     private readonly IReadOnlyList<ConfigRendering> _merged;
     private readonly Dictionary<string, int> _users;
 
-    /// <param name="baseFiles">Files that are there whatever is merged.</param>
+    /// <param name="baseFiles">The files of the base configuration, which are always included.</param>
     public ConfigurationSize(
         MergedConfiguration merging,
         IReadOnlyDictionary<string, string> baseFiles,
@@ -29,11 +31,16 @@ internal sealed class ConfigurationSize
         _users = merged.SelectMany(config => config.Files.Keys).CountBy(file => file).ToDictionary(StringComparer.Ordinal);
     }
 
-    /// <summary>Returns by how many bytes a configuration is too large for a Secret; zero or less if it fits.</summary>
+    /// <summary>
+    /// Returns the number of bytes by which a configuration exceeds the size limit. The result is zero or negative if it fits.
+    /// </summary>
     public static long ExcessOf(ConfigurationFiles files) => files.All.Sum(file => BytesOf(file.Value)) - MaxBytes;
 
-    /// <summary>Returns who gives way to save so many bytes, and what is merged instead (<see cref="SecretSpaceAllocation"/>).</summary>
-    /// <param name="before">What each gave to the configuration that was last at work, by name.</param>
+    /// <summary>
+    /// Chooses the AlertmanagerConfigs to revert or omit in order to free the excess bytes (see <see cref="SecretSpaceAllocation"/>). Each
+    /// result includes the version to merge instead, or null if the resource is omitted.
+    /// </summary>
+    /// <param name="before">The last known good version of each AlertmanagerConfig, keyed by name.</param>
     public IReadOnlyList<(ConfigRendering Config, ConfigRendering? Instead)> ChooseToGiveWay(
         IReadOnlyDictionary<string, ConfigRendering> before,
         long excess
@@ -55,7 +62,7 @@ internal sealed class ConfigurationSize
         ];
     }
 
-    /// <summary>Counts its own text, and its share of the files that it refers to.</summary>
+    /// <summary>Returns the size of an AlertmanagerConfig's text plus its share of the files that it references.</summary>
     private long BytesOf(ConfigRendering config) =>
         BytesOf(ConfigWriter.Write(_merging.Merge([], [config])))
         + config

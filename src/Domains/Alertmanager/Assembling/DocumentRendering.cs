@@ -5,8 +5,8 @@ using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
-/// <summary>Renders the documents of one Alertmanager, with the Secrets and ConfigMaps that they refer to.</summary>
-/// <param name="version">Of the Alertmanager that is to read it.</param>
+/// <summary>Renders the manifests of one Alertmanager and resolves their references to Secrets and ConfigMaps.</summary>
+/// <param name="version">The Alertmanager version that will load the configuration.</param>
 internal sealed class DocumentRendering(AlertmanagerDocument document, AlertmanagerVersion version, ReferencedContents contents)
 {
     private static readonly ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> Nothing = ImmutableDictionary<
@@ -22,9 +22,9 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
             : ConfigRendering.Render(config, version, await contents.ReadAsync(bare.Needed, cancellationToken), contents.Files);
     }
 
-    /// <summary>Renders what AlertmanagerConfigs are merged into.</summary>
-    /// <param name="known">AlertmanagerConfigs that <c>spec.alertmanagerConfiguration</c> may name.</param>
-    /// <exception cref="InvalidDataException">It cannot be used; the message says why.</exception>
+    /// <summary>Renders the base configuration into which AlertmanagerConfigs are merged.</summary>
+    /// <param name="known">The AlertmanagerConfigs that <c>spec.alertmanagerConfiguration</c> can reference.</param>
+    /// <exception cref="InvalidDataException">The base configuration is missing or invalid.</exception>
     public Task<BaseConfiguration> RenderBaseAsync(IEnumerable<AlertmanagerConfigDocument> known, CancellationToken cancellationToken) =>
         document.Spec["alertmanagerConfiguration"].IsBlank ? OfSecretAsync(cancellationToken) : OfConfigAsync(known, cancellationToken);
 

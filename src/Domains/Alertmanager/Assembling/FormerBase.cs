@@ -4,10 +4,10 @@ using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
-/// <summary>Reads the base of a configuration that was at work, by taking out what AlertmanagerConfigs gave to it.</summary>
+/// <summary>Recovers the base of the last known good configuration by removing the sections that came from AlertmanagerConfigs.</summary>
 internal static class FormerBase
 {
-    /// <summary>Returns null where it is not known what was merged.</summary>
+    /// <summary>Returns the base configuration, or null if the list of merged AlertmanagerConfigs was not recorded.</summary>
     public static BaseConfiguration? Read(ConfigurationFiles atWork)
     {
         if (atWork.Sources is not { } sources || ConfigParser.Parse(atWork.Text) is not ConfigMapping root)
@@ -17,7 +17,7 @@ internal static class FormerBase
 
         if (sources.IsEmpty)
         {
-            // The first line names the digest of the other files.
+            // Skip the first line, which contains the digest of the other files.
             return new(root, atWork.Text[(atWork.Text.IndexOf('\n', StringComparison.Ordinal) + 1)..], atWork.Others);
         }
 
@@ -28,7 +28,7 @@ internal static class FormerBase
         @base = Keep(@base, "inhibit_rules", rules => rules.SkipLast(sources.Values.Sum(source => source.Inhibitions)));
         var text = ConfigWriter.Write(@base);
 
-        // Files that nothing names are the base's: its templates may be found by a pattern.
+        // Files without an explicit reference belong to the base, because the base may load templates by a glob pattern.
         var files = atWork.Others.Where(file => Names(text, file.Key) || !Names(atWork.Text, file.Key));
         return new(@base, text, files.ToImmutableDictionary());
 

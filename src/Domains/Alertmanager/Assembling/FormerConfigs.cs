@@ -6,12 +6,12 @@ using GitOpsOperator.Reconcile.References;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// Decides which AlertmanagerConfigs stay as they were last at work: those that cannot be read, those that are refused, those that lack
-/// something for a moment, and those that have outgrown the Secret.
+/// Decides which AlertmanagerConfigs keep their last known good version. This applies to a resource that is unreadable, is rejected, has a
+/// temporarily missing reference, or no longer fits into the Secret.
 /// </summary>
-/// <param name="configs">Those that are merged, which it changes.</param>
-/// <param name="base">What they are merged into.</param>
-/// <param name="atWork">What was last at work.</param>
+/// <param name="configs">The selected AlertmanagerConfigs. This class modifies the collection.</param>
+/// <param name="base">The base configuration into which the resources are merged.</param>
+/// <param name="atWork">The last known good configuration.</param>
 internal sealed class FormerConfigs(
     AlertmanagerDocument document,
     SelectedConfigs configs,
@@ -22,8 +22,8 @@ internal sealed class FormerConfigs(
     public static readonly string MaxSize = $"{ConfigurationSize.MaxBytes >> 10} KiB";
 
     /// <summary>
-    /// Takes out what lacks something that it refers to. What has for long is left out; of the others it is for
-    /// <see cref="KeepUnread"/> to say.
+    /// Removes AlertmanagerConfigs with unresolved references from the merge. A resource is omitted if its reference is still missing after
+    /// the grace period. The other resources are returned for <see cref="KeepUnread"/> to handle.
     /// </summary>
     public static IReadOnlyList<LackingConfig> TakeLacking(
         AlertmanagerDocument document,
@@ -52,8 +52,8 @@ internal sealed class FormerConfigs(
         return lacking;
     }
 
-    /// <summary>Merges AlertmanagerConfigs that cannot be read, or not completely, as they were last at work.</summary>
-    /// <param name="known">AlertmanagerConfigs whose documents have been read.</param>
+    /// <summary>Merges the last known good version of each AlertmanagerConfig that is unreadable or has an unresolved reference.</summary>
+    /// <param name="known">The AlertmanagerConfigs whose manifests were parsed successfully.</param>
     public void KeepUnread(IEnumerable<AlertmanagerConfigDocument> known, IEnumerable<LackingConfig> lacking)
     {
         var incomplete = lacking.ToDictionary(one => one.Config.Config.Name);
@@ -69,7 +69,7 @@ internal sealed class FormerConfigs(
             configs.KeepAsItWas(config, SelectedConfigs.Unreadable);
         }
 
-        // They were never at work.
+        // The remaining resources were never active, so they have no version to restore.
         foreach (var one in incomplete.Values)
         {
             configs.LeaveOut(one.Config, one.Why);
@@ -77,11 +77,11 @@ internal sealed class FormerConfigs(
     }
 
     /// <summary>
-    /// Takes AlertmanagerConfigs that amtool refuses as they were last at work. Each is read by itself only if something is wrong with all
-    /// of them.
+    /// Replaces each AlertmanagerConfig that amtool rejects with its last known good version. Resources are validated individually only if
+    /// the merged configuration is invalid.
     /// </summary>
-    /// <param name="findFault">Returns what amtool has against the base with these merged into it; null if nothing.</param>
-    /// <returns>What amtool has against the rest; null if nothing.</returns>
+    /// <param name="findFault">A function that merges the given resources into the base and returns amtool's error, or null.</param>
+    /// <returns>The error that amtool reports for the resulting configuration, or null if the configuration is valid.</returns>
     public async Task<string?> TakeInsteadOfRefusedAsync(Func<IReadOnlyCollection<ConfigRendering>, Task<string?>> findFault)
     {
         if (configs.Merged.Count == 0 || await findFault(configs.Merged) is not { } whole)
@@ -98,7 +98,7 @@ internal sealed class FormerConfigs(
             }
         }
 
-        // What was at work is refused as well: it is not the fault of each of them.
+        // If amtool also rejects every last known good version, the error is not caused by the individual resources.
         if (refused.Count == configs.Merged.Count && Read([], [], configs.Merged) is { IsEmpty: false } before)
         {
             var faults = await Task.WhenAll(before.Select(config => findFault([config])));
@@ -117,10 +117,10 @@ internal sealed class FormerConfigs(
     }
 
     /// <summary>
-    /// Takes an AlertmanagerConfig as it was last at work, or leaves it out if it was not, or if that is refused as well.
+    /// Replaces an AlertmanagerConfig with its last known good version. Omits the resource if that version is missing or also invalid.
     /// </summary>
-    /// <param name="why">What is wrong with it now.</param>
-    /// <param name="findFault">As above.</param>
+    /// <param name="why">The error in the current version.</param>
+    /// <param name="findFault">A function that merges the given resources into the base and returns amtool's error, or null.</param>
     public async Task TakeInsteadAsync(
         ConfigRendering config,
         string why,
@@ -138,10 +138,10 @@ internal sealed class FormerConfigs(
         }
     }
 
-    /// <summary>Takes AlertmanagerConfigs as they were last at work that a running Alertmanager has refused.</summary>
-    /// <param name="files">With all of them as they are now.</param>
-    /// <param name="findWhy">Returns why one stays as it was, by its name and digest; null if it does not.</param>
-    /// <param name="findFault">As above.</param>
+    /// <summary>Replaces each AlertmanagerConfig that a running Alertmanager rejected with its last known good version.</summary>
+    /// <param name="files">The configuration built from the current version of every resource.</param>
+    /// <param name="findWhy">A function that takes a resource's name and digest, and returns the reason to hold it back, or null.</param>
+    /// <param name="findFault">A function that merges the given resources into the base and returns amtool's error, or null.</param>
     public async Task<ConfigurationFiles> TakeInsteadOfSuspectsAsync(
         ConfigurationFiles files,
         Func<string, string, string?> findWhy,
@@ -161,8 +161,8 @@ internal sealed class FormerConfigs(
     }
 
     /// <summary>
-    /// Makes the files. AlertmanagerConfigs for which a Secret has no room stay as they were last at work, or are left out. The files are
-    /// too large only where the base is.
+    /// Builds the configuration files. An AlertmanagerConfig that does not fit into the Secret keeps its last known good version or is
+    /// omitted. The result exceeds the size limit only if the base configuration is too large.
     /// </summary>
     public ConfigurationFiles Fit()
     {
@@ -228,6 +228,6 @@ internal sealed class FormerConfigs(
         new(configs.PlaceOf(config) == SelectableObjects.Place ? "" : config.Config.Location.Path, config.Inhibitions.Length);
 }
 
-/// <summary>An AlertmanagerConfig that refers to something that cannot be read now.</summary>
-/// <param name="Until">For how long it may stay as it was; empty where that is not limited.</param>
+/// <summary>An AlertmanagerConfig that references an object or key that cannot currently be read.</summary>
+/// <param name="Until">A phrase that states how long the previous version is kept, or an empty string if there is no limit.</param>
 internal sealed record LackingConfig(ConfigRendering Config, string Why, string Until);

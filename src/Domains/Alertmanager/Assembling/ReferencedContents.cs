@@ -6,18 +6,21 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// The Secrets and ConfigMaps that one configuration is made from, each read once. Whether one exists that the API server does not show is
-/// not known, so it is never taken for missing.
+/// Reads and caches the Secrets and ConfigMaps that one configuration references. If the API server refuses a read, the object may still
+/// exist, so it is never treated as missing.
 /// </summary>
 internal sealed class ReferencedContents(IReferencedObjects referenced)
 {
     private readonly Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> _read = [];
     private readonly Dictionary<ReferencedObject, string> _refusals = [];
 
-    /// <summary>Names of the files that hold some of them.</summary>
+    /// <summary>The names of the files that store referenced values.</summary>
     public SharedFiles Files { get; } = new();
 
-    /// <summary>Reads objects. Null for one that does not exist, and for one of which <see cref="RefusalOf"/> says more.</summary>
+    /// <summary>
+    /// Reads the given objects. An object's value is null if it is missing or the read failed. <see cref="RefusalOf"/> distinguishes the
+    /// two cases.
+    /// </summary>
     public async Task<Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>> ReadAsync(
         IEnumerable<ReferencedObject> objects,
         CancellationToken cancellationToken
@@ -37,8 +40,8 @@ internal sealed class ReferencedContents(IReferencedObjects referenced)
         return found;
     }
 
-    /// <summary>Reads objects that the whole configuration needs.</summary>
-    /// <exception cref="InvalidDataException">The API server refused to show one; the message says why.</exception>
+    /// <summary>Reads objects on which the entire configuration depends.</summary>
+    /// <exception cref="InvalidDataException">The API server refused to return one of the objects.</exception>
     public async Task<Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>> RequireAsync(
         IEnumerable<ReferencedObject> objects,
         CancellationToken cancellationToken
@@ -48,7 +51,7 @@ internal sealed class ReferencedContents(IReferencedObjects referenced)
         return RefusalOf(found.Keys) is { } refusal ? throw new InvalidDataException(refusal) : found;
     }
 
-    /// <summary>Returns why the first of some objects could not be read. Null if all were.</summary>
+    /// <summary>Returns the first read error among the given objects, or null if no read failed.</summary>
     public string? RefusalOf(IEnumerable<ReferencedObject> objects) =>
         objects.Select(item => _refusals.GetValueOrDefault(item)).FirstOrDefault(refusal => refusal is not null);
 

@@ -4,27 +4,29 @@ using GitOpsOperator.Domains.Alertmanager.Spec;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
-/// <summary>The AlertmanagerConfigs that one configuration is made of, and of each other one why it is not among them.</summary>
+/// <summary>Tracks the AlertmanagerConfigs that a configuration includes, and the reason why each other candidate is excluded.</summary>
 internal sealed class SelectedConfigs
 {
-    /// <summary>Why an AlertmanagerConfig stays as it was last at work, if its document has an error.</summary>
+    /// <summary>
+    /// The reason that is reported when an AlertmanagerConfig keeps its last known good version because its manifest is invalid.
+    /// </summary>
     public const string Unreadable = "its document cannot be read now; see the findings";
 
     private readonly SortedDictionary<string, SelectedConfig> _verdicts = new(StringComparer.Ordinal);
     private readonly List<ConfigRendering> _merged = [];
     private readonly List<string> _notes = [];
 
-    /// <summary>Those that are merged into the base.</summary>
+    /// <summary>The AlertmanagerConfigs that are merged into the base configuration.</summary>
     public IReadOnlyList<ConfigRendering> Merged => _merged;
 
     public ImmutableArray<SelectedConfig> Verdicts => [.. _verdicts.Values];
 
-    /// <summary>What an author should know.</summary>
+    /// <summary>The warnings for the authors of the manifests.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
     public void Note(string note) => _notes.Add(note);
 
-    /// <param name="subject">What the notes are about.</param>
+    /// <param name="subject">The resource or field to which the notes refer.</param>
     public void Note(string subject, IEnumerable<string> notes) => _notes.AddRange(notes.Select(note => $"{subject}: {note}"));
 
     public void Judge(AlertmanagerConfigDocument config, string place, bool isIn, string reason) =>
@@ -34,7 +36,7 @@ internal sealed class SelectedConfigs
 
     public void Merge(ConfigRendering config) => _merged.Add(config);
 
-    /// <summary>Merges it no longer, until something else is said of it.</summary>
+    /// <summary>Removes an AlertmanagerConfig from the merge until the caller decides whether to restore or omit it.</summary>
     public void Postpone(ConfigRendering config) => Remove(config);
 
     public void LeaveOut(ConfigRendering config, string why)
@@ -46,7 +48,7 @@ internal sealed class SelectedConfigs
         _notes.Add(note);
     }
 
-    /// <summary>Merges what an AlertmanagerConfig was when it was last at work, instead of what it is now.</summary>
+    /// <summary>Merges the last known good version of an AlertmanagerConfig instead of its current version.</summary>
     public void KeepAsItWas(ConfigRendering atWork, string why)
     {
         Remove(atWork);
@@ -54,7 +56,7 @@ internal sealed class SelectedConfigs
         MarkKeptAsBefore(atWork.Config.Name, why);
     }
 
-    /// <summary>Says that an AlertmanagerConfig is used as it was before its document changed.</summary>
+    /// <summary>Records that the configuration uses the previous version of an AlertmanagerConfig.</summary>
     public void MarkKeptAsBefore(string name, string why)
     {
         var verdict = _verdicts[name];

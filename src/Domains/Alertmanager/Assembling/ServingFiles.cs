@@ -7,11 +7,12 @@ using GitOpsOperator.Reconcile.Serving;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// Certificates and keys that pods mount: one of which an entry is missing would wait for it for ever, and so none is restarted before.
+/// Checks the certificates and keys that the pods mount. A pod would wait indefinitely for a missing entry, so this check must pass before
+/// any pod is restarted.
 /// </summary>
 internal static class ServingFiles
 {
-    /// <param name="read">Of each object what it holds; null where it is missing or may not be read.</param>
+    /// <param name="read">A function that returns the data of each object, or null for an object that is missing or unreadable.</param>
     public static async Task<string?> FaultAsync(
         AlertmanagerDocument document,
         Func<IEnumerable<ReferencedObject>, Task<Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>>> read

@@ -8,19 +8,18 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// AlertmanagerConfigs that are at work although their documents cannot be read, and that this process has never read: it was started
-/// since; or although something that they refer to cannot be read now. What each gave to the configuration that was last at work is taken
-/// from there.
+/// Recovers AlertmanagerConfigs from the last known good configuration. Recovery is needed if a manifest has been invalid since the
+/// operator started, so that no earlier version is in memory. It is also needed if a referenced object cannot be read.
 /// </summary>
 internal static class UnreadConfigs
 {
-    /// <summary>Instead of a path, where an earlier release has not written it down.</summary>
+    /// <summary>The placeholder for a source path that an older operator release did not record.</summary>
     public const string UnknownFile = "in git";
 
-    /// <param name="known">AlertmanagerConfigs whose documents have been read.</param>
-    /// <param name="base">What is merged into.</param>
-    /// <param name="selected">What is merged besides.</param>
-    /// <param name="asked">AlertmanagerConfigs that are asked for although their documents are known.</param>
+    /// <param name="known">The AlertmanagerConfigs whose manifests were parsed successfully.</param>
+    /// <param name="base">The base configuration.</param>
+    /// <param name="selected">The other AlertmanagerConfigs that are merged into the base.</param>
+    /// <param name="asked">The AlertmanagerConfigs to recover even though their manifests were parsed successfully.</param>
     public static ImmutableArray<ConfigRendering> Recover(
         AlertmanagerDocument document,
         IEnumerable<AlertmanagerConfigDocument> known,
@@ -69,7 +68,10 @@ internal static class UnreadConfigs
         ];
     }
 
-    /// <summary>They stand behind those of the base, in the order of names. Null where it is not known how many each gave.</summary>
+    /// <summary>
+    /// Returns the inhibition rules of one AlertmanagerConfig, or null if their count was not recorded. The rules of AlertmanagerConfigs
+    /// follow the rules of the base and are ordered by resource name.
+    /// </summary>
     private static ImmutableArray<ConfigMapping>? InhibitionsOf(
         string name,
         ConfigMapping root,
@@ -85,7 +87,7 @@ internal static class UnreadConfigs
         return [.. Items(root, "inhibit_rules").SkipLast(after).TakeLast(sources[name].Inhibitions)];
     }
 
-    /// <summary>Those of others are the ones that are there without it.</summary>
+    /// <summary>Returns the inhibition rules that do not come from the base or from the other AlertmanagerConfigs.</summary>
     private static ConfigMapping[] InhibitionsBeside(ConfigMapping root, ConfigMapping others)
     {
         var known = Items(others, "inhibit_rules").Select(ConfigWriter.Write).ToHashSet();
@@ -119,7 +121,9 @@ internal static class UnreadConfigs
     private static IEnumerable<string> ReceiversIn(ConfigMapping route) =>
         Items(route, "routes").SelectMany(ReceiversIn).Prepend((route["receiver"] as ConfigScalar)?.Text ?? "");
 
-    /// <summary>Each name that an AlertmanagerConfig gives begins with its own; null where a name is of the base.</summary>
+    /// <summary>
+    /// Returns the <c>NAMESPACE/NAME</c> prefix of a receiver or interval name, or null if the name belongs to the base configuration.
+    /// </summary>
     private static string? ConfigOf(string name) => name.Split('/') is [var space, var config, _, ..] ? $"{space}/{config}" : null;
 
     private static AlertmanagerConfigDocument DocumentOf(string name, string? path)
@@ -141,7 +145,9 @@ internal static class UnreadConfigs
     private static IEnumerable<ConfigMapping> Items(ConfigMapping of, string key) =>
         of[key] is ConfigSequence items ? items.OfType<ConfigMapping>() : [];
 
-    /// <summary>What each AlertmanagerConfig gave to a configuration, by its name. That of the base has an empty one.</summary>
+    /// <summary>
+    /// The sections of a configuration, grouped by the AlertmanagerConfig that contributed them. The base has an empty key.
+    /// </summary>
     private sealed class Parts(ConfigMapping root)
     {
         public ILookup<string, ConfigMapping> Receivers { get; } = Items(root, "receivers").ToLookup(part => ConfigOf(NameOf(part)) ?? "");

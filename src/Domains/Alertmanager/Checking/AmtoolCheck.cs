@@ -6,14 +6,17 @@ using GitOpsOperator.Reconcile.Checking;
 namespace GitOpsOperator.Domains.Alertmanager.Checking;
 
 /// <summary>
-/// Has Alertmanager's own amtool read what Alertmanager will be given: <c>FOLDER/VERSION/amtool</c>, of the same version where there is
-/// one, else of the next newer one, else of the newest. The same content is read once.
+/// Validates configurations with <c>FOLDER/VERSION/amtool</c> and caches the results by content. The check prefers the amtool version that
+/// matches Alertmanager, then the next newer version, then the newest available version.
 /// </summary>
 public sealed class AmtoolCheck : IDisposable
 {
     private const int MaxRemembered = 2_000;
 
-    /// <summary>Thousands of receivers take a second. The memory is less than half of the operator's container.</summary>
+    /// <summary>
+    /// The limits for one amtool run. Validating thousands of receivers takes about a second. The memory limit is less than half of the
+    /// operator container's memory.
+    /// </summary>
     private static readonly ReadingCost Limits = new(TimeSpan.FromSeconds(20), 192 << 20);
 
     private readonly ConcurrentDictionary<(AlertmanagerVersion, string), string?> _known = [];
@@ -21,7 +24,9 @@ public sealed class AmtoolCheck : IDisposable
     private readonly string _folder;
     private readonly AlertmanagerVersion[] _versions;
 
-    /// <param name="folder">May be missing: then nothing is checked beforehand, and the running Alertmanager is the only judge.</param>
+    /// <param name="folder">
+    /// The directory with the amtool versions. If it is missing, only the running Alertmanager validates configurations.
+    /// </param>
     public AmtoolCheck(string folder)
     {
         _folder = folder;
@@ -34,15 +39,17 @@ public sealed class AmtoolCheck : IDisposable
 
     public void Dispose() => _few.Dispose();
 
-    /// <summary>The amtool that reads for a version; null where there is none at all.</summary>
+    /// <summary>Returns the amtool version to use for an Alertmanager version, or null if amtool is not installed.</summary>
     public AlertmanagerVersion? Reader(AlertmanagerVersion version) =>
         _versions.Length == 0 ? null : _versions.Where(candidate => candidate >= version).DefaultIfEmpty(_versions[^1]).First();
 
-    /// <summary>Whether it may not know all that this version does, so that what it says is no refusal.</summary>
+    /// <summary>
+    /// Returns whether amtool is from an older minor release than Alertmanager. An older amtool may reject valid new fields.
+    /// </summary>
     public bool IsOlder(AlertmanagerVersion version) =>
         Reader(version) is { } reader && (reader.Major, reader.Minor).CompareTo((version.Major, version.Minor)) < 0;
 
-    /// <returns>What is wrong with a configuration, without what is secret in it; null where nothing is, or nobody can say.</returns>
+    /// <returns>The validation error with secrets masked. Null if the configuration is valid or could not be checked.</returns>
     public async Task<string?> ConfigurationAsync(AlertmanagerVersion version, string text, CancellationToken cancellationToken)
     {
         if (Reader(version) is not { } reader)

@@ -7,17 +7,17 @@ using YamlDotNet.Core.Events;
 namespace GitOpsOperator.Domains.Alertmanager.Checking;
 
 /// <summary>
-/// A configuration as amtool is given it: without templates. Their files are in Alertmanager's pod. Here amtool would open files of the
-/// operator that have the same path.
+/// Removes the template list from a configuration before amtool validates it. The template files exist only in the Alertmanager pod, and
+/// amtool would open the same paths in the operator's file system.
 /// </summary>
 internal static class CheckableText
 {
     private const string Templates = "templates";
 
-    /// <summary>The levels of the stream, its document and the top mapping.</summary>
+    /// <summary>The nesting depth of top-level keys, counting the YAML stream, the document and the root mapping.</summary>
     private const int TopLevel = 3;
 
-    /// <returns>Null where it cannot be told which templates it has.</returns>
+    /// <returns>The configuration without templates, or null if the text cannot be parsed.</returns>
     public static string? Create(string text)
     {
         if (Read(text) is not { } root)
@@ -30,7 +30,8 @@ internal static class CheckableText
             return text;
         }
 
-        // Lines keep their numbers, which amtool names in its errors. An alias may need what was emptied, and then all is written anew.
+        // Emptying the list preserves the line numbers in amtool's errors. If that breaks a YAML alias, serialize the whole configuration
+        // again.
         var emptied = Empty(text);
         return Read(emptied) is { } rest && rest[Templates] is null or ConfigSequence { Count: 0 }
             ? emptied
@@ -49,7 +50,7 @@ internal static class CheckableText
         }
     }
 
-    /// <summary>Replaces the value by an empty list, with as many lines.</summary>
+    /// <summary>Replaces the value of <c>templates</c> with an empty list that occupies the same number of lines.</summary>
     private static string Empty(string text)
     {
         var events = new YamlEvents(text);

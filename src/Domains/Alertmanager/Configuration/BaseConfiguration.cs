@@ -5,19 +5,23 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
-/// <summary>What AlertmanagerConfigs are merged into: a Secret in Alertmanager's own words, or an AlertmanagerConfig that is set above all
-/// others.</summary>
-/// <param name="Text">As it is written, to be passed on unchanged where nothing is merged into it.</param>
-/// <param name="Files">Beside it: templates and certificates.</param>
-/// <param name="Missing">What it would be made from if that were there, so that it tells nobody; null where nothing is missing.</param>
+/// <summary>
+/// The base configuration into which AlertmanagerConfigs are merged. It comes from a Secret in Alertmanager's native format, or from the
+/// AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references.
+/// </summary>
+/// <param name="Text">The original text, which is used unchanged if no AlertmanagerConfig is merged.</param>
+/// <param name="Files">The accompanying templates and certificates.</param>
+/// <param name="Missing">A message if the Secret or its key is missing, otherwise null. Such a base sends no notifications.</param>
 internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadOnlyDictionary<string, string> Files, string? Missing = null)
 {
     private const string NobodyName = "null";
 
-    /// <summary>Whether the Secret exists although the base is <see cref="Missing"/>, as where its key is misspelt.</summary>
+    /// <summary>
+    /// Whether the Secret exists even though the base is <see cref="Missing"/>, for example because the key is misspelled.
+    /// </summary>
     public bool HasSecret { get; init; }
 
-    /// <summary>Alerts are taken and nobody is told, as upstream has it where nothing says where to send them.</summary>
+    /// <summary>The default base, which accepts alerts but sends no notifications. It matches the default of prometheus-operator.</summary>
     private const string Nobody = $"""
         route:
           receiver: "{NobodyName}"
@@ -26,12 +30,12 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
 
         """;
 
-    /// <summary>What the release does not know and was left out.</summary>
+    /// <summary>Warnings about settings that were omitted because the Alertmanager version does not support them.</summary>
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
     /// <summary>
-    /// Whether a configuration that was made before has this base, whatever was merged into it. Many bases begin with a receiver of that
-    /// name and have the real ones in their routes.
+    /// Returns whether a configuration was built on the default base. Checking the top-level receiver is not enough, because many real
+    /// configurations use a <c>null</c> receiver there and notify through child routes.
     /// </summary>
     public static bool IsOfNobody(ConfigurationFiles files) =>
         ConfigParser.Parse(files.Text) is ConfigMapping root
@@ -48,13 +52,13 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     private static IEnumerable<string> Names(ConfigNode? list, string key) =>
         (list as ConfigSequence ?? []).OfType<ConfigMapping>().Select(item => (item[key] as ConfigScalar)?.Text ?? "");
 
-    /// <summary>Names of AlertmanagerConfigs begin with <c>NAMESPACE/NAME/</c>.</summary>
+    /// <summary>Returns whether a name comes from an AlertmanagerConfig. Such names start with <c>NAMESPACE/NAME/</c>.</summary>
     private static bool IsMerged(string name) => name.Count(letter => letter == '/') >= 2;
 
     /// <summary>Reads the base from a Secret's entries, which are null if the Secret is missing.</summary>
-    /// <param name="secret">As <c>NAMESPACE/NAME</c>.</param>
-    /// <param name="isNamed">The document names it, so that it is not to do without.</param>
-    /// <exception cref="InvalidDataException">There is no configuration in it that can be read; the message says why.</exception>
+    /// <param name="secret">The Secret's name, formatted as <c>NAMESPACE/NAME</c>.</param>
+    /// <param name="isNamed">Whether the manifest references the Secret explicitly, which makes the Secret required.</param>
+    /// <exception cref="InvalidDataException">The configuration is invalid, or a required configuration is missing.</exception>
     public static BaseConfiguration OfSecret(IReadOnlyDictionary<string, string>? entries, string secret, bool isNamed)
     {
         var text = entries?.GetValueOrDefault(ConfigurationFiles.ConfigurationKey);
@@ -84,7 +88,7 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     }
 
     /// <summary>Builds the base from <c>spec.alertmanagerConfiguration</c>.</summary>
-    /// <exception cref="InvalidDataException">Nobody would be notified; the message says why.</exception>
+    /// <exception cref="InvalidDataException">The top-level receiver has no supported integration.</exception>
     public static BaseConfiguration OfConfig(ConfigRendering config, SpecNode given, AlertmanagerVersion version, ReferencedEntries entries)
     {
         if (config.Fault is { } fault)

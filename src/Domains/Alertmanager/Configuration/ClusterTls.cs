@@ -6,8 +6,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// What <c>--cluster.tls-config</c> names: how replicas encrypt what they tell each other
-/// (https://github.com/prometheus/alertmanager/blob/main/docs/https.md#gossip-traffic). Each is a server to the others, and their client.
+/// Renders the file for <c>--cluster.tls-config</c>, which encrypts gossip traffic between replicas
+/// (https://github.com/prometheus/alertmanager/blob/main/docs/https.md#gossip-traffic). Each replica acts as both a TLS server and a TLS
+/// client.
 /// </summary>
 internal static class ClusterTls
 {
@@ -18,7 +19,7 @@ internal static class ClusterTls
 
     private const string Folder = "/etc/alertmanager/cluster_tls_config";
 
-    /// <summary>Null where the document says nothing of it.</summary>
+    /// <summary>Renders the file, or returns null if <c>spec.clusterTLS</c> is not set.</summary>
     public static PodFile? Render(SpecNode spec, AlertmanagerVersion version)
     {
         var given = spec["clusterTLS"];

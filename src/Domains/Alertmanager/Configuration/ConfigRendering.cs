@@ -9,10 +9,12 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// One AlertmanagerConfig in Alertmanager's own words. Each name in it begins with <c>NAMESPACE/NAME/</c>, so that those of two tenants are
-/// never the same.
+/// One AlertmanagerConfig in Alertmanager's native format. All names are prefixed with <c>NAMESPACE/NAME/</c>, so the names of different
+/// tenants cannot collide.
 /// </summary>
-/// <param name="Route">Null where it has none: then nothing refers to its receivers, and they are left out as upstream does.</param>
+/// <param name="Route">
+/// The top-level route, or null if there is no route. Without a route, the receivers are unused and are omitted, as in prometheus-operator.
+/// </param>
 internal sealed partial record ConfigRendering(
     AlertmanagerConfigDocument Config,
     ConfigMapping? Route,
@@ -26,8 +28,8 @@ internal sealed partial record ConfigRendering(
 )
 {
     /// <summary>
-    /// Why the receiver of its first route notifies nobody: the release knows no integration of it. Null where it has one. Without a route
-    /// the same is so of all routes.
+    /// An error message if the Alertmanager version supports no integration of the top-level receiver, otherwise null. If <c>Route</c> is
+    /// also null, the same problem affects every child route.
     /// </summary>
     public string? Fault { get; private init; }
 
@@ -75,7 +77,8 @@ internal sealed partial record ConfigRendering(
         receiver.Without("name").All(entry => entry.Value is ConfigSequence { Count: 0 });
 
     /// <summary>
-    /// A matcher as Alertmanager reads it. Names beyond letters, digits and _ are quoted, as releases from 0.27 on take them.
+    /// Formats a matcher in Alertmanager's syntax. Label names with special characters are quoted, which requires Alertmanager 0.27 or
+    /// later.
     /// </summary>
     public static string Matcher(string name, string operation, string value) =>
         $"{(Label().IsMatch(name) ? name : Quoted(name))}{operation}{Quoted(value)}";
@@ -91,8 +94,8 @@ internal sealed partial record ConfigRendering(
         return rendered;
     }
 
-    /// <param name="silent">Receivers that notify nobody: their alerts go to the receiver above.</param>
-    /// <returns>Null if neither the route nor one below it has a receiver of its own that notifies somebody.</returns>
+    /// <param name="silent">The receivers without a supported integration. Their alerts are sent to the parent route's receiver.</param>
+    /// <returns>The rendered route, or null if the route's receiver has no supported integration and no child route remains.</returns>
     private static ConfigMapping? RouteOf(AlertmanagerConfigDocument config, PartRendering parts, SpecNode route, HashSet<string> silent)
     {
         var isSilent = silent.Contains(route["receiver"].Text ?? "");
@@ -174,7 +177,7 @@ internal sealed partial record ConfigRendering(
             );
         }
 
-#pragma warning disable CA1308 // Alertmanager has them in lower case.
+#pragma warning disable CA1308 // Alertmanager expects lowercase values.
         AddTexts(rendered, "weekdays", interval["weekdays"].Texts.Select(day => day.ToLowerInvariant()));
         AddTexts(rendered, "months", interval["months"].Texts.Select(month => month.ToLowerInvariant()));
 #pragma warning restore CA1308

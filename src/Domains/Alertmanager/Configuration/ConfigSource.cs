@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
-/// <summary>Source of an AlertmanagerConfig that is part of a configuration.</summary>
-/// <param name="Path">Its file in git; empty for an object of the cluster.</param>
-/// <param name="Inhibitions">How many it gave. Nothing in them says whose they are.</param>
+/// <summary>The source of an AlertmanagerConfig that is included in a configuration.</summary>
+/// <param name="Path">The file in Git, or an empty string for a resource that exists only in the cluster.</param>
+/// <param name="Inhibitions">The number of inhibition rules that the resource added. The rules do not identify their source.</param>
 public sealed record ConfigSource(string Path, int Inhibitions);

@@ -8,34 +8,40 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// The configuration and the files that it names: templates, certificates. They lie in one Secret, which a kubelet brings up to date as a
-/// whole.
+/// The Alertmanager configuration and the templates and certificates that it references. All files are stored in one Secret, which the
+/// kubelet updates atomically.
 /// </summary>
-/// <param name="Text">Its first line names the digest of the other files, so that a change of one of them is another configuration.</param>
+/// <param name="Text">
+/// The configuration. Its first line contains the digest of the other files, so the text changes whenever any file changes.
+/// </param>
 public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<string, string> Others) : ServerFiles
 {
-    /// <summary>The folder of these files in a pod. Upstream's pods keep the templates of the base Secret there, too.</summary>
+    /// <summary>
+    /// The directory of these files in the pod. It matches the directory in which prometheus-operator mounts the base Secret's templates.
+    /// </summary>
     public const string Folder = "/etc/alertmanager/config";
 
-    /// <summary>Name of the configuration among them.</summary>
+    /// <summary>The name of the main configuration file.</summary>
     public const string ConfigurationKey = "alertmanager.yaml";
 
-    /// <summary>Every file by its name, the configuration among them.</summary>
+    /// <summary>All files keyed by name, including the main configuration file.</summary>
     public IEnumerable<KeyValuePair<string, string>> All => Others.Append(new(ConfigurationKey, Text));
 
     /// <summary>
-    /// The AlertmanagerConfigs that it is made of, by <c>NAMESPACE/NAME</c>. Null where an earlier release has written it down.
+    /// The merged AlertmanagerConfigs, keyed by <c>NAMESPACE/NAME</c>. Null if an older operator release stored this configuration.
     /// </summary>
     public ImmutableSortedDictionary<string, ConfigSource>? Sources { get; init; }
 
-    /// <summary>The spec of the Alertmanager that it is made for. Null where an earlier release has written it down.</summary>
+    /// <summary>
+    /// The Alertmanager spec for which the configuration was rendered. Null if an older operator release stored this configuration.
+    /// </summary>
     public SpecNode? Spec { get; init; }
 
     public override string Digest { get; } = DigestOf(Text);
 
     /// <summary>
-    /// What a process that has loaded the text shows as <c>alertmanager_config_hash</c>: 48 bits of its MD5, as a number
-    /// (config/coordinator.go of Alertmanager).
+    /// The value of the <c>alertmanager_config_hash</c> metric after Alertmanager loads this text. The value is 48 bits of the text's MD5
+    /// hash, read as a number (see config/coordinator.go in Alertmanager).
     /// </summary>
     public long LoadedHash { get; } = HashOf(Encoding.UTF8.GetBytes(Text));
 
@@ -54,10 +60,10 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
 
     public override string ToString() => Digest;
 
-    /// <summary>As <see cref="LoadedHash"/>, of a file.</summary>
+    /// <summary>Computes the <see cref="LoadedHash"/> of a configuration file.</summary>
     public static long HashOf(byte[] text)
     {
-#pragma warning disable CA5351 // It is Alertmanager's choice, and protects nothing.
+#pragma warning disable CA5351 // Alertmanager uses MD5 for this metric. The hash has no security purpose.
         var hash = MD5.HashData(text);
 #pragma warning restore CA5351
         return long.Parse(Convert.ToHexString([.. hash.Take(6).Reverse()]), NumberStyles.HexNumber, CultureInfo.InvariantCulture);

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
-/// <summary>What each AlertmanagerConfig gives to the files of an Alertmanager, as a digest by <c>NAMESPACE/NAME</c>.</summary>
+/// <summary>Computes a digest of each AlertmanagerConfig's contribution to the configuration, keyed by <c>NAMESPACE/NAME</c>.</summary>
 internal static class FileParts
 {
     public static ImmutableSortedDictionary<string, string> GetDigests(ConfigurationFiles files)
@@ -22,7 +22,8 @@ internal static class FileParts
             Add(ReceiversIn(part).Select(OwnerOf).FirstOrDefault(owner => owner != SuspectParts.Own, SuspectParts.Own), part);
         }
 
-        // Inhibitions have no name. Those of the base come first, then those of each AlertmanagerConfig in the order of names.
+        // Inhibition rules have no names, so they are attributed by position. The base's rules come first, followed by the rules of each
+        // AlertmanagerConfig in name order.
         var inhibitions = new Queue<ConfigMapping>(Items(root, "inhibit_rules"));
         var sources = files.Sources ?? ImmutableSortedDictionary<string, ConfigSource>.Empty;
         foreach (
@@ -56,7 +57,9 @@ internal static class FileParts
         }
     }
 
-    /// <summary>Returns the AlertmanagerConfig that a name is of: it begins with that one's own.</summary>
+    /// <summary>
+    /// Returns the AlertmanagerConfig that owns a receiver or interval, based on the name's <c>NAMESPACE/NAME</c> prefix.
+    /// </summary>
     public static string OwnerOf(ConfigNode? name) =>
         name is ConfigScalar { Text: var text } && text.Split('/') is [var space, var config, _, ..]
             ? $"{space}/{config}"
@@ -68,7 +71,7 @@ internal static class FileParts
     private static IEnumerable<ConfigMapping> Items(ConfigMapping of, string key) =>
         of[key] is ConfigSequence items ? items.OfType<ConfigMapping>() : [];
 
-    /// <summary>Digest of a part with the content of the files that it names.</summary>
+    /// <summary>Computes the digest of a configuration section, including the contents of the files that it references.</summary>
     private static string DigestOf(string text, ConfigurationFiles files) =>
         ContentDigest.Compute([
             text,

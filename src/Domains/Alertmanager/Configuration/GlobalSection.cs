@@ -4,8 +4,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// <c>spec.alertmanagerConfiguration.global</c>: what is grouped by service there stands side by side in Alertmanager's own words
-/// (<c>smtp: {from: …}</c> is <c>smtp_from</c>).
+/// Renders <c>spec.alertmanagerConfiguration.global</c>. The CRD groups settings by service, while Alertmanager uses flat keys. For
+/// example, <c>smtp: {from: …}</c> becomes <c>smtp_from</c>.
 /// </summary>
 internal static class GlobalSection
 {
@@ -20,7 +20,7 @@ internal static class GlobalSection
                 continue;
             }
 
-            // Services are one word there: rocketChat is rocketchat.
+            // Alertmanager spells service names as one word, so rocketChat becomes rocketchat.
             var prefix = name.Replace("_", "", StringComparison.Ordinal);
             foreach (var (field, setting) in service)
             {

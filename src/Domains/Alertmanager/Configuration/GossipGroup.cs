@@ -1,16 +1,16 @@
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// Who understands whom: replicas discard what comes without their own label, or with another, and those that encrypt understand none that
-/// do not.
+/// The settings that determine which replicas can gossip with each other. A replica discards messages whose cluster label differs from its
+/// own label. Replicas with TLS cannot communicate with replicas without TLS.
 /// </summary>
-/// <param name="Label">Empty before release 0.26, which was the first to have one.</param>
-/// <param name="IsAlone">It talks to nobody.</param>
+/// <param name="Label">The cluster label. Empty before Alertmanager 0.26, which introduced the label.</param>
+/// <param name="IsAlone">Whether gossip is disabled.</param>
 public sealed record GossipGroup(string Label, bool IsEncrypted, bool IsAlone)
 {
     private const string LabelFlag = "--cluster.label=";
 
-    /// <summary>Without an address it listens to nobody, which is how prometheus-operator starts one that is alone.</summary>
+    /// <summary>The argument that disables gossip by setting an empty address. Prometheus-operator uses it for a single replica.</summary>
     private const string ListensToNobody = "--cluster.listen-address=";
 
     /// <param name="arguments">An Alertmanager's command line.</param>

@@ -4,9 +4,9 @@ using GitOpsOperator.Specs.Configuration;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// A base configuration with AlertmanagerConfigs in it, by prometheus-operator's rules: in the order of <c>NAMESPACE/NAME</c>; their routes
-/// stand before the base's own and let every alert go on to those; and an alert of one namespace reaches no route of another, unless the
-/// strategy says so.
+/// Merges AlertmanagerConfigs into a base configuration by the rules of prometheus-operator. Resources are merged in <c>NAMESPACE/NAME</c>
+/// order. Their routes precede the base's routes and set <c>continue</c>, so alerts also reach the base's routes. Each route matches only
+/// alerts from its own namespace, unless the strategy disables this restriction.
 /// </summary>
 /// <param name="strategy"><c>OnNamespace</c>, <c>OnNamespaceExceptForAlertmanagerNamespace</c> or <c>None</c>.</param>
 /// <param name="own">The Alertmanager's namespace.</param>
@@ -17,7 +17,7 @@ internal sealed class MergedConfiguration(string strategy, string own)
     public static MergedConfiguration Create(AlertmanagerDocument document) =>
         new(document.Spec["alertmanagerConfigMatcherStrategy"]["type"].NonEmptyText ?? "OnNamespace", document.Key.Namespace);
 
-    /// <param name="base">Everything that is not changed here stays as it is written.</param>
+    /// <param name="base">The base configuration. Sections that the merge does not affect are preserved as written.</param>
     public ConfigMapping Merge(ConfigMapping @base, IEnumerable<ConfigRendering> configs)
     {
         var ordered = configs.OrderBy(config => config.Config.Name, StringComparer.Ordinal).ToList();
@@ -38,7 +38,10 @@ internal sealed class MergedConfiguration(string strategy, string own)
         );
     }
 
-    /// <summary>Whether an inhibition may be a config's: it is kept to that one's namespace, unless the strategy says otherwise.</summary>
+    /// <summary>
+    /// Returns whether an inhibition rule could come from the given AlertmanagerConfig. The rule must be restricted to that resource's
+    /// namespace, unless the strategy disables this restriction.
+    /// </summary>
     public bool MayBeOf(AlertmanagerConfigDocument config, ConfigMapping inhibition) => Inhibition(config, inhibition) == inhibition;
 
     private bool Enforces(AlertmanagerConfigDocument config) =>

@@ -7,8 +7,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// Says receivers and their settings in Alertmanager's own words. Both have nearly the same fields: what is <c>sendResolved</c> here is
-/// <c>send_resolved</c> there, and an entry of a Secret becomes what it holds. Where that is not so it stands in a table.
+/// Converts receivers and their settings from the CRD format to Alertmanager's native format. Most fields are only renamed, for example
+/// from <c>sendResolved</c> to <c>send_resolved</c>. Secret references are replaced with their values. The tables in this class list the
+/// exceptions.
 /// </summary>
 internal sealed partial class PartRendering(ReferencedEntries entries, AlertmanagerVersion version)
 {
@@ -28,7 +29,7 @@ internal sealed partial class PartRendering(ReferencedEntries entries, Alertmana
         ["useFIPSSTSEndpoint"] = "use_fips_sts_endpoint",
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>Fields that say the same as another one, which counts where both are there.</summary>
+    /// <summary>Maps a field to an equivalent field that takes precedence if both are set.</summary>
     private static readonly FrozenDictionary<string, string> OverruledBy = new Dictionary<string, string>(StringComparer.Ordinal)
     {
         ["proxyUrl"] = "proxyURL",
@@ -37,10 +38,10 @@ internal sealed partial class PartRendering(ReferencedEntries entries, Alertmana
 
     private readonly List<string> _notes = [];
 
-    /// <summary>What this version does not know and was left out.</summary>
+    /// <summary>Warnings about fields that were omitted because the Alertmanager version does not support them.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
-    /// <param name="type">Of the table of fields.</param>
+    /// <param name="type">The name of the type in the field table.</param>
     public ConfigMapping Render(SpecNode part, string type)
     {
         var rendered = new ConfigMapping();
@@ -62,15 +63,18 @@ internal sealed partial class PartRendering(ReferencedEntries entries, Alertmana
         return rendered;
     }
 
-    /// <summary>As it would be without a table: <c>apiURL</c> is <c>api_url</c>.</summary>
+    /// <summary>
+    /// Returns Alertmanager's name for a field. Names that are not in the table are converted to snake case, so <c>apiURL</c> becomes
+    /// <c>api_url</c>.
+    /// </summary>
     public static string NameOf(string type, string field) =>
         Names.TryGetValue($"{type}.{field}", out var name) || Names.TryGetValue(field, out name)
             ? name
-#pragma warning disable CA1308 // Alertmanager has them in lower case.
+#pragma warning disable CA1308 // Alertmanager expects lowercase field names.
             : WordStart().Replace(field, "_").ToLowerInvariant();
 #pragma warning restore CA1308
 
-    /// <summary>Whether this version knows a field; a note says so if not.</summary>
+    /// <summary>Returns whether the Alertmanager version supports a field, and records a warning if it does not.</summary>
     public bool IsKnown(string type, string field)
     {
         if (VersionGates.FirstOf(type, field) is not { } first || version >= first)
@@ -86,7 +90,7 @@ internal sealed partial class PartRendering(ReferencedEntries entries, Alertmana
         type switch
         {
             FieldType.Structure { Name: "KeySelector" } when owner == "TlsConfig" => entries.SecretFileOf(value),
-            // Files that Secrets are made from often end in a line break, and Alertmanager refuses a URL with one.
+            // Secrets created from files often end with a newline, and Alertmanager rejects a URL that contains a newline.
             FieldType.Structure { Name: "KeySelector" } when IsUrl(owner, field) => entries.Secret(value).Trim(),
             FieldType.Structure { Name: "KeySelector" } => entries.Secret(value),
             FieldType.Structure { Name: "SecretOrConfigMap" } when value.IsBlank => null,
@@ -95,7 +99,7 @@ internal sealed partial class PartRendering(ReferencedEntries entries, Alertmana
             FieldType.Structure { Name: "Threading" } => new ConfigMapping
             {
                 { "enabled", true },
-#pragma warning disable CA1308 // Alertmanager has them in lower case.
+#pragma warning disable CA1308 // Alertmanager expects lowercase values.
                 { "thread_by_date", (value["threadByDate"].Text ?? "").ToLowerInvariant() },
 #pragma warning restore CA1308
             },

@@ -4,12 +4,12 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// The entries of Secrets and ConfigMaps that one part of a configuration needs. A first rendering, for which none is known, tells which
-/// objects have to be read; a second one takes what they hold.
+/// Resolves the Secret and ConfigMap references of one resource. Rendering takes two passes. The first pass runs without data and collects
+/// the objects to read, and the second pass inserts their values.
 /// </summary>
-/// <param name="known">What was read; null for an object that does not exist, or that may not be read.</param>
-/// <param name="namespace">In which the part's references are looked for.</param>
-/// <param name="files">Shared by all parts of a configuration.</param>
+/// <param name="known">The data of each object that was read. The value is null for a missing or unreadable object.</param>
+/// <param name="namespace">The namespace in which references are resolved.</param>
+/// <param name="files">The file names that all resources of the configuration share.</param>
 internal sealed class ReferencedEntries(
     IReadOnlyDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> known,
     string @namespace,
@@ -20,24 +20,24 @@ internal sealed class ReferencedEntries(
     private readonly HashSet<ReferencedObject> _needed = [];
     private readonly List<string> _missing = [];
 
-    /// <summary>Files beside the configuration that it names, with what they hold.</summary>
+    /// <summary>The contents of the additional files that the configuration references, keyed by file name.</summary>
     public IReadOnlyDictionary<string, string> Files => _files;
 
     public IReadOnlySet<ReferencedObject> Needed => _needed;
 
-    /// <summary>What is not there, each as a person would look for it.</summary>
+    /// <summary>A human-readable description of each missing entry.</summary>
     public IReadOnlyList<string> Missing => _missing;
 
-    /// <summary>An entry of a Secret; empty where it is missing.</summary>
+    /// <summary>Returns the value of a Secret key, or an empty string if the key is missing.</summary>
     public string Secret(SpecNode selector) => Find(isSecret: true, selector).Value;
 
-    /// <summary>An entry of either: <c>{secret: …}</c> or <c>{configMap: …}</c>.</summary>
+    /// <summary>Returns the value that a <c>{secret: …}</c> or <c>{configMap: …}</c> reference selects.</summary>
     public string SecretOrConfigMap(SpecNode choice) => Choose(choice).Value;
 
-    /// <summary>The path of a file that holds such an entry.</summary>
+    /// <summary>Stores a Secret or ConfigMap value in a file and returns the file's path.</summary>
     public string FileOf(SpecNode choice) => File(Choose(choice));
 
-    /// <summary>The path of a file that holds an entry of a Secret.</summary>
+    /// <summary>Stores a Secret value in a file and returns the file's path.</summary>
     public string SecretFileOf(SpecNode selector) => File(Find(isSecret: true, selector));
 
     private string File((string Name, string Value) entry)

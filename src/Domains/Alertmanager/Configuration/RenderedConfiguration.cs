@@ -2,11 +2,11 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
-/// <summary>What the documents come to.</summary>
-/// <param name="Files">Null where nothing can be made of them.</param>
-/// <param name="Refusal">Why not.</param>
-/// <param name="Selection">Of each AlertmanagerConfig whether it is in, and why.</param>
-/// <param name="Notes">What an author should know.</param>
+/// <summary>The result of rendering an Alertmanager's manifests.</summary>
+/// <param name="Files">The configuration, or null if rendering failed.</param>
+/// <param name="Refusal">The reason why rendering failed, or null if it succeeded.</param>
+/// <param name="Selection">The selection result and its reason for each AlertmanagerConfig.</param>
+/// <param name="Notes">The warnings for the authors of the manifests.</param>
 public sealed record RenderedConfiguration(
     ConfigurationFiles? Files,
     string? Refusal,
@@ -14,23 +14,29 @@ public sealed record RenderedConfiguration(
     ImmutableArray<string> Notes
 )
 {
-    /// <summary>What is missing that the base is made from, so that it tells nobody of alerts; null where nothing is.</summary>
+    /// <summary>
+    /// A message if the base Secret or its key is missing, otherwise null. In that case, the base sends no notifications.
+    /// </summary>
     public string? MissingBase { get; init; }
 
-    /// <summary>The same for the oldest release that runs. Null where <see cref="Files"/> are for that.</summary>
+    /// <summary>
+    /// The configuration rendered for the oldest running version. Null if <see cref="Files"/> already suits that version.
+    /// </summary>
     public ConfigurationFiles? ForWhatRuns { get; init; }
 
-    /// <summary>The same AlertmanagerConfigs in the base that was last at work. Null while the base of now can be used.</summary>
+    /// <summary>The same AlertmanagerConfigs merged into the last known good base. Null while the current base is usable.</summary>
     public ConfigurationFiles? Fallback { get; init; }
 
     public static readonly RenderedConfiguration None = new(null, "nothing has been rendered yet", [], []);
 }
 
-/// <summary>One AlertmanagerConfig, and whether this Alertmanager has it.</summary>
-/// <param name="Name"><c>AlertmanagerConfig NAMESPACE/NAME</c>.</param>
-/// <param name="Place">File and line in git, or that it is in the cluster.</param>
+/// <summary>The selection result for one AlertmanagerConfig.</summary>
+/// <param name="Name">The resource's name, formatted as <c>AlertmanagerConfig NAMESPACE/NAME</c>.</param>
+/// <param name="Place">The file and line in Git, or a marker for a resource that exists only in the cluster.</param>
 public sealed record SelectedConfig(string Name, string Place, bool IsIn, string Reason)
 {
-    /// <summary>What has become of one with a fault; null where it has none.</summary>
+    /// <summary>
+    /// A message that explains why the resource was omitted or kept at its previous version. Null if the resource has no error.
+    /// </summary>
     public string? LeftOut { get; init; }
 }

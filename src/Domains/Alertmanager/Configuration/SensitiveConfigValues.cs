@@ -5,13 +5,13 @@ using GitOpsOperator.Specs.Configuration;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// What in a configuration nobody but Alertmanager is to read: what it hides itself when it shows its configuration (its types Secret and
-/// SecretURL), user names, and every URL, since many services take whoever knows theirs.
+/// Identifies the sensitive values in a configuration. These are user names, URLs, and the values that Alertmanager itself hides (its
+/// Secret and SecretURL types). All URLs are included, because many services use the URL as a credential.
 /// </summary>
 internal static partial class SensitiveConfigValues
 {
-    /// <summary>Somebody's words about a configuration, without the secrets that are in it.</summary>
-    /// <param name="configuration">As it was written.</param>
+    /// <summary>Masks the sensitive values of a configuration in a message.</summary>
+    /// <param name="configuration">The original text of the configuration.</param>
     public static string MaskIn(string words, string configuration)
     {
         var secrets = new HashSet<string>(StringComparer.Ordinal);

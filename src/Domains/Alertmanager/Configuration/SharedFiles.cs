@@ -1,12 +1,14 @@
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
-/// <summary>Names of the files beside one configuration. What many namespaces refer to, such as a company's CA, is stored once.</summary>
+/// <summary>
+/// Assigns names to a configuration's additional files. Content that many namespaces reference, such as a company CA, is stored only once.
+/// </summary>
 internal sealed class SharedFiles
 {
     private readonly Dictionary<string, string> _names = new(StringComparer.Ordinal);
 
-    /// <summary>Returns the file that holds a content.</summary>
-    /// <param name="own">Its name where no other has the content.</param>
+    /// <summary>Returns the name of the file that stores the given content.</summary>
+    /// <param name="own">The name to use if no existing file has this content.</param>
     public string NameOf(string content, string own)
     {
         _names.TryAdd(content, own);

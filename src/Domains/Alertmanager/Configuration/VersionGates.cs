@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Alertmanager.Spec;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// The release from which on Alertmanager knows a setting: an older one refuses the whole configuration, and with it the receivers of all
-/// teams. From the tags of its configuration (config/notifiers.go) in each minor release from 0.22 on.
+/// Lists the first Alertmanager version that supports each setting. An older version would reject the entire configuration, including the
+/// receivers of all other teams. The data comes from the struct tags in config/notifiers.go of each minor release since 0.22.
 /// </summary>
 internal static class VersionGates
 {
@@ -69,7 +69,9 @@ internal static class VersionGates
         ["WebhookConfig.timeout"] = 28,
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>Null where every release that is managed knows it, or where that is not certain.</summary>
+    /// <summary>
+    /// Returns the first version that supports a field. Returns null if all managed versions support it, or if the version is unknown.
+    /// </summary>
     public static AlertmanagerVersion? FirstOf(string type, string field) =>
         FirstMinor.TryGetValue($"{type}.{field}", out var minor) ? new(0, minor, 0) : null;
 }

@@ -12,8 +12,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Alertmanager.Drifts;
 
 /// <summary>
-/// Compares an Alertmanager's rendering with the objects that the watches have, and with what every process says that it runs. It makes no
-/// call. Of a Secret's content digests are compared, and only they are shown.
+/// Compares an Alertmanager's rendered objects with the watch cache and with the configuration that each replica reports. This class makes
+/// no network calls. It compares Secrets by digest and never exposes their contents.
 /// </summary>
 internal sealed class AlertmanagerDriftDetection(KubernetesView view)
 {
@@ -58,7 +58,7 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
         return ServerDrift.ComparePod(set, name, member, pod, RecreatedByController);
     }
 
-    /// <summary>The configuration as it lies in Kubernetes, against what it was written with.</summary>
+    /// <summary>Compares the configuration Secret with the content that the operator published.</summary>
     private IEnumerable<DriftFact> Secret(AlertmanagerComparison s)
     {
         var target = $"Secret/{s.Names.Configuration}";
@@ -76,7 +76,10 @@ internal sealed class AlertmanagerDriftDetection(KubernetesView view)
         return ServerDrift.CompareData(target, DigestOf(written), DigestOf(live), live.Metadata);
     }
 
-    /// <summary>What each process says of itself; while something is on its way that is the plan's to tell.</summary>
+    /// <summary>
+    /// Reports replicas that do not run the published configuration. This check is skipped during a configuration rollout, because the plan
+    /// already shows those replicas.
+    /// </summary>
     private static IEnumerable<DriftFact> Processes(AlertmanagerComparison s)
     {
         if (s.Published != s.Live.Confirmed!.Digest)

@@ -6,8 +6,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
 /// <summary>The desired state of one Alertmanager.</summary>
-/// <param name="Commit">The last commit that changed its document.</param>
-/// <param name="RepositoryMode">What is done about drift.</param>
+/// <param name="Commit">The last commit that changed the manifest.</param>
+/// <param name="RepositoryMode">The repository's policy for handling drift.</param>
 public sealed record AlertmanagerDesired(
     ClusterKey Cluster,
     OwnerId Owner,
@@ -23,8 +23,8 @@ public sealed record AlertmanagerDesired(
     public AlertmanagerNames Names => new(Cluster) { FilesApart = Layout.FilesApart };
 
     /// <summary>
-    /// Returns the same with the names that its objects have, and for the release that was last at work. The set may be of a release that a
-    /// reverted commit asked for.
+    /// Returns a copy that uses the live object names and the last known good version. The StatefulSet's version is only a fallback,
+    /// because it may come from a commit that was later reverted.
     /// </summary>
     public AlertmanagerDesired For(AlertmanagerLive live) =>
         this with

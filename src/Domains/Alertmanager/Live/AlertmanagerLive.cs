@@ -24,7 +24,10 @@ public sealed record AlertmanagerLive : ServersLive
 
     public ImmutableArray<ReplicaLive> Replicas => Shard(0)?.Replicas ?? [];
 
-    /// <summary>The release that its replicas are made with, or run while there is no StatefulSet. Null if none that is managed.</summary>
+    /// <summary>
+    /// The version in the StatefulSet's template, or the version that a replica reports if there is no StatefulSet. Null if no supported
+    /// version is found.
+    /// </summary>
     public AlertmanagerVersion? Version =>
         Replicas
             .Select(replica => replica.Server?.Version)
@@ -32,24 +35,26 @@ public sealed record AlertmanagerLive : ServersLive
             .Select(text => AlertmanagerVersion.TryParse(text, out var version) ? version : (AlertmanagerVersion?)null)
             .FirstOrDefault(version => version >= AlertmanagerVersion.Oldest);
 
-    /// <summary>The release with which all that git asked for was last in force. Null before that was first written down.</summary>
+    /// <summary>
+    /// The Alertmanager version at the time when the desired state was last fully applied. Null until the version is first recorded.
+    /// </summary>
     public AlertmanagerVersion? KeptVersion { get; init; }
 
-    /// <summary>What git's documents come to. The observer does not fill it in.</summary>
+    /// <summary>The configuration rendered from Git. The domain sets this property after the observer has run.</summary>
     public RenderedConfiguration Rendered { get; init; } = RenderedConfiguration.None;
 }
 
-/// <summary>One Alertmanager process.</summary>
-/// <param name="LoadedHash">As <see cref="ConfigurationFiles.LoadedHash"/>.</param>
-/// <param name="Peers">Addresses of the replicas that it is connected to, itself among them.</param>
+/// <summary>The status of one Alertmanager process.</summary>
+/// <param name="LoadedHash">The hash of the loaded configuration (see <see cref="ConfigurationFiles.LoadedHash"/>).</param>
+/// <param name="Peers">The addresses of the connected replicas, including this replica.</param>
 public sealed record AlertmanagerProcess(string Version, long LoadedHash, bool ReloadSucceeded, ImmutableSortedSet<string> Peers)
     : ServerLive(Version, Ready: true, ReloadSucceeded);
 
 public static class AlertmanagerReplicas
 {
-    /// <summary>Returns what the replica's Alertmanager says. Null if it does not answer.</summary>
+    /// <summary>Returns the status that the replica's Alertmanager reports, or null if it does not respond.</summary>
     public static AlertmanagerProcess? Process(this ReplicaLive replica) => (AlertmanagerProcess?)replica.Server;
 
-    /// <summary>Returns which replicas it understands.</summary>
+    /// <summary>Returns the gossip settings that determine which other replicas this replica can communicate with.</summary>
     public static GossipGroup Gossip(this ReplicaLive replica) => GossipGroup.FromArguments(replica.Arguments);
 }

@@ -7,16 +7,16 @@ namespace GitOpsOperator.Domains.Alertmanager.Live;
 /// <summary>Names of an Alertmanager's objects.</summary>
 public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster)
 {
-    /// <summary>Shared by every Alertmanager of a namespace.</summary>
+    /// <summary>The governing Service that all Alertmanagers in a namespace share.</summary>
     public const string SharedService = "alertmanager-operated";
 
-    /// <summary>Digest of the configuration that a Secret was written with.</summary>
+    /// <summary>The annotation that stores the digest of the configuration that the operator wrote to a Secret.</summary>
     public const string DigestAnnotation = "gitops-operator.dev/files-digest";
 
-    /// <summary>On the confirmed Secret: <see cref="AlertmanagerLive.KeptVersion"/>.</summary>
+    /// <summary>The annotation on the confirmed Secret that stores <see cref="AlertmanagerLive.KeptVersion"/>.</summary>
     public const string KeptVersionAnnotation = "gitops-operator.dev/kept-version";
 
-    /// <summary>Folder in which a container has its silences and what it has sent.</summary>
+    /// <summary>The directory in which Alertmanager stores its silences and notification log.</summary>
     public const string DataFolder = "/alertmanager";
 
     public const int WebPort = 9093;
@@ -27,13 +27,13 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
     /// <inheritdoc/>
     public override string GoverningService => SharedService;
 
-    /// <summary>The StatefulSet.</summary>
+    /// <summary>The name of the StatefulSet.</summary>
     public string Set => AlertmanagerDocument.SetName(Cluster);
 
     /// <inheritdoc/>
     public override string Shard(int index) => Set;
 
-    /// <summary>Secret with the configuration that pods read.</summary>
+    /// <summary>The name of the configuration Secret that the pods mount.</summary>
     public string Configuration => FilesApart ? $"{Set}-configuration" : $"{Set}-generated";
 
     /// <inheritdoc/>
@@ -43,6 +43,6 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
 
     public string Pod(int ordinal) => Pod(0, ordinal);
 
-    /// <summary>Returns whether an object's name can be that of a replica's claim.</summary>
+    /// <summary>Returns whether a PVC's name could belong to an Alertmanager replica.</summary>
     public static bool MayBeClaim(V1ObjectMeta claim) => claim.Name.Contains("-alertmanager-", StringComparison.Ordinal);
 }

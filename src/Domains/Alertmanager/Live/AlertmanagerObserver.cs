@@ -10,7 +10,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
-/// <summary>Looks at an Alertmanager: what Kubernetes has of it, from the watches, and what each process says of itself.</summary>
+/// <summary>Observes an Alertmanager by reading its Kubernetes objects from the watch cache and querying each process.</summary>
 public sealed class AlertmanagerObserver(
     KubernetesView view,
     AlertmanagerEndpoints endpoints,
@@ -23,7 +23,9 @@ public sealed class AlertmanagerObserver(
 {
     private readonly ReplicaReader _replicas = new(view, AlertmanagerServer.Container, AlertmanagerNames.DataFolder, certificates, time);
 
-    /// <summary>What members say of their configuration still has its secrets: <see cref="ProcessOutput"/> takes them out.</summary>
+    /// <summary>
+    /// Returns the live state. Error messages from the replicas may still contain secrets, which <see cref="ProcessOutput"/> must mask.
+    /// </summary>
     public async Task<AlertmanagerLive> ObserveAsync(AlertmanagerDesired desired, CancellationToken cancellationToken)
     {
         view.EnsureFresh();
@@ -35,7 +37,8 @@ public sealed class AlertmanagerObserver(
         var operated = UpstreamSet.Made(set) ? await upstream.ReadAsync(names, cancellationToken) : null;
         var serviceIsOthers = service is not null && !Ownership.IsOurs(service.Metadata, desired.Owner) && UpstreamSet.Made(service);
 
-        // Secrets of others are not watched; where its Service is left, its configuration may be.
+        // The operator does not watch Secrets of other owners. If prometheus-operator's Service still exists, assume that its configuration
+        // Secret exists too.
         var isLeftBehind = serviceIsOthers && Ours(secrets.Find(space, names.Configuration)) is null;
         var apart = names with { FilesApart = true };
         names = names with
@@ -162,7 +165,7 @@ public sealed class AlertmanagerObserver(
         );
     }
 
-    /// <summary>Returns the hash that a process shows that has loaded what is published.</summary>
+    /// <summary>Returns the hash that a process reports after it has loaded the published configuration.</summary>
     private static long? HashOf(V1Secret? configuration) =>
         configuration?.Data?.TryGetValue(ConfigurationFiles.ConfigurationKey, out var text) == true
             ? ConfigurationFiles.HashOf(text)

@@ -5,17 +5,20 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
 /// <summary>
-/// What is taken for so of an Alertmanager that answers inside its pod alone: that it serves is what the kubelet says; that it runs what is
-/// published, and has found the others, follows from nothing but the time that it has had.
+/// Infers the status of an Alertmanager that listens only on localhost. Readiness comes from the kubelet. The process is assumed to have
+/// loaded the published configuration and joined its peers once enough time has passed.
 /// </summary>
 internal static class AssumedServer
 {
-    /// <summary>Gossip settles within ten seconds, and Alertmanager looks for others every ten (cluster/cluster.go).</summary>
+    /// <summary>
+    /// The time allowed for joining the peers. Gossip settles within ten seconds, and Alertmanager searches for peers every ten seconds
+    /// (cluster/cluster.go).
+    /// </summary>
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(30);
 
-    /// <param name="published">Hash of the configuration that lies in Kubernetes; null where there is none.</param>
-    /// <param name="writtenAt">When it was written there.</param>
-    /// <param name="others">Addresses of all members.</param>
+    /// <param name="published">The hash of the published configuration, or null if no configuration is published.</param>
+    /// <param name="writtenAt">The time at which the configuration was published.</param>
+    /// <param name="others">The addresses of all replicas.</param>
     public static AlertmanagerProcess? Infer(
         V1Pod pod,
         ReplicaLive replica,
@@ -32,7 +35,7 @@ internal static class AssumedServer
 
         return new(
             pod.GetLabel("app.kubernetes.io/version") ?? "unknown",
-            // A pod that is not of our making reads what is not ours.
+            // A pod that another operator created reads that operator's configuration.
             replica.TemplateHash
                 is not null
             && LocalServer.HasLoaded(pod, writtenAt, now)

@@ -11,22 +11,22 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
 /// <summary>
-/// The Secret that keeps what was last seen at work in every pod, to be restored when something newer is refused, and what was refused
-/// since. Files stand in it as they are, so that whatever one Secret held fits into this one. What it has beside them is left out where
-/// there is no room.
+/// Reads and writes the Secret that stores the last known good configuration for rollbacks, along with any later rejection. Files are
+/// stored unchanged, so any configuration that fits into the published Secret also fits into this Secret. Optional entries are omitted if
+/// there is not enough space.
 /// </summary>
 public static class ConfirmedConfiguration
 {
-    /// <summary>Before the names of files, which may be anything that a Secret takes.</summary>
+    /// <summary>The key prefix for files. A file can have any valid Secret key as its name, so the prefix prevents collisions.</summary>
     private const string FilePrefix = "file.";
     private const string RejectedKey = "rejected.json";
     private const string SourcesKey = "sources.json";
     private const string SpecKey = "spec.json";
 
-    /// <summary>Limit of all entries of a Secret, with some room for their names.</summary>
+    /// <summary>The size limit for all values in the Secret, which leaves some space for the keys.</summary>
     private const int MaxBytes = (1 << 20) - (4 << 10);
 
-    /// <param name="document">The Alertmanager's own, as <see cref="FollowedDocument"/> writes it; null where there is none.</param>
+    /// <param name="document">The Alertmanager manifest as serialized by <see cref="FollowedDocument"/>, or null to omit it.</param>
     public static Dictionary<string, byte[]> Data(
         ConfigurationFiles? confirmed,
         RejectedFiles? rejected,
@@ -55,7 +55,7 @@ public static class ConfirmedConfiguration
         }
     }
 
-    /// <summary>Null where it holds none: then there is nothing to go back to.</summary>
+    /// <summary>Returns the stored configuration, or null if the Secret contains no configuration to roll back to.</summary>
     public static ConfigurationFiles? Read(V1Secret secret)
     {
         var files = (secret.Data ?? new Dictionary<string, byte[]>())
@@ -74,7 +74,7 @@ public static class ConfirmedConfiguration
             : null;
     }
 
-    /// <summary>Null where nothing was refused, or nobody can read any more what.</summary>
+    /// <summary>Returns the stored rejection, or null if the entry is missing or invalid.</summary>
     public static RejectedFiles? Rejection(V1Secret secret) => Read<RejectedFiles>(secret, RejectedKey);
 
     public static AlertmanagerVersion? ReadKeptVersion(V1Secret? secret) =>

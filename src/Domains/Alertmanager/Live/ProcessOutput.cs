@@ -5,11 +5,12 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
 /// <summary>
-/// What a process says of its configuration, which may quote it, without the secrets of every configuration that it may be about.
+/// Masks secrets in Alertmanager's error messages, which may quote the configuration. The secrets of every configuration that the process
+/// may have read are masked.
 /// </summary>
 internal static class ProcessOutput
 {
-    /// <param name="published">The configuration that lies in Kubernetes; null where there is none.</param>
+    /// <param name="published">The text of the published configuration, or null if no configuration is published.</param>
     public static string Mask(string words, AlertmanagerLive live, string? published)
     {
         string?[] texts =
@@ -23,8 +24,8 @@ internal static class ProcessOutput
         return texts.OfType<string>().Distinct().Aggregate(words, SensitiveConfigValues.MaskIn);
     }
 
-    /// <summary>The same for all that the containers of an Alertmanager have said.</summary>
-    /// <param name="published">The Secret with the configuration; null where there is none.</param>
+    /// <summary>Masks secrets in the container messages of all replicas.</summary>
+    /// <param name="published">The configuration Secret, or null if it does not exist.</param>
     public static AlertmanagerLive Mask(AlertmanagerLive live, V1Secret? published)
     {
         var text =

@@ -6,8 +6,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
 /// <summary>
-/// The StatefulSet that prometheus-operator has made of the same document. It is nobody's to change while that one looks after it; its
-/// object of kind Alertmanager says whether it does.
+/// Reads the StatefulSet that prometheus-operator created from the same manifest. This operator must not change the StatefulSet while
+/// prometheus-operator manages it. The Alertmanager resource in the cluster shows whether that is the case.
 /// </summary>
 public sealed class UpstreamSet(IKubernetes client)
 {
@@ -20,13 +20,13 @@ public sealed class UpstreamSet(IKubernetes client)
         Mark: "prometheus-operator-input-hash"
     );
 
-    /// <summary>Why nothing is done to it; null where nothing is in the way.</summary>
+    /// <summary>Returns the reason why the StatefulSet cannot be taken over yet, or null if the operator can proceed.</summary>
     public static Blocker? Blocks(AlertmanagerLive live) =>
         Upstream.Blocks(live.OtherOperator, live.Cluster.Namespace, live.Cluster.Name, new AlertmanagerNames(live.Cluster).Set);
 
     public static bool Made(IKubernetesObject<V1ObjectMeta>? item) => item is not null && Upstream.Made(item.Metadata);
 
-    /// <summary>Null where it is gone.</summary>
+    /// <summary>Reads the StatefulSet and its pods. Returns null if the StatefulSet no longer exists.</summary>
     public Task<OperatedSet?> ReadAsync(AlertmanagerNames names, CancellationToken cancellationToken) =>
         Upstream.ReadAsync(client, names.Cluster.Namespace, names.Set, names.Cluster.Name, cancellationToken);
 }

@@ -5,10 +5,10 @@ using GitOpsOperator.Reconcile.Recording;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
 
-/// <summary>What a pass over an Alertmanager saw, as it is recorded. Configurations are left out: they hold secrets.</summary>
-/// <param name="Desired">Hash of the Alertmanager's own document.</param>
-/// <param name="Rendered">Digest of the configuration that the documents result in; null where they result in none.</param>
-/// <param name="Plan">The plan for what was seen.</param>
+/// <summary>The recorded observation of one reconcile pass. Configurations appear only as digests, because they contain secrets.</summary>
+/// <param name="Desired">The hash of the Alertmanager manifest.</param>
+/// <param name="Rendered">The digest of the rendered configuration, or null if rendering failed.</param>
+/// <param name="Plan">The plan for the observed state.</param>
 public sealed record AlertmanagerFacts(
     string Desired,
     string? Rendered,
@@ -39,8 +39,8 @@ public sealed record AlertmanagerFacts(
     }
 }
 
-/// <summary>One replica, without what it was asked for its health.</summary>
-/// <param name="Peers">The number of replicas that it is connected to, itself included; null where it does not answer.</param>
+/// <summary>The recorded state of one replica, without the details of its health check.</summary>
+/// <param name="Peers">The number of connected replicas, including this replica. Null if the replica does not respond.</param>
 public sealed record MemberFacts(
     int Ordinal,
     string? TemplateHash,

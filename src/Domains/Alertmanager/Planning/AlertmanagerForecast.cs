@@ -10,10 +10,10 @@ using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
 
-/// <summary>A plan: the planner's own decisions, unfolded on the model until it has nothing more to do.</summary>
+/// <summary>Computes a plan by running the planner against the model until no steps remain.</summary>
 public static class AlertmanagerForecast
 {
-    /// <summary>What is desired, as a few words: <c>3 replicas of 0.28.0</c>.</summary>
+    /// <summary>Returns a short description of the desired state, such as <c>3 replicas of 0.28.0</c>.</summary>
     public static string InWords(AlertmanagerDesired desired) =>
         $"{desired.Replicas} {(desired.Replicas == 1 ? "replica" : "replicas")} of {desired.Version}";
 
@@ -46,13 +46,13 @@ public static class AlertmanagerForecast
         };
     }
 
-    /// <summary>Returns what prometheus-operator has to do first; null where nothing.</summary>
+    /// <summary>Returns a blocker if prometheus-operator must release the cluster first, otherwise null.</summary>
     private static Blocker? Release(AlertmanagerLive start) => start.Foreign.IsEmpty ? UpstreamSet.Blocks(start) : null;
 
-    /// <summary>The steps alone, without what is said about them.</summary>
+    /// <summary>Simulates the steps of a plan, without building its summary or warnings.</summary>
     internal static Forecast<AlertmanagerLive, ServerStep> Follow(AlertmanagerDesired desired, AlertmanagerLive start)
     {
-        // What comes once prometheus-operator has released it is what people want to know before they have it do so.
+        // Assume that prometheus-operator has released the cluster, because users want to preview the takeover before they start it.
         start = Release(start) is null ? start : start with { OtherOperator = OtherOperatorState.Released };
         var model = new AlertmanagerModel(desired, AlertmanagerHashes.Rendered);
         return Forecast.Unfold<AlertmanagerLive, ServerStep>(
@@ -69,7 +69,9 @@ public static class AlertmanagerForecast
         );
     }
 
-    /// <summary>Receivers that come and go by name: what else the configuration holds may be secret.</summary>
+    /// <summary>
+    /// Summarizes the change. Only the names of added and removed receivers are listed, because other settings may be secret.
+    /// </summary>
     private static ImmutableArray<string> Changes(AlertmanagerDesired desired, AlertmanagerLive start)
     {
         if (start.OtherOperator is not null)

@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
 
-/// <summary>Decides what to do next to one Alertmanager. Pure.</summary>
+/// <summary>Decides the next step for one Alertmanager. The methods have no side effects.</summary>
 public static class AlertmanagerPlanner
 {
     private static readonly ServerPlanner<AlertmanagerComparison> Planner = new(
@@ -14,10 +14,10 @@ public static class AlertmanagerPlanner
         context => AlertmanagerForecast.Unfold(context.Desired with { Reviewed = null }, context.Live with { Held = null })
     );
 
-    /// <summary>The ids of the rules in the order in which they are asked.</summary>
+    /// <summary>The rule IDs in evaluation order.</summary>
     public static ImmutableArray<string> RuleIds => Planner.RuleIds;
 
-    /// <summary>Returns the decision with the id of the rule that made it.</summary>
+    /// <summary>Returns the decision and the ID of the rule that made it.</summary>
     public static (Decision<ServerStep> Decision, string Rule) Decide(AlertmanagerDesired desired, AlertmanagerLive live) =>
         Decide(desired, live, AlertmanagerHashes.Rendered);
 

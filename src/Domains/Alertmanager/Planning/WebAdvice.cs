@@ -3,7 +3,9 @@ using GitOpsOperator.Reconcile.Serving;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
 
-/// <summary>Who sends alerts has to follow when an Alertmanager begins to encrypt, or ends, or keeps to its pods. Pure.</summary>
+/// <summary>
+/// Warns that alert senders must be reconfigured when an Alertmanager enables TLS, disables TLS or starts to listen only on localhost.
+/// </summary>
 internal static class WebAdvice
 {
     public static IEnumerable<string> List(AlertmanagerDesired desired, AlertmanagerLive live)

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 /// <summary>The command line of Alertmanager, in prometheus-operator's order (pkg/alertmanager/statefulset.go).</summary>
 internal static class AlertmanagerArguments
 {
-    /// <summary>Fields that are flags of the same meaning.</summary>
+    /// <summary>The spec fields that map directly to a flag.</summary>
     private static readonly (string Field, string Flag)[] Flags =
     [
         ("clusterAdvertiseAddress", "cluster.advertise-address"),
@@ -26,8 +26,8 @@ internal static class AlertmanagerArguments
         yield return $"--storage.path={AlertmanagerNames.DataFolder}";
         yield return $"--data.retention={spec["retention"].NonEmptyText ?? "120h"}";
 
-        // Upstream turns gossip off where there is one replica. With it, a second one learns the silences of the first before that is
-        // restarted.
+        // Unlike prometheus-operator, keep gossip enabled for a single replica. A second replica can then copy the silences before the
+        // first replica restarts.
         yield return $"--cluster.listen-address=[$(POD_IP)]:{AlertmanagerNames.ClusterPort}";
         yield return ServingContainer.ListenFlag
             + (desired.ListensLocally ? AlertmanagerServer.Local.Address : $":{AlertmanagerNames.WebPort}");
@@ -49,7 +49,7 @@ internal static class AlertmanagerArguments
 
         if (spec["web"]["timeout"].WholeNumber is { } timeout)
         {
-            // The field is in seconds, the flag takes a duration, of which 0 needs no unit.
+            // The field is in seconds, but the flag takes a duration. A duration of 0 needs no unit.
             yield return string.Create(CultureInfo.InvariantCulture, $"--web.timeout={timeout}{(timeout == 0 ? "" : "s")}");
         }
 
@@ -58,7 +58,7 @@ internal static class AlertmanagerArguments
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silences={silences}");
         }
 
-        // Upstream gives it a name that no release of Alertmanager has.
+        // Prometheus-operator uses a different name for this flag, which no Alertmanager release accepts.
         if (version.Minor >= 28 && ByteSize.Parse(spec["limits"]["maxPerSilenceBytes"].NonEmptyText) is { } bytes)
         {
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silence-size-bytes={bytes}");
@@ -93,7 +93,7 @@ internal static class AlertmanagerArguments
 
         if (version.Minor >= 26)
         {
-            // Addresses of pods are used again: without it one of another Alertmanager might be taken for one of this.
+            // Pod IP addresses are reused. Without the label, a replica of another Alertmanager could be mistaken for a peer.
             yield return $"--cluster.label={spec["clusterLabel"].Text ?? $"{desired.Cluster.Namespace}/{desired.Cluster.Name}"}";
         }
 
@@ -108,7 +108,8 @@ internal static class AlertmanagerArguments
             yield return $"--cluster.peer={peer}";
         }
 
-        // By default a member that has gone counts for six hours (https://github.com/prometheus/alertmanager/issues/1820).
+        // By default, Alertmanager tries to reconnect to a lost peer for six hours
+        // (https://github.com/prometheus/alertmanager/issues/1820).
         yield return "--cluster.reconnect-timeout=5m";
         if (AlertmanagerServer.Web(spec) is { } web)
         {

@@ -2,9 +2,9 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 
-/// <summary>How objects are hashed: functions, so that proofs need not render.</summary>
-/// <param name="Template">Hash of everything that a pod has to be restarted for.</param>
-/// <param name="Desired">Hash of the document, which no version of this operator changes.</param>
+/// <summary>The functions that hash the rendered objects. Model checks replace these functions to avoid rendering.</summary>
+/// <param name="Template">Hashes all settings whose change requires a pod restart.</param>
+/// <param name="Desired">Hashes the manifest's spec. The result is stable across operator versions.</param>
 public sealed record AlertmanagerHashes(
     Func<AlertmanagerDesired, string> Service,
     Func<AlertmanagerDesired, string> StatefulSet,

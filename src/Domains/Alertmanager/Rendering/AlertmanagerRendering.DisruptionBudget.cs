@@ -7,7 +7,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 public static partial class AlertmanagerRendering
 {
     /// <summary>
-    /// Has nodes drained one after the other: the replicas that stay take every alert, and know the silences of the one that goes.
+    /// Renders a PodDisruptionBudget that allows one eviction at a time. The remaining replicas receive all alerts and already have the
+    /// evicted replica's silences.
     /// </summary>
     public static V1PodDisruptionBudget DisruptionBudget(AlertmanagerDesired desired) =>
         RenderedHash.WithHash(

@@ -21,7 +21,7 @@ public static partial class AlertmanagerRendering
         return pod;
     }
 
-    /// <summary>Configurations that a process reads when it starts, each with the name of its volume.</summary>
+    /// <summary>Returns the configuration files that Alertmanager reads at startup, each with the name of its volume.</summary>
     internal static IEnumerable<(string Volume, PodFile File)> PodFiles(AlertmanagerDesired desired)
     {
         if (AlertmanagerServer.Web(desired.Spec) is { } web)
@@ -123,7 +123,9 @@ public static partial class AlertmanagerRendering
     private static string PathOf(AlertmanagerDesired desired, string path) =>
         desired.RoutePrefix.Length == 0 ? $"/{path}" : $"/{desired.RoutePrefix}/{path}";
 
-    /// <summary>Folders, never single files: a file that is mounted by itself is not brought up to date.</summary>
+    /// <summary>
+    /// Returns the volume mounts. Only whole directories are mounted, because the kubelet does not update individually mounted files.
+    /// </summary>
     private static IEnumerable<V1VolumeMount> Mounts(AlertmanagerDesired desired)
     {
         var spec = desired.Spec;

@@ -10,10 +10,10 @@ namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 public static partial class AlertmanagerRendering
 {
     /// <summary>
-    /// Pods are made all at once, as upstream does, and restarted by nobody but the planner: a rolling update of Kubernetes' own does not
-    /// wait until a new one knows what the others have sent.
+    /// Renders the StatefulSet. Pods are created in parallel, as in prometheus-operator. Only the planner restarts pods, because a
+    /// Kubernetes rolling update does not wait for a new replica to receive the notification log.
     /// </summary>
-    /// <param name="replicas">Kept apart from what is hashed: their number is not always that of the document.</param>
+    /// <param name="replicas">The replica count. It is excluded from the hash, because it can temporarily differ from the manifest.</param>
     public static V1StatefulSet StatefulSet(AlertmanagerDesired desired, int replicas)
     {
         var rendered = BareStatefulSet(desired);
@@ -28,10 +28,10 @@ public static partial class AlertmanagerRendering
 
     public static string StatefulSetHash(AlertmanagerDesired desired) => RenderedHash.HashOf(BareStatefulSet(desired));
 
-    /// <summary>Changes with everything that a pod would have to be restarted for, and with nothing else.</summary>
+    /// <summary>Returns a hash that changes if and only if the pods need a restart.</summary>
     public static string TemplateHash(AlertmanagerDesired desired) => TemplateHash(BareStatefulSet(desired));
 
-    /// <summary>What each replica's volume is to be; null where data lies in an emptyDir and goes with the pod.</summary>
+    /// <summary>Returns the PVC template for the replicas, or null if they use ephemeral storage such as an emptyDir.</summary>
     public static ClaimTemplate? Claim(AlertmanagerDesired desired) => ClaimTemplate.FromClaim(ClaimOf(desired));
 
     public static string ServiceName(AlertmanagerDesired desired) =>

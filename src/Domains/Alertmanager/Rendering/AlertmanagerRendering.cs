@@ -12,14 +12,14 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 
 /// <summary>
-/// The Kubernetes objects of an Alertmanager: pure functions of what is desired. Names, selectors and the claims' template are
-/// prometheus-operator's. Nothing has an owner reference, so that removing the operator collects no object that holds or serves data.
+/// Renders the Kubernetes objects of an Alertmanager from the desired state, without side effects. Names, selectors and the PVC template
+/// match prometheus-operator. The objects have no owner references, so uninstalling the operator does not delete data or stop servers.
 /// </summary>
 public static partial class AlertmanagerRendering
 {
     /// <summary>
-    /// Gives every replica its DNS name, also before it is ready: that is how they find each other. One for all Alertmanagers of the
-    /// namespace, so it says nothing of any of them.
+    /// Renders the headless Service through which replicas discover each other. Replicas get a DNS name even before they are ready. All
+    /// Alertmanagers in the namespace share the Service, so it contains no cluster-specific settings.
     /// </summary>
     public static V1Service GoverningService(AlertmanagerDesired desired) =>
         RenderedHash.WithHash(
@@ -54,7 +54,7 @@ public static partial class AlertmanagerRendering
             }
         );
 
-    /// <summary>The configuration as one plain file, and the files that it names.</summary>
+    /// <summary>Renders the Secret that contains the uncompressed configuration and the files that it references.</summary>
     public static V1Secret Configuration(AlertmanagerDesired desired, ConfigurationFiles files) =>
         new()
         {
@@ -65,7 +65,7 @@ public static partial class AlertmanagerRendering
             Data = files.All.ToDictionary(file => file.Key, file => Encoding.UTF8.GetBytes(file.Value)),
         };
 
-    /// <summary>What has to be remembered of this Alertmanager, as <paramref name="live"/> has it.</summary>
+    /// <summary>Renders the Secret that stores the persistent state from <paramref name="live"/>.</summary>
     public static V1Secret Confirmed(AlertmanagerDesired desired, AlertmanagerLive live)
     {
         var metadata = Metadata(desired, desired.Names.Confirmed, live.Confirmed?.Digest ?? "none");
@@ -100,7 +100,7 @@ public static partial class AlertmanagerRendering
         };
     }
 
-    /// <summary>Hash of all that the document says of this Alertmanager. It outlives every version of this operator.</summary>
+    /// <summary>Returns the hash of the manifest's spec. The hash must remain stable across operator versions.</summary>
     public static string DesiredHash(AlertmanagerDesired desired) =>
         RenderedHash.Hash(CanonicalJson.Serialize(JsonSerializer.Deserialize<JsonElement>(desired.Spec.ToString())));
 

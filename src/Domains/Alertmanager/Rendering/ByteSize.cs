@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 
-/// <summary>Sizes as prometheus-operator's documents have them: powers of 1024, with an <c>i</c> or without.</summary>
+/// <summary>Parses sizes in the format of prometheus-operator manifests. Units are powers of 1024, with or without the <c>i</c>.</summary>
 internal static class ByteSize
 {
     private const string Powers = "BKMGTPE";
 
-    /// <returns>Null where there is none.</returns>
+    /// <returns>The size in bytes, or null if the text is null.</returns>
     public static long? Parse(string? text)
     {
         if (text is null)

@@ -11,7 +11,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Alertmanager.Reporting;
 
-/// <summary>Says of an Alertmanager what is, what is done and what is not done, in the words that every domain's status uses.</summary>
+/// <summary>Builds the status report of an Alertmanager in the format that all domains share.</summary>
 public static class AlertmanagerReport
 {
     public static ClusterReport Create(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision, string? note)
@@ -52,7 +52,7 @@ public static class AlertmanagerReport
         };
     }
 
-    /// <summary>The entries, with what becomes of them in the mode that the repository is in.</summary>
+    /// <summary>Annotates each drift entry with the action that the operator takes in the repository's drift mode.</summary>
     public static ImmutableArray<DriftEntry> ExplainDrift(AlertmanagerDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "nothing while spec.paused is true" : null);
 

@@ -6,17 +6,17 @@ using GitOpsOperator.Specs.Reading;
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
 /// <summary>
-/// <c>kind: AlertmanagerConfig</c> of prometheus-operator. Its two versions differ in few fields: what v1alpha1 calls
-/// <c>muteTimeIntervals</c> is <c>timeIntervals</c> in v1beta1, and only v1alpha1 has matchers with <c>regex</c>.
+/// The <c>AlertmanagerConfig</c> kind of prometheus-operator. Its two API versions differ in only a few fields. The v1alpha1 field
+/// <c>muteTimeIntervals</c> is named <c>timeIntervals</c> in v1beta1, and only v1alpha1 supports <c>regex</c> in matchers.
 /// </summary>
 public sealed class AlertmanagerConfigKind : DocumentKind
 {
     public const string DomainName = "alertmanagerconfig";
 
-    /// <summary>As in the document's <c>kind</c>.</summary>
+    /// <summary>The value of the manifest's <c>kind</c> field.</summary>
     public const string KindName = "AlertmanagerConfig";
 
-    /// <summary>How URLs of Kubernetes name the kind.</summary>
+    /// <summary>The resource name in Kubernetes API URLs.</summary>
     public const string Plural = "alertmanagerconfigs";
 
     public static readonly ImmutableArray<DocumentKind> All =
@@ -26,8 +26,8 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     ];
 
     /// <summary>
-    /// As the API server gives it, whatever version it was written in. Whoever installed the definition may be ahead of the table: a field
-    /// that it does not know is told and passed over.
+    /// The kind for resources that are read from the API server, which returns v1alpha1 regardless of the original version. The installed
+    /// CRD may be newer than the field table, so unknown fields cause a warning and are ignored.
     /// </summary>
     public static readonly DocumentKind InCluster = new AlertmanagerConfigKind("v1alpha1", FindingSeverity.Warning);
 
@@ -49,7 +49,9 @@ public sealed class AlertmanagerConfigKind : DocumentKind
 
     public override MetadataStyle MetadataStyle => MetadataStyle.Object;
 
-    /// <summary>Declared by the kind Alertmanager, so that each stands in the documentation once.</summary>
+    /// <summary>
+    /// An empty list. The Alertmanager kind declares the rules for both kinds, so that the documentation lists each rule once.
+    /// </summary>
     public override ImmutableArray<Rule> Rules => [];
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)

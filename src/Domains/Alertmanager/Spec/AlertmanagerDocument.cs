@@ -4,9 +4,9 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
-/// <summary>One Alertmanager with every AlertmanagerConfig that it may select.</summary>
-/// <param name="Spec">As written, with the API server's defaults.</param>
-/// <param name="Configs">Every AlertmanagerConfig of the same repository, by key.</param>
+/// <summary>An Alertmanager manifest together with all AlertmanagerConfigs that it may select.</summary>
+/// <param name="Spec">The spec as written, with the API server's defaults applied.</param>
+/// <param name="Configs">All AlertmanagerConfigs in the same repository, ordered by key.</param>
 public sealed record AlertmanagerDocument(
     ClusterKey Key,
     SourceLocation Location,
@@ -17,7 +17,7 @@ public sealed record AlertmanagerDocument(
     ImmutableArray<AlertmanagerConfigDocument> Configs
 ) : ClusterDocument(Key, Location, BlobId, Labels, Annotations)
 {
-    /// <summary>What runs where <c>spec.image</c> is absent, with the version as its tag.</summary>
+    /// <summary>The image repository that is used if <c>spec.image</c> is not set. The version becomes the tag.</summary>
     public const string DefaultImageRepository = "quay.io/prometheus/alertmanager";
 
     private static readonly string[] ContainerLists = ["containers", "initContainers"];
@@ -25,21 +25,23 @@ public sealed record AlertmanagerDocument(
     public AlertmanagerVersion Version =>
         AlertmanagerVersion.TryParse(Spec["version"].Text, out var version) ? version : Running ?? AlertmanagerVersion.Default;
 
-    /// <summary>The release last at work, which counts if the document names none. Null if there is none, or nobody has looked.</summary>
+    /// <summary>
+    /// The last known good version, which applies if the manifest specifies no version. Null if it is unknown or was not observed.
+    /// </summary>
     public AlertmanagerVersion? Running { get; init; }
 
-    /// <summary>The parts whose documents in git cannot be used now; what was known of them before stays in force.</summary>
+    /// <summary>The AlertmanagerConfigs whose manifests in Git are invalid. Their previous versions remain active.</summary>
     public ImmutableArray<ClusterKey> BrokenConfigs { get; init; } = [];
 
-    /// <summary>Files that cannot be read and may hold more parts. What was in them before stays in force.</summary>
+    /// <summary>The unreadable files that may contain more AlertmanagerConfigs. Their previous contents remain active.</summary>
     public UnreadFiles Unread { get; init; } = UnreadFiles.None;
 
     /// <summary>
-    /// <c>NAMESPACE/NAME</c> of the AlertmanagerConfig that everything else is merged into. Null if that is no AlertmanagerConfig.
+    /// The <c>NAMESPACE/NAME</c> of the AlertmanagerConfig that serves as the base configuration. Null if the base comes from a Secret.
     /// </summary>
     public string? BaseConfig => Spec["alertmanagerConfiguration"]["name"].NonEmptyText is { } name ? $"{Key.Namespace}/{name}" : null;
 
-    /// <summary>Includes those of every AlertmanagerConfig that it names or may select, as far as git tells.</summary>
+    /// <summary>The fields of this manifest and of every AlertmanagerConfig in Git that it references or may select.</summary>
     public override ImmutableSortedDictionary<string, string> Fields =>
         PossibleSelection.Join(
             base.Fields,
@@ -78,7 +80,7 @@ public sealed record AlertmanagerDocument(
     public override (string Field, string Name)? ServiceAccount =>
         ("spec.serviceAccountName", Spec["serviceAccountName"].NonEmptyText ?? PodPrivileges.DefaultServiceAccount);
 
-    /// <summary>Returns the name of the StatefulSet, as prometheus-operator gives it.</summary>
+    /// <summary>Returns the StatefulSet name, which follows the naming scheme of prometheus-operator.</summary>
     public static string SetName(ClusterKey cluster) => $"alertmanager-{cluster.Name}";
 
     /// <inheritdoc/>
@@ -108,8 +110,8 @@ public sealed record AlertmanagerDocument(
         );
 }
 
-/// <summary>A piece of configuration that Alertmanagers select: receivers, a route, inhibitions and time intervals of one tenant.</summary>
-/// <param name="Spec">As written; <see cref="AlertmanagerConfigKind"/> says how versions differ.</param>
+/// <summary>An AlertmanagerConfig manifest, which contains one tenant's receivers, route, inhibition rules and time intervals.</summary>
+/// <param name="Spec">The spec as written. See <see cref="AlertmanagerConfigKind"/> for the differences between API versions.</param>
 public sealed record AlertmanagerConfigDocument(
     ClusterKey Key,
     SourceLocation Location,
@@ -119,6 +121,6 @@ public sealed record AlertmanagerConfigDocument(
     SpecNode Spec
 ) : ClusterDocument(Key, Location, BlobId, Labels, Annotations)
 {
-    /// <summary><c>NAMESPACE/NAME</c>, with which every name that it gives begins.</summary>
+    /// <summary>The resource's <c>NAMESPACE/NAME</c>, which prefixes the names of its receivers and time intervals.</summary>
     public string Name => $"{Key.Namespace}/{Key.Name}";
 }

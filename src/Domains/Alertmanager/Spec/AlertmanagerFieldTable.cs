@@ -3,7 +3,9 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
-/// <summary>Every field of the documents, from <c>fields.txt</c>, over Kubernetes' own types.</summary>
+/// <summary>
+/// The schema of the Alertmanager and AlertmanagerConfig manifests. It is loaded from <c>fields.txt</c> and extends the Kubernetes types.
+/// </summary>
 internal static partial class AlertmanagerFieldTable
 {
     private static readonly Lazy<FieldTable> Lazily = new(() =>

@@ -8,7 +8,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
-/// <summary><c>kind: Alertmanager</c> of prometheus-operator, whose documents are taken unchanged.</summary>
+/// <summary>The <c>Alertmanager</c> kind of prometheus-operator. Existing manifests work without changes.</summary>
 public sealed class AlertmanagerKind : DocumentKind
 {
     public static readonly AlertmanagerKind Instance = new();

@@ -3,7 +3,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
-/// <summary>The rules for documents of kind Alertmanager and AlertmanagerConfig, beside those for all documents.</summary>
+/// <summary>The validation rules that are specific to Alertmanager and AlertmanagerConfig manifests.</summary>
 public static class AlertmanagerRules
 {
     public static readonly Rule WithoutEffect = new(

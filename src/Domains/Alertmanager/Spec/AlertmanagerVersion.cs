@@ -4,16 +4,18 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
-/// <summary>A release of Alertmanager: <c>0.28.0</c>, <c>v0.33.1</c>. Of a pre-release or a build its release counts.</summary>
+/// <summary>An Alertmanager version, such as <c>0.28.0</c> or <c>v0.33.1</c>. Pre-release and build suffixes are ignored.</summary>
 public readonly partial record struct AlertmanagerVersion(int Major, int Minor, int Patch) : IComparable<AlertmanagerVersion>
 {
-    /// <summary>Matchers of today and API v2 are there from this release on; older ones are not managed.</summary>
+    /// <summary>The oldest supported version. It is the first version that has both the current matcher syntax and API v2.</summary>
     public static readonly AlertmanagerVersion Oldest = new(0, 22, 0);
 
-    /// <summary>What a new Alertmanager runs whose document names none: prometheus-operator's choice in its release 0.93.0.</summary>
+    /// <summary>
+    /// The version of a new Alertmanager whose manifest specifies no version. It matches the default of prometheus-operator 0.93.0.
+    /// </summary>
     public static readonly AlertmanagerVersion Default = new(0, 33, 1);
 
-    /// <param name="text">The patch may be missing, as upstream takes <c>0.28</c>.</param>
+    /// <param name="text">The version to parse. The patch number is optional, because prometheus-operator accepts <c>0.28</c>.</param>
     public static bool TryParse([NotNullWhen(true)] string? text, out AlertmanagerVersion version)
     {
         version = default;

@@ -4,12 +4,13 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
 /// <summary>
-/// Faults of an AlertmanagerConfig that the types of its fields cannot tell, and for which prometheus-operator leaves it out or
-/// Alertmanager refuses its whole configuration. They are told where they stand; what is not seen here is left to amtool.
+/// Finds AlertmanagerConfig errors that schema validation cannot detect, and reports them with their source location. These errors would
+/// make prometheus-operator skip the resource, or make Alertmanager reject the entire configuration. Any remaining errors are left to
+/// amtool.
 /// </summary>
 internal sealed class ConfigFaults(FindingList findings)
 {
-    /// <summary>Stands for every label, and so beside none.</summary>
+    /// <summary>The <c>groupBy</c> value that means all labels. It cannot be combined with other labels.</summary>
     private const string AllLabels = "...";
 
     public void Find(YamlMapping spec)
@@ -169,7 +170,7 @@ internal sealed class ConfigFaults(FindingList findings)
 
     private static bool IsTemplate(string text) => text.Contains("{{", StringComparison.Ordinal);
 
-    /// <summary>Names of a list's entries; one that is there twice is told.</summary>
+    /// <summary>Returns the names of a list's entries and reports an error for each duplicate.</summary>
     private HashSet<string> Names(YamlNode? list, string path)
     {
         var names = new HashSet<string>(StringComparer.Ordinal);

@@ -5,16 +5,19 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
 /// <summary>
-/// Checks <c>spec.enableFeatures</c>: Alertmanager ends at once if it does not know one of them
-/// (https://github.com/prometheus/alertmanager/blob/main/featurecontrol/featurecontrol.go). The table may lack one, so that an unknown
-/// feature is a warning.
+/// Validates <c>spec.enableFeatures</c>, because Alertmanager exits during startup if a feature is unknown
+/// (https://github.com/prometheus/alertmanager/blob/main/featurecontrol/featurecontrol.go). The feature table may be incomplete, so an
+/// unknown feature causes only a warning.
 /// </summary>
 internal static class FeatureFaults
 {
     private const int FirstWithFeatures = 27;
     private const int Newest = 34;
 
-    /// <summary>Each with the first and the last minor release of 0 that has it; the newest stands for all later ones.</summary>
+    /// <summary>
+    /// The known features, each with the first and last 0.x minor release that supports it. <c>Newest</c> means that the feature has not
+    /// been removed.
+    /// </summary>
     private static readonly (string Name, int First, int Last)[] Known =
     [
         ("alert-names-in-metrics", 31, Newest),
@@ -27,16 +30,16 @@ internal static class FeatureFaults
         ("utf8-strict-mode", FirstWithFeatures, Newest),
     ];
 
-    /// <param name="read">The same, with the API server's defaults.</param>
+    /// <param name="read">The spec with the API server's defaults.</param>
     public static void Check(Fields spec, SpecNode read)
     {
-        // Older releases are not given the flag, newer ones may have features that nobody here has heard of.
+        // Older releases do not receive the flag, and newer releases may have features that the table does not list.
         if (OwnArguments.ReleaseOf(read) is not { Major: 0, Minor: >= FirstWithFeatures and <= Newest } version)
         {
             return;
         }
 
-        // Alertmanager takes one list, so that an entry may be several features.
+        // The flag is a comma-separated list, so one entry can contain several features.
         var features = read["enableFeatures"].Texts.SelectMany(entry => entry.Split(',')).ToList();
         var offered = Known
             .Where(feature => feature.First <= version.Minor && version.Minor <= feature.Last)

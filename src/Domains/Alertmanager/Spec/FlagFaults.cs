@@ -7,10 +7,10 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
-/// <summary>Refuses texts that become flags with which Alertmanager does not start.</summary>
+/// <summary>Rejects field values that would become invalid flags and prevent Alertmanager from starting.</summary>
 internal static class FlagFaults
 {
-    /// <summary>The limit of the gossip library.</summary>
+    /// <summary>The maximum length of the cluster label, which the gossip library enforces.</summary>
     private const int MaxLabelBytes = 255;
 
     private static readonly AlertmanagerVersion FirstWithLabel = new(0, 26, 0);
@@ -36,13 +36,15 @@ internal static class FlagFaults
         (url.StartsWith("http:", StringComparison.OrdinalIgnoreCase) || url.StartsWith("https:", StringComparison.OrdinalIgnoreCase))
         && FlagValues.MayBeUrl(url);
 
-    /// <summary>Without a host, Alertmanager finds its address itself.</summary>
+    /// <summary>
+    /// Returns whether the text is a valid advertise address. The host may be empty, in which case Alertmanager detects its own address.
+    /// </summary>
     private static bool IsAddress(string text) =>
         Split(text) is var (host, port)
         && (host.Length == 0 || IPAddress.TryParse(host, out _))
         && int.TryParse(port, CultureInfo.InvariantCulture, out _);
 
-    /// <summary>Returns null if there is no port, or an IPv6 address is not in brackets.</summary>
+    /// <summary>Splits an address into host and port. Returns null if the port is missing or an IPv6 address is not in brackets.</summary>
     private static (string Host, string Port)? Split(string text)
     {
         var colon = text.LastIndexOf(':');

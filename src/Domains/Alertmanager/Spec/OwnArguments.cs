@@ -4,12 +4,12 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
-/// <summary>Checks the arguments that a document adds for Alertmanager.</summary>
+/// <summary>Validates the additional Alertmanager arguments that a manifest specifies.</summary>
 internal static class OwnArguments
 {
     public static readonly ProgramFlags Flags = new("Alertmanager", typeof(OwnArguments), "alertmanager-flags.txt");
 
-    /// <summary>Before it the operator gives no label, since no release knows the flag.</summary>
+    /// <summary>The first version that supports <c>--cluster.label</c>. The operator omits the flag for older versions.</summary>
     private static readonly AlertmanagerVersion FirstWithLabel = new(0, 26, 0);
 
     private static readonly Dictionary<string, OwnFlag> Given = new(StringComparer.Ordinal)
@@ -40,10 +40,10 @@ internal static class OwnArguments
 
     private static readonly AddedArguments Arguments = new(Flags, Given, AlertmanagerRules.RefusedByAlertmanager);
 
-    /// <summary>Names of the flags that the operator may give.</summary>
+    /// <summary>The names of the flags that the operator may set.</summary>
     public static IReadOnlyCollection<string> Names => Given.Keys;
 
-    /// <param name="read">The same, with the API server's defaults.</param>
+    /// <param name="read">The spec with the API server's defaults.</param>
     public static void Check(Fields spec, SpecNode read) =>
         Arguments.Check(
             spec.Findings,
@@ -53,7 +53,7 @@ internal static class OwnArguments
             ReleaseOf(read) is { } version ? (version.Major, version.Minor) : null
         );
 
-    /// <summary>The release that the pods will run; null if only the image says it.</summary>
+    /// <summary>Returns the version to validate against, or null if the manifest specifies an image but no version.</summary>
     public static AlertmanagerVersion? ReleaseOf(SpecNode spec)
     {
         if (AlertmanagerVersion.TryParse(spec["version"].Text, out var version))

@@ -5,7 +5,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
-/// <summary>Settings of how an Alertmanager serves with which none would start, or none would find another.</summary>
+/// <summary>Finds web and TLS settings that would prevent Alertmanager replicas from starting or from connecting to each other.</summary>
 internal static class ServingFaults
 {
     private const string Name = "Alertmanager";
@@ -13,13 +13,13 @@ internal static class ServingFaults
     /// <summary>The longest duration that Go can represent.</summary>
     private const long MaxTimeoutSeconds = long.MaxValue / 1_000_000_000;
 
-    /// <summary>Before it no release knows <c>--cluster.tls-config</c>.</summary>
+    /// <summary>The first version that supports <c>--cluster.tls-config</c>.</summary>
     private static readonly AlertmanagerVersion FirstWithClusterTls = new(0, 24, 0);
 
-    /// <summary>Before it every release refuses a web configuration that has them.</summary>
+    /// <summary>The first version that accepts HTTP headers in the web configuration.</summary>
     private static readonly AlertmanagerVersion FirstWithHeaders = new(0, 25, 0);
 
-    /// <summary>From here on releases may be built with a Go that has no ciphers without forward secrecy.</summary>
+    /// <summary>The first version that may be built with a Go release that supports only cipher suites with forward secrecy.</summary>
     private static readonly AlertmanagerVersion ForwardSecrecyOnly = new(0, 27, 0);
 
     public static void Check(Fields spec, SpecNode read)

@@ -2,27 +2,29 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-/// <summary>What keeps an Alertmanager from being changed.</summary>
+/// <summary>The conditions that block changes to an Alertmanager.</summary>
 internal static class AlertmanagerBlockers
 {
-    /// <summary>The document of an Alertmanager says <c>spec.paused: true</c>.</summary>
-    /// <remarks>Set it to <c>false</c>.</remarks>
+    /// <summary>The Alertmanager manifest sets <c>spec.paused: true</c>.</summary>
+    /// <remarks>Set <c>spec.paused</c> to <c>false</c>.</remarks>
     public static readonly BlockerRule Paused = new("alertmanager-paused");
 
     /// <summary>
-    /// A change would make an Alertmanager lose its silences: they are on no volume, and no other replica would receive them.
+    /// A change would delete an Alertmanager's silences, because they are not on a persistent volume and no other replica can receive them.
     /// </summary>
-    /// <remarks>Save them first, as the message says, or approve their loss.</remarks>
+    /// <remarks>Export the silences as described in the message, or approve the data loss.</remarks>
     public static readonly BlockerRule SilencesInPod = new("silences-in-pod");
 
-    /// <summary>No configuration can be built from the Alertmanager's documents and the Secrets that they name.</summary>
+    /// <summary>The operator cannot build a configuration from the Alertmanager's manifests and the Secrets that they reference.</summary>
     /// <remarks>
-    /// Fix the document or Secret that the message names. Until then the base configuration and the pods stay as they are.
+    /// Fix the manifest or Secret named in the message. Until then, the base configuration and the pods remain unchanged.
     /// </remarks>
     public static readonly BlockerRule RenderingRefused = new("alertmanager-configuration");
 
-    /// <summary>A running Alertmanager rejects the configuration. The previous one was restored, or there is none.</summary>
-    /// <remarks>Fix the document or Secret that the message names.</remarks>
+    /// <summary>
+    /// A running Alertmanager rejected the configuration. The operator restored the previous configuration, if one exists.
+    /// </summary>
+    /// <remarks>Fix the manifest or Secret named in the message.</remarks>
     public static readonly BlockerRule RefusedByAlertmanager = new("refused-by-alertmanager");
 
     public static readonly ServerMessages Words = new("Alertmanager", Live.AlertmanagerNames.WebPort)

@@ -10,8 +10,8 @@ using GitOpsOperator.Reconcile.Rendering;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-/// <summary>One desired and one live Alertmanager side by side. Pure.</summary>
-/// <param name="hashes">How objects are hashed.</param>
+/// <summary>Compares the desired and live states of one Alertmanager. The members have no side effects.</summary>
+/// <param name="hashes">The functions that hash the rendered objects.</param>
 public sealed class AlertmanagerComparison(AlertmanagerDesired desired, AlertmanagerLive live, AlertmanagerHashes hashes) : ServerComparison
 {
     /// <inheritdoc/>
@@ -29,7 +29,9 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     /// <inheritdoc/>
     public override ConfigurationFiles? DesiredFiles => live.Rendered.Files;
 
-    /// <summary>What git says, as the oldest release that runs can read it. While the base cannot be used, that is the fallback.</summary>
+    /// <summary>
+    /// The configuration from Git, rendered for the oldest running version. If the base configuration is unusable, this is the fallback.
+    /// </summary>
     public override ConfigurationFiles? Files
     {
         get
@@ -49,7 +51,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     /// <inheritdoc/>
     public override ConfigurationFiles? Fallback => live.Rendered.Fallback;
 
-    /// <summary>The configuration that is in Kubernetes now. Null if there is none, or if its text is not known any more.</summary>
+    /// <summary>The published configuration. Null if no configuration is published or its text is no longer available.</summary>
     public ConfigurationFiles? PublishedFiles =>
         new[] { DesiredFiles, live.Rendered.ForWhatRuns, Fallback, live.Confirmed }
             .OfType<ConfigurationFiles>()
@@ -102,7 +104,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     /// <inheritdoc/>
     public override string ServiceName => AlertmanagerRendering.ServiceName(Desired);
 
-    /// <summary>The arguments of a replica's process.</summary>
+    /// <summary>The command-line arguments of the Alertmanager container.</summary>
     public ImmutableArray<string> Arguments => [.. AlertmanagerArguments.Render(Desired)];
 
     /// <inheritdoc/>
@@ -144,8 +146,8 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.GetDigests((ConfigurationFiles)files);
 
     /// <summary>
-    /// It serves, knows what the others know, and is connected to every one of them that it understands: then one of those can go without
-    /// that anything is forgotten or sent twice.
+    /// Returns whether a replica is serving, has synchronized its state, and is connected to all replicas in its gossip group. Another
+    /// replica can then stop without losing silences or causing duplicate notifications.
     /// </summary>
     public override bool HasCaughtUp(ReplicaLive replica)
     {
@@ -165,8 +167,8 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override bool IsAtWork(ReplicaLive replica) => HasCaughtUp(replica);
 
     /// <summary>
-    /// As many as git asks for. But one that is alone and has no volume gets a second one beside it before it is restarted, which keeps
-    /// what it knows until it is back. Once it is approved that this is forgotten, none is needed.
+    /// Returns the desired replica count, with one exception. A single replica without a PVC gets a temporary second replica, which
+    /// preserves its state during a restart. The second replica is not needed if the data loss has been approved.
     /// </summary>
     public override int ReplicasOf(ShardLive shard)
     {
@@ -174,9 +176,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
         return Desired.Replicas == 1 && shard.Set is not null && isAnyToForget ? 2 : Desired.Replicas;
     }
 
-    /// <summary>
-    /// A second replica comes and goes with the change that is being carried out. Until then the other number of replicas is no drift.
-    /// </summary>
+    /// <summary>Whether the current rollout uses a temporary second replica. If so, the different replica count is not drift.</summary>
     public bool IsSecondReplicaDue =>
         Desired.Replicas == 1
         && live.Set is { Replicas: 1 or 2 }
@@ -204,12 +204,17 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     /// <inheritdoc/>
     protected override bool IsAppliedAsAsked(ShardSetLive set) => set.DesiredHash == DesiredHash;
 
-    /// <summary>A second replica is there, also one that was about to leave, and the first one does not know what it knows.</summary>
+    /// <summary>
+    /// Whether a second replica exists and the first replica has not synchronized with it yet. This includes a second replica that is about
+    /// to be removed.
+    /// </summary>
     private bool IsFirstMissing =>
         live.Replicas.Any(replica => replica is { Ordinal: > 0, Terminating: false })
         && !live.Replicas.Any(replica => replica.Ordinal == 0 && HasCaughtUp(replica));
 
-    /// <summary>Returns whether the confirmed Secret lacks something that a fallback is made from, and has room for it.</summary>
+    /// <summary>
+    /// Returns whether the confirmed Secret lacks data that is needed to build a fallback, and has enough space to store that data.
+    /// </summary>
     private bool CanCompleteConfirmed()
     {
         var stored = live.Confirmed!;
@@ -222,7 +227,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
         return (stored.Sources is null && written.Sources is not null) || (stored.Spec is null && written.Spec is not null);
     }
 
-    /// <summary>Git does not ask for it any more, and it does not come up.</summary>
+    /// <summary>Returns whether a replica exceeds the desired replica count and fails to start.</summary>
     private bool IsGivenUp(ReplicaLive replica) => replica.Ordinal >= Desired.Replicas && replica.CannotStart;
 
     private bool RunsOlderRelease(ReplicaLive replica) =>

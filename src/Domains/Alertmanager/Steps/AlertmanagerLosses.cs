@@ -7,14 +7,15 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
 /// <summary>
-/// When silences and what was sent would be forgotten: no volume has them, and no replica that stays would learn them. Pure.
+/// Finds changes that would lose the silences and the notification log. This data is lost if no PVC stores it and no remaining replica can
+/// receive it.
 /// </summary>
 internal static class AlertmanagerLosses
 {
     public static ImmutableArray<DataEffect> Find(AlertmanagerComparison context) =>
         context.Live.Set is not { } set ? [] : [.. set.Claim is null ? OfPods(context) : [], .. OfFirstVolume(context, set)];
 
-    /// <summary>Says how to keep them, or to approve that they go.</summary>
+    /// <summary>Returns a blocker that explains how to save the silences or approve their loss.</summary>
     public static Blocker Needed(AlertmanagerComparison context, ImmutableArray<DataEffect> losses, string digest)
     {
         var approval = ApprovalRules.Needed(context.Desired.Document, losses, digest);
@@ -48,7 +49,8 @@ internal static class AlertmanagerLosses
             ];
         }
 
-        // While one change is carried out the name stays the same, and what is approved of another one is not this.
+        // The effect is named after the desired gossip settings. The name is therefore stable during a rollout, and an approval for a
+        // different change does not match it.
         var wanted = GossipGroup.FromArguments(context.Arguments);
         var runs = pods.Select(replica => replica.Gossip()).FirstOrDefault(group => group != wanted);
         return runs is null
@@ -59,8 +61,8 @@ internal static class AlertmanagerLosses
     private static DataEffect Forgotten(string by, string why) => new($"silences in the pods: {by}", "kept", why);
 
     /// <summary>
-    /// Replicas understand only those that have the same label, and that encrypt what they tell each other as they do. If one of these
-    /// changes, each learns from its own volume what it knew, and from no other replica.
+    /// Explains the data loss when the gossip settings change. Replicas can communicate only if they have the same cluster label and TLS
+    /// mode. After such a change, a restarted replica can recover its state only from its own volume.
     /// </summary>
     private static string OfAnotherGroup(AlertmanagerComparison context, GossipGroup runs, GossipGroup wanted)
     {
@@ -76,7 +78,10 @@ internal static class AlertmanagerLosses
         return $"{why}. They have no volumes, so that silences and what was sent would be forgotten";
     }
 
-    /// <summary>No second replica is made beside one that is alone and gets its first volume, so that none can learn from it.</summary>
+    /// <summary>
+    /// Reports the data loss when a single replica gets its first PVC. A temporary second replica cannot be created in this case, so the
+    /// state cannot be copied.
+    /// </summary>
     private static IEnumerable<DataEffect> OfFirstVolume(AlertmanagerComparison context, ShardSetLive set)
     {
         var pods = context.Live.Replicas.Where(replica => !replica.Terminating).ToList();

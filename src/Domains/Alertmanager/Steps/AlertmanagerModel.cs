@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Alertmanager.Rendering;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-/// <summary>What becomes of an Alertmanager if nothing goes wrong.</summary>
+/// <summary>Simulates how an Alertmanager changes when every step succeeds.</summary>
 public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerHashes hashes) : ServerModel<AlertmanagerLive>
 {
     /// <inheritdoc/>

@@ -7,7 +7,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-/// <summary>The Kubernetes objects of one Alertmanager, as steps write them.</summary>
+/// <summary>Provides the Kubernetes objects that steps write for one Alertmanager.</summary>
 internal sealed class AlertmanagerObjects(AlertmanagerComparison context) : ServerRendering
 {
     private AlertmanagerDesired Desired => context.Desired;

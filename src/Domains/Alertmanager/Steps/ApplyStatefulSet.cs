@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-/// <summary>The steps that Alertmanager has words of its own for.</summary>
+/// <summary>The server steps that have Alertmanager-specific descriptions.</summary>
 public static partial class AlertmanagerStep
 {
     /// <summary>Applies the StatefulSet.</summary>

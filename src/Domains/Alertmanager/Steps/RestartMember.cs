@@ -4,7 +4,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
 public static partial class AlertmanagerStep
 {
-    /// <summary>Deletes the pod of a replica, for its StatefulSet to make anew.</summary>
+    /// <summary>Deletes a replica's pod so that the StatefulSet recreates it.</summary>
     public sealed record RestartMember(int Shard, int Ordinal, string PodUid) : ServerStep.Restart(Shard, Ordinal, PodUid)
     {
         /// <inheritdoc/>

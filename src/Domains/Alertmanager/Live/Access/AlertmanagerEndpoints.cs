@@ -5,8 +5,8 @@ using GitOpsOperator.Reconcile.Serving;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live.Access;
 
-/// <summary>Asks Alertmanager processes how they are, and to read their configuration again.</summary>
-/// <param name="connections">As <see cref="ServerClient(TimeProvider, PodConnections)"/>.</param>
+/// <summary>Queries the status of Alertmanager processes and triggers configuration reloads.</summary>
+/// <param name="connections">See <see cref="ServerClient(TimeProvider, PodConnections)"/>.</param>
 public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? connections = null) : IDisposable
 {
     private const string LoadedHash = "alertmanager_config_hash";
@@ -14,7 +14,7 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
 
     private readonly ServerClient _client = new(time, connections);
 
-    /// <summary>What the process says of itself; null where it does not answer.</summary>
+    /// <summary>Returns the status that the process reports, or null if the process does not respond.</summary>
     public Task<AlertmanagerProcess?> StatusAsync(ServerAddress server, CancellationToken cancellationToken) =>
         _client.AskAsync<AlertmanagerProcess>(server, StatusAsync, cancellationToken);
 
@@ -42,6 +42,6 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
         };
     }
 
-    /// <summary>Without the port, and without the brackets of an IPv6 address.</summary>
+    /// <summary>Returns the host of an address, without the port or IPv6 brackets.</summary>
     private static string HostOf(string address) => IPEndPoint.TryParse(address, out var end) ? end.Address.ToString() : address;
 }

@@ -3,14 +3,16 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live.Access;
 
-/// <summary>How an Alertmanager serves.</summary>
+/// <summary>Describes the HTTP server of an Alertmanager pod.</summary>
 internal static class AlertmanagerServer
 {
     public static readonly ServingContainer Container = new("alertmanager", AlertmanagerNames.WebPort);
 
-    /// <summary>One that answers inside its pod alone.</summary>
+    /// <summary>The server when it listens only on localhost.</summary>
     public static readonly LocalServer Local = new(AlertmanagerNames.WebPort);
 
-    /// <summary>Null where the document says nothing of it. The folder is prometheus-operator's.</summary>
+    /// <summary>
+    /// Renders the web configuration file, or returns null if the manifest needs no such file. The directory matches prometheus-operator.
+    /// </summary>
     public static PodFile? Web(SpecNode spec) => WebConfiguration.Render(spec, "/etc/alertmanager/web_config");
 }
