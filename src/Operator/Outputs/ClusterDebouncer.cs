@@ -5,12 +5,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Outputs;
 
 /// <summary>
-/// Collects which clusters there is news of. News within a window is answered at once, by one look at what is true then; news that comes
-/// while it is answered is answered next.
+/// Collects change notifications for clusters. Notifications that arrive within one window form a single batch. Notifications that arrive
+/// while the consumer processes a batch are included in the next batch.
 /// </summary>
 internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
 {
-    // One place is enough: what is done is what is true when it is done.
+    // One pending signal is enough, because the consumer always reads the latest state.
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite }
     );
@@ -18,14 +18,14 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
     private ImmutableSortedSet<ClusterKey> _clusters = [];
     private bool _any;
 
-    /// <summary>There is news of this cluster.</summary>
+    /// <summary>Marks a cluster as changed and wakes the consumer.</summary>
     public void Notify(ClusterKey cluster)
     {
         Defer([cluster]);
         Notify();
     }
 
-    /// <summary>There may be news of any cluster.</summary>
+    /// <summary>Marks all clusters as possibly changed and wakes the consumer.</summary>
     public void NotifyAny()
     {
         lock (_lock)
@@ -36,10 +36,12 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
         Notify();
     }
 
-    /// <summary>There is news, though of no cluster.</summary>
+    /// <summary>Wakes the consumer without marking a cluster as changed.</summary>
     public void Notify() => _wake.Writer.TryWrite(true);
 
-    /// <summary>What could not be answered is answered with what comes next; that alone is no reason to wake.</summary>
+    /// <summary>
+    /// Adds clusters to the next batch without waking the consumer. Use this method for clusters that could not be processed.
+    /// </summary>
     public void Defer(IEnumerable<ClusterKey> clusters)
     {
         lock (_lock)
@@ -48,18 +50,18 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
         }
     }
 
-    /// <summary>Completes when there is news and the window has passed.</summary>
+    /// <summary>Waits for a notification, and then waits for the window to elapse.</summary>
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
         await _wake.Reader.ReadAsync(cancellationToken);
         await Task.Delay(window, time, cancellationToken);
         while (_wake.Reader.TryRead(out _))
         {
-            // Answered by what follows.
+            // The upcoming batch already covers this signal.
         }
     }
 
-    /// <summary>The clusters that there is news of, each told once. Whoever takes them answers for them, or defers them.</summary>
+    /// <summary>Returns the changed clusters and clears the set. The caller must either process or defer each cluster.</summary>
     public (ImmutableSortedSet<ClusterKey> Clusters, bool Any) Take()
     {
         lock (_lock)

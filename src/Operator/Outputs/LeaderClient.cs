@@ -4,12 +4,13 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Operator.Outputs;
 
 /// <summary>
-/// Asks the active replica for a standby, since a Service calls any of them. Best effort: where no answer comes soon, there is none.
+/// Forwards requests from a standby replica to the active replica, because a Service can route a request to any replica. Forwarding is best
+/// effort and has a short timeout.
 /// </summary>
 internal sealed class LeaderClient : IDisposable
 {
     /// <summary>
-    /// Marks what a replica asks for another's sake, so that two that take each other for the leader do not ask for ever.
+    /// The header that marks a forwarded request. It prevents a forwarding loop if two replicas each consider the other the leader.
     /// </summary>
     public const string Marker = "X-GitOps-Operator-Standby";
 
@@ -31,7 +32,7 @@ internal sealed class LeaderClient : IDisposable
                 UseCookies = false,
                 ConnectTimeout = Deadline,
 
-                // Before the other side closes them, which a call that is just then sent would meet.
+                // Close idle connections before the server does, so that a request is not sent on a connection that is being closed.
                 PooledConnectionIdleTimeout = Deadline,
             }
         )
@@ -42,10 +43,10 @@ internal sealed class LeaderClient : IDisposable
         _client.DefaultRequestHeaders.Add(Marker, "1");
     }
 
-    /// <summary>Whether another replica asks: then it is not to be passed on.</summary>
+    /// <summary>Returns whether another replica forwarded the request. A forwarded request must not be forwarded again.</summary>
     public static bool IsOfReplica(HttpRequest request) => request.Headers.ContainsKey(Marker);
 
-    /// <returns>Null where the leader gave no answer.</returns>
+    /// <returns>The response, or null if the leader did not respond.</returns>
     public async Task<(HttpStatusCode Code, byte[] Body, string? ContentType)?> AskAsync(
         HttpRequestMessage question,
         CancellationToken cancellationToken
@@ -67,7 +68,7 @@ internal sealed class LeaderClient : IDisposable
                 || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested)
             )
         {
-            // On its way out, or out of reach: whoever asks says so, or shows what this replica itself knows.
+            // The leader is shutting down or unreachable. The caller either reports the failure or uses this replica's own state.
             return null;
         }
     }

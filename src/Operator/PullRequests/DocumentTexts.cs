@@ -3,7 +3,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>The texts of single documents in files that hold several.</summary>
+/// <summary>Extracts the text of individual manifests from files that may contain several YAML documents.</summary>
 internal sealed class DocumentTexts(IEnumerable<SourceFile> files)
 {
     private const string Separator = "---";
@@ -15,13 +15,13 @@ internal sealed class DocumentTexts(IEnumerable<SourceFile> files)
     private readonly List<SourceFile> _built = [.. files.Where(IsBuilt)];
     private readonly Dictionary<string, string[]> _lines = [];
 
-    /// <summary>Returns the text of the manifest that has a finding. Empty if it is not found.</summary>
+    /// <summary>Returns the text of the manifest that a finding refers to, or an empty string if the manifest is not found.</summary>
     public string Of(Finding finding)
     {
         var place = finding.Location;
         if (!_files.TryGetValue(place.Path, out var file))
         {
-            // The finding's line is in a base or a patch, so a built manifest is found by its name.
+            // The finding points to a line in a Kustomize base or patch, so search the built manifests by name instead.
             var name = Encoding.UTF8.GetBytes($"\n  name: {finding.Subject?.Name}\n");
             var manifests = _built.Where(built => built.Content.Span.IndexOf(name) >= 0 && HasSource(built, place.Path));
             return string.Concat(manifests.Select(built => Encoding.UTF8.GetString(built.Content.Span)));

@@ -3,13 +3,13 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>The findings that the target branch has already, for which a pull request is not to blame.</summary>
+/// <summary>The findings that already exist on the target branch and are therefore not attributed to a pull request.</summary>
 internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerable<SourceFile> targetFiles)
 {
     private readonly Dictionary<FindingIdentity, int> _counts = GroupByIdentity(existing, targetFiles)
         .ToDictionary(same => same.Key, same => same.Count());
 
-    /// <summary>Returns the findings that the target does not have, or has less often.</summary>
+    /// <summary>Returns the findings that are new or that occur more often than on the target branch.</summary>
     public ImmutableArray<Finding> FindIntroduced(ImmutableArray<Finding> findings, IEnumerable<SourceFile> files) =>
         [.. GroupByIdentity(findings, files).SelectMany(same => same.Skip(_counts.GetValueOrDefault(same.Key)))];
 
@@ -26,15 +26,18 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
             finding.Field,
             finding.Message,
             finding.Rule,
-            // Whoever edits a broken document and leaves it broken changes nothing by that, and has to know it.
+            // If an author edits an invalid manifest without fixing it, the edit has no effect. Report the error again so that the author
+            // notices.
             finding.Severity == FindingSeverity.Error
                 ? texts.Of(finding)
                 : ""
         ));
     }
 
-    /// <summary>What makes two findings the same. The line is no part of it: what moved down by an edit above it is no news.</summary>
-    /// <param name="Document">Text of the document that has the error. Empty for warnings.</param>
+    /// <summary>
+    /// The identity of a finding. It excludes the line number, so that a finding does not count as new when an edit moves it.
+    /// </summary>
+    /// <param name="Document">The text of the manifest that has the error. Empty for warnings.</param>
     private sealed record FindingIdentity(
         FindingSeverity Severity,
         string Path,

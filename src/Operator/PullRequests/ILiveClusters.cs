@@ -7,30 +7,33 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>What pull requests need of the clusters: plans, and what has become of a merge.</summary>
+/// <summary>Provides the cluster data that pull request reviews need: plans before a merge and progress after it.</summary>
 internal interface ILiveClusters
 {
     Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
 
-    /// <summary>What of the live cluster differs from what is in force, apart from what the document itself would change.</summary>
+    /// <summary>
+    /// Returns the differences between the live cluster and its accepted manifest. Changes that the proposed manifest would make are
+    /// excluded.
+    /// </summary>
     Task<ImmutableArray<DriftFact>> DriftAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
 
-    /// <summary>Those that are not the repository's to define, since another one has them, each with what to do about it.</summary>
+    /// <summary>Returns the given clusters that belong to another repository, each with instructions for resolving the conflict.</summary>
     IReadOnlyDictionary<ClusterKey, string> OfOthers(IEnumerable<ClusterKey> clusters);
 
-    /// <summary>The revision of the repository that the clusters follow; null before there is one.</summary>
+    /// <summary>The repository's applied revision, or null if no revision has been applied yet.</summary>
     string? Followed { get; }
 
     /// <summary>
-    /// Returns the revision that the clusters stay at while newer commits change more of them than the limit allows. Null if no commit is
+    /// Returns the revision at which the clusters are held because newer commits exceed the bulk change limit. Returns null if no commit is
     /// held back.
     /// </summary>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     Task<string?> FindHeldAtAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns whether another operator of the same id changes the cluster, so that nothing is known of it here.</summary>
+    /// <summary>Returns whether another shard manages the cluster. This shard has no status for the clusters of other shards.</summary>
     bool IsOfAnotherShard(ClusterKey cluster);
 
-    /// <summary>Returns what the cluster's loop says of the document that it follows now. Null while it has not looked.</summary>
+    /// <summary>Returns the cluster's report for its current manifest, or null if that manifest has not been reconciled yet.</summary>
     ClusterReport? Report(ClusterKey cluster);
 }

@@ -13,10 +13,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>The clusters that the operator manages.</summary>
-/// <param name="repository">Name of the repository whose pull requests are reviewed.</param>
-/// <param name="account">In whose name the clusters are looked at, as <c>NAMESPACE/NAME</c>. Null for the operator's own.</param>
-/// <param name="records">Remember which revision last passed the limit for bulk changes. Null in a command.</param>
+/// <summary>Provides plans and reports for the clusters that the operator manages.</summary>
+/// <param name="repository">The name of the repository whose pull requests are reviewed.</param>
+/// <param name="account">The service account to impersonate, as <c>NAMESPACE/NAME</c>, or null to use the operator's own account.</param>
+/// <param name="records">The store that records the last revision within the bulk change limit. Null when running as a command.</param>
 internal sealed class LiveClusters(
     IEnumerable<IClusterDomain> domains,
     ClusterSupervisor supervisor,

@@ -5,8 +5,8 @@ using GitOpsOperator.Sync.Git.Mirror;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// Says of merges that wait in the forge's queue whether the branch may become that. Where the queue asks for our status, nothing would be
-/// merged without it. Each is judged on its own, since two pull requests that are fine alone need not be so together.
+/// Sets the commit status of entries in the Git provider's merge queue. If the operator's status is a required check, the queue cannot
+/// merge without it. Each entry gets its own review, because two valid pull requests can be invalid in combination.
 /// </summary>
 internal sealed partial class MergeQueue(
     PullRequestSettings settings,
@@ -36,7 +36,7 @@ internal sealed partial class MergeQueue(
         }
         catch (ForgeException error) when (error is { RetryAt: null, Kind: not ForgeErrorKind.Auth })
         {
-            // The pull requests themselves are looked at all the same.
+            // A failure to read the queue must not prevent the review of the pull requests.
             if (_pause is null)
             {
                 LogUnreadable(settings.Repository, error.Message);
@@ -74,14 +74,14 @@ internal sealed partial class MergeQueue(
 
         if (await heads.ReadAsync(merge.Ref, NameOf(merge.Last.Number), head, known, target, cancellationToken) is not { } proposal)
         {
-            // Taken out of the queue meanwhile.
+            // The entry was removed from the queue in the meantime.
             return;
         }
 
-        // Who has put it there may write to the branch, whoever wrote it.
+        // Only a user with write access can queue a pull request, so the entry is trusted regardless of its author.
         var review = await reviewer.ReviewAsync(proposal, withoutLiveState: null, cancellationToken);
 
-        // A failure would take it out of the queue, and there may be room later.
+        // A failed status would remove the entry from the queue, although enough memory may become available later.
         var state = proposal.IsOverBudget ? CommitState.Pending : StateOf(review);
         var status = new CommitStatus(settings.StatusContext, state, ReviewMessages.Verdict(review), null)
         {
@@ -95,12 +95,14 @@ internal sealed partial class MergeQueue(
 
         if (proposal.IsOverBudget)
         {
-            // It is read again after a pause, not in each pass.
+            // Throwing triggers the backoff, so that the entry is not read again on every pass.
             throw new IOException(proposal.Blocker!.By.Reason);
         }
     }
 
-    /// <summary>Merging is the consent, and it has been given; what is left is what nobody can consent to.</summary>
+    /// <summary>
+    /// Returns the commit status for a queued merge. Queuing a pull request accepts its risks, so only invalid or refused changes fail.
+    /// </summary>
     private static CommitState StateOf(Review review)
     {
         if (review.Verdict is ReviewVerdict.Invalid or ReviewVerdict.Refused)

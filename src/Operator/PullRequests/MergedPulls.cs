@@ -5,7 +5,7 @@ using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Reports on merged pull requests how far their changes have come.</summary>
+/// <summary>Reports the rollout progress of merged pull requests in their comments.</summary>
 internal sealed class MergedPulls(
     PullRequestSettings settings,
     IForge forge,
@@ -17,16 +17,18 @@ internal sealed class MergedPulls(
     PlanCommentWriter comments
 )
 {
-    /// <summary>Merges that are looked up after a start; older ones keep the comment they have.</summary>
+    /// <summary>
+    /// The maximum number of merged pull requests to resume after a restart. The comments of older pull requests are not updated.
+    /// </summary>
     private const int MaxResumed = 10;
 
-    /// <summary>Whether each merge of before the start was taken up, or has nothing left to tell.</summary>
+    /// <summary>Whether every pull request that was merged before startup has been resumed or needs no further updates.</summary>
     private bool _resumed;
 
-    /// <summary>The revision at which merges of before the start were last looked up.</summary>
+    /// <summary>The target revision at the last search for pull requests that were merged before startup.</summary>
     private string? _resumedAt;
 
-    /// <summary>After a start, takes up the merges whose comment does not tell their end yet.</summary>
+    /// <summary>Resumes tracking, after a restart, of merged pull requests whose comments do not show a final result yet.</summary>
     public async Task ResumeAsync(string target, CancellationToken cancellationToken)
     {
         if (_resumed || _resumedAt == target)
@@ -43,7 +45,7 @@ internal sealed class MergedPulls(
         {
             if (mirror.ParentOf(pull.MergeCommit!) is not { } before)
             {
-                // Merged a moment ago: the copy gets the commit with the next poll.
+                // The merge is too recent to be in the mirror. The next poll fetches the commit.
                 isAnyMissing = true;
                 continue;
             }
@@ -63,7 +65,7 @@ internal sealed class MergedPulls(
                         Comment = comment,
                         Digest = digest,
 
-                        // Edited by somebody, it is no longer what was reviewed.
+                        // If a user edited the comment, its text no longer represents the review.
                         Reviewed = digest is null ? null : ProgressMarkdown.ReviewedIn(PlanComment.TextOf(comment.Body)),
                         Merged = pull,
                         Proposal = made,
@@ -77,7 +79,7 @@ internal sealed class MergedPulls(
         _resumedAt = target;
     }
 
-    /// <summary>Updates the comment of a pull request that is no longer open, and forgets it when nothing is left to report.</summary>
+    /// <summary>Updates the comment of a closed or merged pull request. Stops tracking the pull request after the final update.</summary>
     public async Task FollowUpAsync(int number, PullRequestMemory known, CancellationToken cancellationToken)
     {
         if (known.Merged is null && known.Proposal is not null)
@@ -85,7 +87,7 @@ internal sealed class MergedPulls(
             var now = await forge.FindAsync(number, cancellationToken);
             if (now is { State: PullRequestState.Open } && now.Target == settings.Branch)
             {
-                // Opened again, being merged, or missed by a list that changed while it was read.
+                // The pull request was reopened, is being merged, or was missed because the list changed while it was being read.
                 return;
             }
 
@@ -104,7 +106,7 @@ internal sealed class MergedPulls(
             proposal = isReviewed ? proposals.AsMerged(known.WithHeld ?? proposal, commit) : CompareMerge(before, commit);
             if (proposal.IsOverBudget)
             {
-                // It lists no changes, which would read as done. It is compared again after a pause.
+                // An over-budget proposal lists no changes, so it would be reported as complete. Throw to retry after a backoff.
                 throw new IOException(proposal.Blocker!.By.Reason);
             }
 
@@ -115,7 +117,7 @@ internal sealed class MergedPulls(
 
         if (!known.IsAsMerged && !isReviewed)
         {
-            // Something else was merged than was reviewed. What it changes is known once the commit is fetched.
+            // The merged head differs from the reviewed head. Its changes are unknown until the merge commit is fetched.
             return;
         }
 

@@ -6,10 +6,12 @@ using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>The operator's one comment on a pull request: a hidden first line by which it is known again, and the text.</summary>
+/// <summary>
+/// The operator's single comment on a pull request. The first line is a hidden marker that lets the operator find the comment again.
+/// </summary>
 internal sealed partial record PlanComment(string Start, string Text)
 {
-    /// <summary>Characters that the hidden line takes at most.</summary>
+    /// <summary>The maximum length of the marker line, in characters.</summary>
     public const int MaxMarkerLength = 300;
 
     public string Digest { get; } = DigestOf(Text);
@@ -17,14 +19,14 @@ internal sealed partial record PlanComment(string Start, string Text)
     public string Body => string.Create(CultureInfo.InvariantCulture, $"{Start} digest={Digest} -->\n{Text}");
 
     /// <summary>
-    /// How comments of one operator for one repository begin. Both are names, free of anything that could end the comment.
+    /// Returns the marker prefix for an operator and repository. Neither name can contain characters that would close the HTML comment.
     /// </summary>
     public static string StartFor(string operatorId, string repository) =>
         $"<!-- gitops-operator:v1 id={operatorId} repository={repository}";
 
     /// <summary>
-    /// The digest of a comment as it stands on the forge; null where its text is not the one that its marker was made for, as after
-    /// somebody edited it.
+    /// Returns the digest of a published comment. Returns null if the text does not match the digest in the marker, for example after a
+    /// user edited the comment.
     /// </summary>
     public static string? DigestOf(string start, string body)
     {
@@ -38,7 +40,7 @@ internal sealed partial record PlanComment(string Start, string Text)
             : null;
     }
 
-    /// <summary>A comment without its hidden line.</summary>
+    /// <summary>Returns the text of a comment without the marker line.</summary>
     public static string TextOf(string body)
     {
         var text = body.ReplaceLineEndings("\n");

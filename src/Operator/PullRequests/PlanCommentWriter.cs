@@ -2,28 +2,30 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Keeps the one comment on each pull request. A comment that is as it should be is left alone.</summary>
-/// <param name="start">How the operator knows its own comments again.</param>
+/// <summary>Creates and updates the operator's comment on each pull request. A comment that is up to date is not rewritten.</summary>
+/// <param name="start">The marker prefix that identifies the operator's comments.</param>
 internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider time)
 {
-    /// <summary>Time after which a comment is looked at again, should somebody have edited it.</summary>
+    /// <summary>The interval at which a comment is checked for edits by users.</summary>
     private static readonly TimeSpan TimeToCheck = TimeSpan.FromMinutes(10);
 
-    /// <param name="write">Gives the text; its argument is the room that there is, in characters.</param>
+    /// <param name="write">Renders the text. Its argument is the maximum length in characters.</param>
     public PlanComment Render(Func<int, string> write) => new(start, write(forge.MaxCommentLength - PlanComment.MaxMarkerLength));
 
-    /// <returns>Null where there is none.</returns>
+    /// <returns>The operator's comment, or null if the pull request does not have one.</returns>
     public Task<ForgeComment?> FindAsync(int number, CancellationToken cancellationToken) =>
         forge.FindCommentAsync(number, start, cancellationToken);
 
-    /// <returns>Null where somebody has edited it.</returns>
+    /// <returns>The comment's digest, or null if a user has edited the comment.</returns>
     public string? DigestOf(ForgeComment comment) => PlanComment.DigestOf(start, comment.Body);
 
     public bool IsToBeChecked(PullRequestMemory known) =>
         known is { Comment: not null, Digest: not null, IsMuted: false } && time.GetUtcNow() - known.CommentSeen >= TimeToCheck;
 
-    /// <summary>Looks whether the comment stands as it was written; if not, it is written again. One that somebody deleted is not
-    /// missed until there is something new to say.</summary>
+    /// <summary>
+    /// Checks whether a user has edited the comment, and if so, marks it to be rewritten. A deleted comment is not recreated until its
+    /// content changes.
+    /// </summary>
     public async Task CheckAsync(int number, PullRequestMemory known, CancellationToken cancellationToken)
     {
         if (
@@ -37,8 +39,8 @@ internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider
         known.CommentSeen = time.GetUtcNow();
     }
 
-    /// <summary>Makes the comment say this, unless the conversation is locked for us.</summary>
-    /// <param name="orMakeOne">Makes one where there is none.</param>
+    /// <summary>Writes the comment, unless the conversation is locked.</summary>
+    /// <param name="orMakeOne">Whether to create the comment if it does not exist.</param>
     public async Task WriteCommentAsync(
         int number,
         PullRequestMemory known,
@@ -64,13 +66,13 @@ internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider
         {
             if (known.Comment is { } standing)
             {
-                // Gone where somebody deleted it: then it is recreated, since there is something new to say.
+                // The result is null if a user deleted the comment. The comment is then recreated, because its content has changed.
                 known.Comment = await forge.EditCommentAsync(number, standing.Id, comment.Body, cancellationToken);
             }
 
             if (known.Comment is null && orMakeOne)
             {
-                // Until the forge says that it is made, it may be there all the same: then it is to be found, and not made twice.
+                // The Git provider may create the comment even if the request fails. After a failure, search again to avoid a duplicate.
                 known.Searched = false;
                 known.Comment = await forge.CommentAsync(number, comment.Body, cancellationToken);
                 known.Searched = true;
@@ -78,7 +80,7 @@ internal sealed class PlanCommentWriter(IForge forge, string start, TimeProvider
         }
         catch (ForgeException error) when (error.Kind == ForgeErrorKind.Locked && (known.IsLocked || known.Merged is not null))
         {
-            // Not tried again with the same text.
+            // Do not retry until the text changes.
             known.IsMuted = true;
         }
 

@@ -9,11 +9,11 @@ using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Reads from the clusters' reports how far a merge has come.</summary>
-/// <param name="review">What was said of the pull request before the merge. Null if that is not known.</param>
+/// <summary>Determines the rollout progress of a merged pull request from the cluster reports.</summary>
+/// <param name="review">The review from before the merge, or null if it is not available.</param>
 internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClusters clusters, Review? review)
 {
-    /// <param name="merged">What the merge has changed, with the documents as the merge commit has them.</param>
+    /// <param name="merged">The changes of the merge, with the manifests from the merge commit.</param>
     public MergeProgress Evaluate(string mergeCommit, Proposal merged)
     {
         if (clusters.Followed is not { } followed || !mirror.Contains(followed, mergeCommit))
@@ -33,7 +33,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         };
     }
 
-    /// <param name="newest">The cluster's document at the revision that is followed. Null if that has none that can be used.</param>
+    /// <param name="newest">The cluster's manifest at the applied revision, or null if that revision has no valid manifest.</param>
     /// <param name="commits">The last commit that changed each manifest.</param>
     private ClusterProgress Evaluate(
         ProposedChange change,
@@ -47,7 +47,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
             return new(change.Cluster, StageOfRemoved(change.Cluster, newest));
         }
 
-        // A later document with an error leaves the merged one in force.
+        // If a later version of the manifest is invalid, the merged version remains in effect.
         var isSuperseded = newest?.DiffersFrom(document) ?? documents.IsWithdrawn(followed, change.Cluster);
         if (isSuperseded)
         {
@@ -66,7 +66,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
 
         if (AdmissionBlockers.IsOne(report.Blocker?.Rule))
         {
-            // Its time has not come, as was said before the merge. Nothing is worse than it was then.
+            // The change is postponed, as the review predicted. This outcome is not worse than the reviewed plan.
             return new(
                 change.Cluster,
                 StageOfPostponed(report.Blocker!),

@@ -4,8 +4,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>What merging a head into the target would change in the documents; nothing of it depends on live state.</summary>
-/// <param name="Target">The revision that it was merged with.</param>
+/// <summary>
+/// The manifest changes that would result from merging a head commit into the target. A proposal does not depend on live state.
+/// </summary>
+/// <param name="Target">The revision that the head was merged into.</param>
 internal sealed record Proposal(
     string Target,
     string Head,
@@ -16,13 +18,13 @@ internal sealed record Proposal(
     ReviewBlocker? Blocker
 )
 {
-    /// <summary>Digests that any document approves after the merge.</summary>
+    /// <summary>The digests that the manifests approve after the merge.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
 
-    /// <summary>Estimated memory that keeping it takes.</summary>
+    /// <summary>The estimated memory use of the proposal, in bytes.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>Whether it was refused for want of room, which there may be later.</summary>
+    /// <summary>Whether the proposal was rejected because it exceeds the budget. A later attempt may succeed.</summary>
     public bool IsOverBudget { get; private init; }
 
     public static Proposal OverBudget(string target, string head, string message) =>
@@ -34,8 +36,10 @@ internal sealed record Proposal(
     public static Proposal Unusable(string target, string head, ReviewBlocker blocker) => new(target, head, 0, [], [], 0, blocker);
 }
 
-/// <param name="Path">File that defines the cluster after the merge; before it, where the document goes.</param>
-/// <param name="Document">Null where the document goes.</param>
+/// <param name="Path">
+/// The file that defines the cluster after the merge. If the merge removes the manifest, this is its previous file.
+/// </param>
+/// <param name="Document">The manifest after the merge, or null if the merge removes it.</param>
 internal sealed record ProposedChange(
     ClusterKey Cluster,
     string Path,
@@ -44,6 +48,6 @@ internal sealed record ProposedChange(
     ClusterDocument? Document
 )
 {
-    /// <summary>The document before the merge. Null if that has none that can be used.</summary>
+    /// <summary>The manifest before the merge, or null if the target has no valid manifest for the cluster.</summary>
     public ClusterDocument? Former { get; init; }
 }

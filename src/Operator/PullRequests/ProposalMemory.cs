@@ -6,21 +6,21 @@ using GitOpsOperator.Sync.Budgets;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// The memory that reviews take of their repository's account. Pull requests have half of what the followed branch leaves, and those of
-/// authors who are not trusted a quarter: strangers leave room for the team's reviews, and reviews for the branch.
+/// Limits how much of a repository's memory budget reviews can use. Pull requests may use half of the memory that the tracked branch leaves
+/// free, or a quarter if the author is untrusted. These limits reserve memory for trusted authors and for the branch itself.
 /// </summary>
-/// <param name="maxReadTime">Processor time to read one revision.</param>
+/// <param name="maxReadTime">The CPU time limit for reading one revision.</param>
 internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime)
 {
     private const string What = "The pull request";
 
-    /// <summary>A changed cluster's plan and its part of the comment.</summary>
+    /// <summary>The estimated size of a changed cluster's plan and its section of the comment.</summary>
     private const long BytesPerChange = 4096;
 
     private readonly BudgetClaim _target = account.Claim();
     private readonly BudgetClaim _proposals = account.Claim();
 
-    /// <summary>Records the bytes of all proposals that are kept.</summary>
+    /// <summary>Records the total size of the cached proposals, in bytes.</summary>
     public void Count(long bytes) => _proposals.Set(bytes);
 
     public ReadingMeter BeginTarget(string revision) =>
@@ -31,7 +31,7 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
             Admit = state => AdmitTarget(revision, state),
         };
 
-    /// <exception cref="OverBudgetException">There is no room for its documents.</exception>
+    /// <exception cref="OverBudgetException">The target's manifests exceed the memory budget.</exception>
     private void AdmitTarget(string revision, DesiredState state)
     {
         if (!_target.TryResize(state.Bytes))
@@ -42,9 +42,9 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
 
     public ReadingMeter BeginHead() => new(What, account) { MaxBytes = account.Room / 2, MaxTime = maxReadTime / 4 };
 
-    /// <summary>Returns the proposal with its size, if there is room to keep it beside the others.</summary>
-    /// <param name="proposal">Its bytes are those of the files that it changes.</param>
-    /// <exception cref="OverBudgetException">There is no room.</exception>
+    /// <summary>Returns the proposal with its estimated size, if it fits in the budget together with the cached proposals.</summary>
+    /// <param name="proposal">The proposal, whose <c>Bytes</c> so far covers only the changed files.</param>
+    /// <exception cref="OverBudgetException">The proposal exceeds the memory budget.</exception>
     public Proposal Admit(Proposal proposal, bool isTrusted)
     {
         var bytes = proposal.Bytes + proposal.Changes.Sum(Estimate) + proposal.Findings.Sum(MemoryEstimate.ForFinding);
@@ -53,8 +53,8 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     }
 
     /// <summary>
-    /// A changed field is kept twice, in the difference and in the document. The other fields are shared with the target's document, and
-    /// of each part there is only a reference.
+    /// Estimates the size of a change. A changed field is stored twice, in the diff and in the manifest. Unchanged fields are shared with
+    /// the target's manifest, and each selected resource costs only one reference.
     /// </summary>
     private static long Estimate(ProposedChange change) =>
         BytesPerChange

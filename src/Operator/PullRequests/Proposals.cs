@@ -8,20 +8,22 @@ using GitOpsOperator.Sync.Git.Mirror;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// Reads proposals out of the mirror: merges them in memory and tells how the documents differ. Nothing of a head is executed.
+/// Builds proposals by merging commits from the mirror in memory and comparing the manifests. Code from a pull request is never executed.
 /// </summary>
-/// <param name="memory">Null if it shares memory with no other repository, as in a command.</param>
+/// <param name="memory">The memory budget for reviews. Null if no other repository shares the memory, as in a command.</param>
 internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> kinds, DocumentPolicy policy, ProposalMemory? memory = null)
 {
     private readonly DocumentReader _reader = new(kinds, policy: policy);
 
     private TargetRevisions Targets => field ??= new(mirror, _reader, memory);
 
-    /// <summary>Records the bytes of the proposals that are kept, beside which the next one needs room.</summary>
+    /// <summary>Records the total size of the cached proposals, which reduces the budget for the next proposal.</summary>
     public void CountKept(long bytes) => memory?.Count(bytes);
 
-    /// <summary>Returns the proposal with its size if there is room to keep it, or else one that is over the budget.</summary>
-    /// <param name="isTrusted">Whether its author may write to the repository.</param>
+    /// <summary>
+    /// Returns the proposal with its estimated size. If it does not fit in the budget, returns a proposal that is marked as over budget.
+    /// </summary>
+    /// <param name="isTrusted">Whether the author has write access to the repository.</param>
     public Proposal Admit(Proposal proposal, bool isTrusted)
     {
         try
@@ -74,7 +76,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     private Proposal CompareWithinBudget(string target, string head, string tree)
     {
-        // First, so that the head is charged only for the files that it changes.
+        // Read the target first, so that the head is charged only for the files that it changes.
         Targets.Read(target);
         try
         {
@@ -128,7 +130,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         findings = findings.AddRange(Lost(places, after, findings, new(read), truncations.AfterMerge, before));
         var introduced = Targets.Read(target).Existing.FindIntroduced(findings, read.Files);
 
-        // An unreadable file that the target has already only postpones that a cluster is let go.
+        // If a file is already unreadable on the target branch, it only delays the release of a removed cluster. Report the removal anyway.
         var deciding = findings.RemoveAll(finding => finding.Subject is null && !introduced.Contains(finding));
         return new(
             target,
@@ -145,16 +147,16 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         };
     }
 
-    /// <summary>The documents of a revision that can be used, by cluster.</summary>
+    /// <summary>Returns the valid manifests of a revision, keyed by cluster.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public IReadOnlyDictionary<ClusterKey, ClusterDocument> At(string revision) =>
         Target(revision).Documents.ToDictionary(document => document.Key);
 
-    /// <summary>Returns whether a revision has neither a document of the cluster nor an error that may hide one.</summary>
+    /// <summary>Returns whether a revision has no manifest for the cluster and no error that could hide a manifest.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public bool IsWithdrawn(string revision, ClusterKey cluster) => Target(revision).IsWithdrawn(cluster);
 
-    /// <summary>Returns a proposal with all that its merge changes since an earlier revision, which the clusters still follow.</summary>
+    /// <summary>Extends a proposal with the changes made since an earlier revision at which the clusters are still held.</summary>
     /// <exception cref="IOException">A revision is missing, or the mirror is damaged.</exception>
     public Proposal Since(string inForce, Proposal proposal)
     {
@@ -173,7 +175,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return proposal with { Changes = ProposedChanges.Between(before, after, FindPlaces(before)) };
     }
 
-    /// <summary>Returns those of a merge's errors that a later revision still has, as it has them.</summary>
+    /// <summary>Returns the current errors, at a later revision, of the manifests that a merge made invalid.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public ImmutableArray<Finding> ErrorsLeft(Proposal merged, string revision)
     {
@@ -199,7 +201,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     private static bool IsOfSameDocument(Finding one, Finding other) =>
         one.Subject == other.Subject && (one.Subject is not null || one.Location.Path == other.Location.Path);
 
-    /// <summary>Returns a proposal that was merged, with the documents as the merge commit has them.</summary>
+    /// <summary>Returns a merged proposal with its manifests replaced by the versions in the merge commit.</summary>
     /// <exception cref="IOException">The commit is missing, or the mirror is damaged.</exception>
     public Proposal AsMerged(Proposal proposal, string mergeCommit)
     {
@@ -215,7 +217,9 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         };
     }
 
-    /// <summary>Clusters that would be kept after the merge, with an error, because their files are empty, invalid or truncated.</summary>
+    /// <summary>
+    /// Returns an error for each cluster that the operator would keep after the merge because its file is empty, invalid or truncated.
+    /// </summary>
     private IEnumerable<Finding> Lost(
         Dictionary<ClusterKey, string> places,
         DesiredState after,
@@ -236,7 +240,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             cluster => before?.Documents.FirstOrDefault(document => document.Key == cluster)?.Origin
         );
 
-    /// <summary>Returns the file of each cluster that is defined, also of those whose documents have an error.</summary>
+    /// <summary>Returns the file that defines each cluster, including clusters whose manifests are invalid.</summary>
     private Dictionary<ClusterKey, string> FindPlaces(DesiredState state)
     {
         var places = state.Documents.ToDictionary(document => document.Key, document => document.Location.Path);

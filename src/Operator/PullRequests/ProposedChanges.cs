@@ -14,7 +14,7 @@ internal static class ProposedChanges
         var remaining = after.Documents.Select(document => document.Key).ToHashSet();
         var changed = after.Documents.Select(document => Change(were.GetValueOrDefault(document.Key), document, places));
 
-        // A document that the merge breaks keeps its cluster as it is; its findings say so.
+        // A manifest that becomes invalid does not count as removed. Its cluster is unchanged, and the findings report the error.
         var removed = places
             .Where(place => !remaining.Contains(place.Key) && after.IsWithdrawn(place.Key))
             .Select(place => new ProposedChange(place.Key, place.Value, DocumentChange.Removed, [], null));
@@ -25,7 +25,7 @@ internal static class ProposedChanges
     {
         var key = becomes.Key;
 
-        // Parts that the merge would break stay as they are.
+        // Selected resources that the merge would make invalid keep their previous version.
         var followed = was is null ? becomes : becomes.After(was);
         var fields = FieldChange.Between(was?.Fields ?? ImmutableSortedDictionary<string, string>.Empty, followed.Fields);
         if (fields.IsEmpty)
@@ -33,10 +33,11 @@ internal static class ProposedChanges
             return null;
         }
 
-        // A document that is mended is no new cluster.
+        // Fixing an invalid manifest does not count as adding a cluster.
         var isNew = !places.ContainsKey(key);
 
-        // A Prometheus has the fields of all its monitors, and a proposal is kept for as long as it is open.
+        // Share fields to save memory. A Prometheus holds the fields of all its monitors, and a proposal is cached while its pull request
+        // is open.
         var document = was is null ? becomes : becomes.ShareFieldsWith(was);
         return new(key, becomes.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, document) { Former = was };
     }

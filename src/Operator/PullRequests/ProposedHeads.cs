@@ -5,17 +5,17 @@ using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Brings the heads of pull requests into the mirror, and compares them with their target.</summary>
+/// <summary>Fetches the head commits of pull requests into the mirror and compares them with the target branch.</summary>
 internal sealed class ProposedHeads(IForge forge, GitMirror mirror, Proposals proposals)
 {
-    /// <returns>Null where it has moved on meanwhile; the next pass tries again.</returns>
-    /// <exception cref="IOException">It cannot be fetched, or the mirror is damaged.</exception>
+    /// <returns>The proposal, or null if the head has changed in the meantime. The next pass retries.</returns>
+    /// <exception cref="IOException">The head cannot be fetched, or the mirror is damaged.</exception>
     public Task<Proposal?> ReadAsync(PullRequest pull, PullRequestMemory known, string target, CancellationToken cancellationToken) =>
         ReadAsync(forge.HeadRef(pull.Number), $"{pull.Number}", pull.Head, known, target, cancellationToken);
 
-    /// <param name="name">Under which the mirror keeps it.</param>
-    /// <returns>Null where the ref is no longer there, or has moved on; the next pass tries again.</returns>
-    /// <exception cref="IOException">It cannot be fetched, or the mirror is damaged.</exception>
+    /// <param name="name">The name under which the mirror stores the head.</param>
+    /// <returns>The proposal, or null if the ref was deleted or points to another commit. The next pass retries.</returns>
+    /// <exception cref="IOException">The head cannot be fetched, or the mirror is damaged.</exception>
     public async Task<Proposal?> ReadAsync(
         string remoteRef,
         string name,

@@ -12,8 +12,8 @@ internal sealed class ProposedTruncations(GitMirror mirror, DocumentReader reade
         new(reader, path => mirror.ReadFileOfTree(tree, path) is { } merged ? mirror.ReadFileVersions(target, path).Prepend(merged) : []);
 
     /// <summary>
-    /// Adds the clusters that the operator keeps because a file of the target is truncated, if the pull request changes that file.
-    /// The target no longer defines these clusters, but the merge may release them.
+    /// Adds the clusters that were lost from a truncated file on the target branch, if the pull request changes that file. The operator
+    /// still keeps these clusters, and the merge may release them.
     /// </summary>
     /// <param name="places">The file of each cluster that the target defines.</param>
     /// <exception cref="IOException">The mirror is damaged.</exception>

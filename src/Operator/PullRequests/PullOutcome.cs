@@ -6,17 +6,17 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>What follows from a review beside its comment.</summary>
+/// <summary>Derives the commit status and the reviewed plans from a review.</summary>
 internal static class PullOutcome
 {
-    /// <param name="url">Of the comment.</param>
+    /// <param name="url">The URL of the review comment.</param>
     public static CommitStatus Status(string context, Review review, string? url) =>
         new(
             context,
             review.Verdict switch
             {
                 ReviewVerdict.NothingToDo or ReviewVerdict.Safe => CommitState.Success,
-                // Merging is the consent: nothing that a required check could wait for would come.
+                // Merging is how a user accepts these risks. A required check that waited for a separate approval would never pass.
                 ReviewVerdict.LetsGo or ReviewVerdict.Outage or ReviewVerdict.Irreversible => CommitState.Notice,
                 ReviewVerdict.Refused or ReviewVerdict.Invalid => CommitState.Failure,
                 ReviewVerdict.Waits => CommitState.Pending,
@@ -26,7 +26,7 @@ internal static class PullOutcome
             url
         );
 
-    /// <summary>What a comment says that the documents would do.</summary>
+    /// <summary>Returns each changed manifest with the plan that the review comment showed for it.</summary>
     public static ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)> Promised(int number, Proposal proposal, Review review)
     {
         var plans = review.Clusters.Select(cluster => cluster.Plan).OfType<PlanForecast>().ToDictionary(plan => plan.Cluster);

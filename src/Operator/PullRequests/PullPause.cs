@@ -2,9 +2,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>How long one pull request is left alone after a look at it has failed; the others are looked at meanwhile.</summary>
-/// <param name="Head">Its head then. Another one is looked at without waiting.</param>
-/// <param name="Failures">How many looks in a row have failed.</param>
+/// <summary>The backoff for one pull request after a failed review. Other pull requests are not affected.</summary>
+/// <param name="Head">The head commit at the time of the failure. A new head is reviewed immediately.</param>
+/// <param name="Failures">The number of consecutive failures.</param>
 internal sealed record PullPause(string? Head, int Failures, DateTimeOffset Until)
 {
     private static readonly Backoff Pause = new(TimeSpan.FromSeconds(30), TimeSpan.FromHours(1));

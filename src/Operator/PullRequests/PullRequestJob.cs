@@ -2,7 +2,9 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Looks at the pull requests of one repository. A job of its own, so that a slow forge never holds up what git says.</summary>
+/// <summary>
+/// Reviews the pull requests of one repository. Reviews run as a separate job, so that a slow Git provider API never delays syncing.
+/// </summary>
 [DisallowConcurrentExecution]
 internal sealed class PullRequestJob(PullRequestRegistry repositories) : IJob
 {

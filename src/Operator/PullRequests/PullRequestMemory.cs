@@ -3,26 +3,28 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>What is remembered of a pull request between passes. Losing it costs a look at its comments.</summary>
+/// <summary>
+/// The cached state of a pull request between passes. If the state is lost, the operator searches the pull request's comments again.
+/// </summary>
 internal sealed class PullRequestMemory
 {
-    /// <summary>The head that the mirror has.</summary>
+    /// <summary>The head commit that was last fetched into the mirror.</summary>
     public string? Fetched { get; set; }
 
     public Proposal? Proposal { get; set; }
 
-    /// <summary>The proposal as it was reviewed: with the target's changes that are held back. Null until then.</summary>
+    /// <summary>The reviewed proposal, which includes the target's held-back changes. Null until the first review.</summary>
     public Proposal? WithHeld { get; set; }
 
-    /// <summary>When a proposal that was over the budget is read again. Null for any other.</summary>
+    /// <summary>The time at which to retry an over-budget proposal, or null if the proposal is within the budget.</summary>
     public DateTimeOffset? ReadAgainAt { get; set; }
 
     public Review? Review { get; set; }
 
-    /// <summary>The text of the review, as it was said.</summary>
+    /// <summary>The published text of the review.</summary>
     public string? Reviewed { get; set; }
 
-    /// <summary>Whether its comments were searched for ours.</summary>
+    /// <summary>Whether the pull request has been searched for the operator's comment.</summary>
     public bool Searched { get; set; }
 
     public ForgeComment? Comment { get; set; }
@@ -30,30 +32,32 @@ internal sealed class PullRequestMemory
     /// <summary>The digest of the current comment. Null if it is not known.</summary>
     public string? Digest { get; set; }
 
-    /// <summary>When the comment was last known to stand as it was written.</summary>
+    /// <summary>The time when the comment was last written or checked for edits.</summary>
     public DateTimeOffset CommentSeen { get; set; }
 
-    /// <summary>Whether the forge calls its conversation locked.</summary>
+    /// <summary>Whether the Git provider reports the conversation as locked.</summary>
     public bool IsLocked { get; private set; }
 
-    /// <summary>The comment was refused because the conversation is locked: until it is open again there is the status alone.</summary>
+    /// <summary>
+    /// Whether the comment was rejected because the conversation is locked. Only the commit status is updated until it is unlocked.
+    /// </summary>
     public bool IsMuted { get; set; }
 
     public (string Commit, CommitStatus Status)? Status { get; set; }
 
-    /// <summary>Why it could not be looked at the last time; null where it could.</summary>
+    /// <summary>The error from the last attempt to process the pull request, or null if the attempt succeeded.</summary>
     public string? Error { get; set; }
 
-    /// <summary>After a failure; null where the last look succeeded.</summary>
+    /// <summary>The backoff after a failure, or null if the last attempt succeeded.</summary>
     public PullPause? Pause { get; set; }
 
-    /// <summary>Once merged.</summary>
+    /// <summary>The pull request after its merge, or null if it has not been merged.</summary>
     public PullRequest? Merged { get; set; }
 
-    /// <summary>Whether <see cref="Proposal"/> has the documents of the merge commit.</summary>
+    /// <summary>Whether <see cref="Proposal"/> contains the manifests from the merge commit.</summary>
     public bool IsAsMerged { get; set; }
 
-    /// <summary>Takes note of whether the conversation is locked: once it is open again, what was not said is.</summary>
+    /// <summary>Records whether the conversation is locked. After it is unlocked, a previously rejected comment is written again.</summary>
     public void RecordLockState(bool isLocked)
     {
         if (IsMuted && !isLocked)

@@ -8,10 +8,10 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>
-/// Keeps one comment and one commit status on every open pull request of a repository as true as they can be, and tells on merged ones
-/// what became of them. What is unchanged costs no request.
+/// Keeps the comment and commit status of every open pull request in a repository up to date, and reports rollout progress on merged pull
+/// requests. An unchanged pull request causes no API request.
 /// </summary>
-/// <param name="conflict">That an operator of another Kubernetes cluster speaks in the same name; null where none does.</param>
+/// <param name="conflict">Returns an error if an operator in another Kubernetes cluster uses the same ID, otherwise null.</param>
 internal sealed partial class PullRequestPass(
     PullRequestSettings settings,
     IForge forge,
@@ -35,12 +35,12 @@ internal sealed partial class PullRequestPass(
     private string? _error;
     private bool _isListCut;
 
-    /// <summary>Name of the repository in the configuration.</summary>
+    /// <summary>The repository's name in the configuration.</summary>
     public string Repository => settings.Repository;
 
     private MergedPulls Merged => field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _known, _comments);
 
-    /// <summary>Looks at every pull request once. Passes never overlap.</summary>
+    /// <summary>Processes every pull request once. Passes never overlap.</summary>
     public async Task PassAsync(CancellationToken cancellationToken)
     {
         try
@@ -50,7 +50,7 @@ internal sealed partial class PullRequestPass(
         }
         catch (Exception error) when (error is ForgeException or IOException)
         {
-            // The edge of a pass: what was not said is said by a later one, and until the forge wants to listen again nothing is sent.
+            // A later pass publishes the remaining updates. No request is sent until the Git provider's retry delay has elapsed.
             Tell(error.Message);
         }
 
@@ -59,19 +59,19 @@ internal sealed partial class PullRequestPass(
 
     private async Task LookAsync(CancellationToken cancellationToken)
     {
-        // After a start the revision that was accepted last is known before the copy has it.
+        // After a restart, the last accepted revision is known before the mirror has fetched it.
         if (mirror.Revision is not { } target || !mirror.Has(target))
         {
             return;
         }
 
-        // The repository's first pass decides whether the folder is rendered.
+        // Wait for the repository's first sync, which decides whether the folder is rendered.
         if (mirror is { Renderer: not null, Mode: RenderMode.Auto })
         {
             return;
         }
 
-        // An operator of another Kubernetes cluster would answer each comment of ours with its own.
+        // Two operators with the same ID in different Kubernetes clusters would keep overwriting each other's comments.
         if (conflict() is { } other)
         {
             throw new IOException(other.Message);
@@ -159,7 +159,7 @@ internal sealed partial class PullRequestPass(
             return;
         }
 
-        // What was planned may have moved while it was: then it is not said, and the next pass plans what is there.
+        // The pull request may have changed during planning. In that case, discard the review and let the next pass plan the new head.
         if (await forge.FindAsync(pull.Number, cancellationToken) is not { State: PullRequestState.Open } now || now.Head != pull.Head)
         {
             LogMoved(settings.Repository, pull.Number);
@@ -177,7 +177,7 @@ internal sealed partial class PullRequestPass(
         }
         catch (ForgeException error) when (error is { RetryAt: null, Kind: not ForgeErrorKind.Auth })
         {
-            // The status may be taken all the same.
+            // Setting the commit status may still succeed.
             refusal = error;
         }
 
@@ -210,7 +210,9 @@ internal sealed partial class PullRequestPass(
             };
     }
 
-    /// <summary>Adds the changes that the target branch has and that are held back: the merge releases them or is held with them.</summary>
+    /// <summary>
+    /// Adds the target branch's held-back changes to the proposal. The merge either releases those changes or is held back with them.
+    /// </summary>
     private async Task<Proposal> IncludeHeldAsync(Proposal proposal, CancellationToken cancellationToken) =>
         proposal.Blocker is null && await clusters.FindHeldAtAsync(cancellationToken) is { } inForce && mirror.Has(inForce)
             ? proposals.Since(inForce, proposal)

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>The repositories whose pull requests are reviewed, by the names the configuration gives them.</summary>
+/// <summary>The repositories whose pull requests are reviewed, keyed by their configured names.</summary>
 internal sealed class PullRequestRegistry(IEnumerable<PullRequestPass> passes)
 {
     private readonly Dictionary<string, PullRequestPass> _passes = passes.ToDictionary(pass => pass.Repository);

@@ -3,24 +3,29 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>What the configuration says of a repository's pull requests.</summary>
-/// <param name="Repository">Its name in the configuration.</param>
-/// <param name="Branch">Short name of the branch that is followed; pull requests into others are not looked at.</param>
+/// <summary>The pull request settings of one repository.</summary>
+/// <param name="Repository">The repository's name in the configuration.</param>
+/// <param name="Branch">The short name of the tracked branch. Pull requests that target other branches are ignored.</param>
 /// <param name="TrustedAuthors">
-/// Whose pull requests are planned on live state; empty: everybody's who may push a branch to the repository.
+/// The authors whose pull requests are planned against live state. If the list is empty, every user who can push a branch to the repository
+/// is trusted.
 /// </param>
 internal sealed record PullRequestSettings(string OperatorId, string Repository, string Branch, ImmutableArray<string> TrustedAuthors)
 {
-    /// <summary>The links to the repository's pages. Null if they cannot be derived from its URL.</summary>
+    /// <summary>The links to the repository's web pages, or null if they cannot be derived from its URL.</summary>
     public ForgeLinks? Links { get; init; }
 
-    /// <summary>The URL at which people reach the operator's page. Null if it is not configured.</summary>
+    /// <summary>The public URL of the web UI, or null if it is not configured.</summary>
     public string? PageUrl { get; init; }
 
-    /// <summary>One status for each operator and repository, so that two do not overwrite each other's.</summary>
+    /// <summary>
+    /// The name of the commit status. It is unique per operator and repository, so that statuses do not overwrite each other.
+    /// </summary>
     public string StatusContext => $"gitops-operator/{OperatorId}/{Repository}";
 
-    /// <summary>Why this pull request is not shown live state; null where it is.</summary>
+    /// <summary>
+    /// Returns the reason why a pull request may not be planned against live state, or null if the pull request is trusted.
+    /// </summary>
     public string? Distrust(PullRequest pull)
     {
         if (pull.FromFork)

@@ -2,13 +2,13 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>The pull requests that were looked at, each with what is remembered of it and a pause of its own after a failure.</summary>
-/// <param name="repository">Name of the repository in the configuration.</param>
+/// <summary>Tracks the cached state and the backoff of each pull request.</summary>
+/// <param name="repository">The repository's name in the configuration.</param>
 internal sealed partial class PullRequestTracker(string repository, TimeProvider time, ILogger logger)
 {
     private readonly Dictionary<int, PullRequestMemory> _pulls = [];
 
-    /// <summary>Estimated memory of their proposals.</summary>
+    /// <summary>The estimated size of all cached proposals, in bytes.</summary>
     public long Bytes => _pulls.Values.Sum(known => known.Proposal?.Bytes ?? 0);
 
     public PullRequestMemory? Find(int number) => _pulls.GetValueOrDefault(number);
@@ -17,11 +17,13 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
 
     public void Forget(int number) => _pulls.Remove(number);
 
-    /// <returns>The numbers of all others.</returns>
+    /// <returns>The tracked pull request numbers that are not in the given list.</returns>
     public IReadOnlyList<int> Except(IEnumerable<int> numbers) => [.. _pulls.Keys.Except(numbers)];
 
-    /// <summary>One pull request that cannot be looked at must not keep the others from it; it has a pause of its own.</summary>
-    /// <param name="head">What is looked at of it: another head is looked at without a pause.</param>
+    /// <summary>
+    /// Runs an action for a pull request, with a separate backoff so that one failing pull request does not block the rest.
+    /// </summary>
+    /// <param name="head">The head commit to process. A new head bypasses the backoff.</param>
     public async Task RunWithBackoffAsync(int number, string? head, Func<PullRequestMemory, Task> look)
     {
         var known = _pulls.TryGetValue(number, out var before) ? before : _pulls[number] = new();
@@ -38,7 +40,8 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
         }
         catch (ForgeException error) when (error.RetryAt is not null || error.Kind == ForgeErrorKind.Auth)
         {
-            // The forge as a whole is to be left alone. Should this pull request be why, the others have their turn first next time.
+            // Pause all requests to the Git provider. If this pull request caused a server error, its backoff lets the rest run first next
+            // time.
             known.Pause = error.Kind == ForgeErrorKind.Server ? PullPause.After(known.Pause, head, time.GetUtcNow()) : known.Pause;
             throw;
         }
@@ -46,7 +49,7 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
         {
             known.Pause = PullPause.After(known.Pause, head, time.GetUtcNow());
 
-            // Told once, not at each look.
+            // Log each distinct error only once.
             if (error.Message != known.Error)
             {
                 known.Error = error.Message;

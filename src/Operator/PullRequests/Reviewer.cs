@@ -12,8 +12,8 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Plans a proposal on what is true now.</summary>
-/// <param name="mode">What the repository does about drift, where a document does not say it itself.</param>
+/// <summary>Plans a proposal against the current live state.</summary>
+/// <param name="mode">The repository's default drift mode, for manifests that do not specify one.</param>
 internal sealed partial class Reviewer(
     string repositoryUrl,
     DriftMode mode,
@@ -24,7 +24,7 @@ internal sealed partial class Reviewer(
     ILogger<Reviewer> logger
 )
 {
-    /// <param name="withoutLiveState">Why live state is not to be looked at; null where it may be.</param>
+    /// <param name="withoutLiveState">The reason why live state must not be used, or null if it may be used.</param>
     public async Task<Review> ReviewAsync(Proposal proposal, string? withoutLiveState, CancellationToken cancellationToken)
     {
         var ofOthers = withoutLiveState is null
@@ -62,7 +62,7 @@ internal sealed partial class Reviewer(
         };
     }
 
-    /// <summary>Says what the reviewing shard cannot know or promise of the clusters that other shards change.</summary>
+    /// <summary>Describes the checks that this shard cannot perform for clusters that other shards manage.</summary>
     private ImmutableArray<string> DescribeOtherShards(Proposal proposal)
     {
         const int MaxNames = 3;
@@ -83,7 +83,9 @@ internal sealed partial class Reviewer(
         ];
     }
 
-    /// <summary>More changes than may be made at once, as the merge would meet it; null where they are not.</summary>
+    /// <summary>
+    /// Returns the refusal that the merge would cause by exceeding the bulk change limit, or null if the merge is within the limit.
+    /// </summary>
     private BulkRefusal? FindBulkRefusal(Proposal proposal) =>
         limit.Check(
             waves.IsEmpty ? [.. Changed(proposal).Select(change => change.Document!)] : [],
@@ -91,14 +93,18 @@ internal sealed partial class Reviewer(
             proposal.Approvals
         );
 
-    /// <summary>Clusters that are there, and of which something else is desired than that nothing is changed.</summary>
+    /// <summary>
+    /// Returns the changes to the desired state of existing clusters. Clusters whose manifests disable reconciliation are excluded.
+    /// </summary>
     private static IEnumerable<ProposedChange> Changed(Proposal proposal) =>
         proposal.Changes.Where(change =>
             change is { Change: DocumentChange.Changed, Document.IsSwitchedOff: false }
             && change.Fields.Any(field => ClusterDocument.IsDesired(field.Path))
         );
 
-    /// <summary>A cluster that takes another one's place in a file looks renamed, and is not.</summary>
+    /// <summary>
+    /// Warns if a cluster replaces another cluster in the same file. The change looks like a rename, but it creates a new, empty cluster.
+    /// </summary>
     private static IEnumerable<Finding> Renamed(Proposal proposal) =>
         from added in proposal.Changes
         where added.Change == DocumentChange.Added
@@ -143,8 +149,8 @@ internal sealed partial class Reviewer(
         }
         catch (Exception error) when (error is SecretsDeniedException or not CommandException && !cancellationToken.IsCancellationRequested)
         {
-            // The edge of one cluster: the others are planned all the same. What an unknown error says may be anything, so only its kind is
-            // shown.
+            // A failure for one cluster must not prevent planning the rest. An unexpected error's message could contain sensitive data, so
+            // only its type is published.
             LogNotPlanned(change.Cluster, error);
             return review with
             {
@@ -156,8 +162,8 @@ internal sealed partial class Reviewer(
     }
 
     /// <summary>
-    /// Returns what the cluster would go on without because of the change. What it goes on without now does not tell: it may follow an
-    /// older commit, or be of another shard.
+    /// Returns the selected resources that the change would cause to be excluded. The cluster's current report is not a reliable baseline,
+    /// because the cluster may be on an older commit or belong to another shard.
     /// </summary>
     private async Task<ImmutableArray<string>> FindLeftOutAsync(
         ProposedChange change,

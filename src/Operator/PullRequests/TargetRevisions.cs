@@ -14,15 +14,15 @@ internal sealed record TargetRevision(
     SourceSummary Sources
 );
 
-/// <summary>Reads revisions of the target branch, and keeps the last one for the next pull request.</summary>
-/// <param name="memory">Null in a command, which shares memory with no other repository.</param>
+/// <summary>Reads revisions of the target branch, and caches the last revision for the next pull request.</summary>
+/// <param name="memory">The memory budget for reviews. Null if no other repository shares the memory, as in a command.</param>
 internal sealed class TargetRevisions(GitMirror mirror, DocumentReader reader, ProposalMemory? memory)
 {
     private const int MaxFailedCommits = 20;
 
     private TargetRevision? _last;
 
-    /// <summary>A revision that cannot be read counts as empty, so every cluster of a pull request is shown as new.</summary>
+    /// <summary>Reads a revision. An unreadable revision is treated as empty, so every cluster in a pull request is shown as new.</summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is damaged.</exception>
     public TargetRevision Read(string revision)
     {
@@ -38,7 +38,9 @@ internal sealed class TargetRevisions(GitMirror mirror, DocumentReader reader, P
         return _last = new(revision, state, new(state.Findings, files.Files), new(files), files.Sources);
     }
 
-    /// <summary>While a build fails, the clusters follow the last commit that could be built. A fix is compared with that commit.</summary>
+    /// <summary>
+    /// Reads the newest commit that builds. Clusters remain on that commit while the build fails, so a fix must be compared with it.
+    /// </summary>
     private RevisionFiles ReadLastBuildable(string revision, Action<long>? spend)
     {
         for (var skipped = 0; ; skipped++)

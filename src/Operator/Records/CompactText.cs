@@ -5,8 +5,8 @@ using System.Text;
 namespace GitOpsOperator.Operator.Records;
 
 /// <summary>
-/// Compresses texts that would fill a ConfigMap, which holds 1 MiB: a rollout of ten thousand clusters is longer. Shorter ones stay
-/// readable.
+/// Compresses long values so that they fit within the 1 MiB limit of a ConfigMap. For example, the rollout state of 10,000 clusters exceeds
+/// that limit. Short values are stored as plain text.
 /// </summary>
 internal static class CompactText
 {
@@ -29,7 +29,7 @@ internal static class CompactText
         return Mark + Convert.ToBase64String(compressed.ToArray());
     }
 
-    /// <summary>Returns what <see cref="Write"/> was given. Null if somebody has edited it so that it cannot be read.</summary>
+    /// <summary>Restores the text that was passed to <see cref="Write"/>. Returns null if the stored value is corrupt.</summary>
     public static string? Read(string written)
     {
         if (!written.StartsWith(Mark, StringComparison.Ordinal))
@@ -51,7 +51,9 @@ internal static class CompactText
         }
     }
 
-    /// <summary>A stream that was cut short ends without an error. A whole one has the length of its content in its last bytes.</summary>
+    /// <summary>
+    /// Checks for truncation, which the gzip reader does not report. A complete stream ends with the length of its uncompressed content.
+    /// </summary>
     private static bool IsWhole(ReadOnlySpan<byte> compressed, long length) =>
         compressed.Length > sizeof(uint) && BinaryPrimitives.ReadUInt32LittleEndian(compressed[^sizeof(uint)..]) == length;
 }

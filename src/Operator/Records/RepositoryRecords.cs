@@ -8,12 +8,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Records;
 
-/// <summary>
-/// Remembers in Kubernetes what must outlive the pod of a repository: texts by their keys, in one ConfigMap.
-/// </summary>
-/// <param name="namespace">The operator's own.</param>
-/// <param name="name">Of the ConfigMap.</param>
-/// <param name="isStopped">By hand: then nothing is written, this neither.</param>
+/// <summary>Persists repository state across pod restarts, as key-value pairs in one ConfigMap.</summary>
+/// <param name="namespace">The operator's namespace.</param>
+/// <param name="name">The name of the ConfigMap.</param>
+/// <param name="isStopped">Returns whether a user has stopped the operator. A stopped operator does not write records.</param>
 internal sealed partial class RepositoryRecords(
     IKubernetes client,
     ILeadership leadership,
@@ -24,17 +22,20 @@ internal sealed partial class RepositoryRecords(
     ILogger<RepositoryRecords> logger
 )
 {
-    /// <summary>After this time a text is written again, in case somebody has deleted the ConfigMap.</summary>
+    /// <summary>The interval after which an unchanged value is written again, in case the ConfigMap was deleted.</summary>
     private static readonly TimeSpan Freshness = TimeSpan.FromMinutes(5);
 
     private readonly ConcurrentDictionary<string, (string Text, long At)> _written = [];
     private long? _refusedAt;
 
-    /// <summary>A right that was missing may have come back, as when a RoleBinding is made anew.</summary>
+    /// <summary>
+    /// Whether access was denied recently. The denial expires because the permission can be restored, for example when a RoleBinding is
+    /// recreated.
+    /// </summary>
     private bool IsRefused => _refusedAt is { } refused && time.GetElapsedTime(refused) < Freshness;
 
-    /// <returns>Null where nothing was written, or it cannot be known.</returns>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <returns>The value, or null if it is missing or unreadable.</returns>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<string?> ReadAsync(string key, CancellationToken cancellationToken)
     {
         V1ConfigMap? found = null;
@@ -45,10 +46,10 @@ internal sealed partial class RepositoryRecords(
     }
 
     /// <returns>
-    /// False where nothing may be written now: the operator is stopped, or another replica is active. Where it has no right to, it goes on
-    /// without.
+    /// False if the operator is stopped or this replica is not active. If the operator lacks permission, the write is skipped and the
+    /// result is true.
     /// </returns>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<bool> WriteAsync(string key, string text, CancellationToken cancellationToken)
     {
         if (isStopped() || !leadership.IsLeader)
@@ -94,12 +95,12 @@ internal sealed partial class RepositoryRecords(
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.Conflict)
         {
-            // Another repository has created the ConfigMap at the same moment.
+            // A concurrent write for another repository created the ConfigMap first.
             await PatchAsync(map, cancellationToken);
         }
     }
 
-    /// <returns>False where there is no such object, or the operator may not ask.</returns>
+    /// <returns>False if the ConfigMap does not exist or access is denied.</returns>
     private async Task<bool> CallAsync(Func<Task> call)
     {
         try

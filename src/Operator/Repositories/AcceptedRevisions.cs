@@ -3,15 +3,15 @@ using GitOpsOperator.Operator.Records;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Remembers which revision of each repository was accepted last. The copy on disk may be as short-lived as the pod, and a branch that was
-/// rewritten meanwhile would be followed without a word.
+/// Persists the last accepted revision of each repository. The mirror on disk may be lost with the pod. Without this record, the operator
+/// would not detect a branch that was rewritten during a restart.
 /// </summary>
 internal sealed class AcceptedRevisions(RepositoryRecords records)
 {
-    /// <param name="repository">By its name in the configuration.</param>
-    /// <param name="source">What the revision is one of; that of another source does not count.</param>
-    /// <returns>Null where none was accepted, or it cannot be known.</returns>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <param name="repository">The repository's name in the configuration.</param>
+    /// <param name="source">The repository URL and ref. A revision that was stored for a different source is ignored.</param>
+    /// <returns>The revision, or null if the record is missing or unreadable.</returns>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<string?> ReadAsync(string repository, string source, CancellationToken cancellationToken) =>
         (await records.ReadAsync(repository, cancellationToken))?.Split(' ', 2) is [var revision, var of] && of == source ? revision : null;
 

@@ -6,23 +6,23 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// The documents of a repository that last passed the limit for bulk changes, also those of other shards' clusters. A commit is compared
-/// with them, so that each shard, and an operator that was restarted, finds the same changes in it.
+/// The manifests of the last revision that passed the bulk change limit, including the manifests of other shards. New commits are compared
+/// with this baseline, so that every shard counts the same changes, even after a restart.
 /// </summary>
-/// <param name="records">Remember the revision. Null if it need not outlive the process.</param>
+/// <param name="records">The store that persists the revision, or null if the revision does not need to survive a restart.</param>
 internal sealed class AdmittedDocuments(string repository, RepositoryRecords? records)
 {
     private readonly string _key = KeyFor(repository);
     private ImmutableDictionary<ClusterKey, ClusterDocument>? _documents;
 
-    /// <summary>What passed the limit while nothing could be written down. Null if there is no such revision.</summary>
+    /// <summary>A revision that passed the limit but could not be persisted, or null if no write is pending.</summary>
     private (string Revision, ImmutableDictionary<ClusterKey, ClusterDocument> Documents)? _unwritten;
 
-    /// <summary>Returns the key of the record that has their revision.</summary>
+    /// <summary>Returns the key of the record that stores the admitted revision.</summary>
     public static string KeyFor(string repository) => $"{repository}.admitted";
 
-    /// <summary>Returns them by cluster. Clusters are missing whose documents are not known.</summary>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <summary>Returns the admitted manifests, keyed by cluster. Clusters whose manifests are unknown are omitted.</summary>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<IReadOnlyDictionary<ClusterKey, ClusterDocument>> ReadAsync(DocumentsAt at, CancellationToken cancellationToken)
     {
         await RetryAsync(cancellationToken);
@@ -32,10 +32,12 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords? re
                 : ImmutableDictionary<ClusterKey, ClusterDocument>.Empty;
     }
 
-    /// <summary>Replaces them by those of a revision. While nothing may be written down, changes add up.</summary>
-    /// <param name="documents">Those that can be used.</param>
-    /// <param name="gone">Clusters that no document defines any more.</param>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <summary>
+    /// Makes a revision the new baseline. If the revision cannot be persisted, the old baseline remains and changes accumulate against it.
+    /// </summary>
+    /// <param name="documents">The valid manifests of the revision.</param>
+    /// <param name="gone">The clusters that no manifest defines anymore.</param>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task AdmitAsync(
         string revision,
         IEnumerable<ClusterDocument> documents,
@@ -57,8 +59,8 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords? re
         }
     }
 
-    /// <summary>Admits the last revision again if it could not be written down, as while the operator was stopped.</summary>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <summary>Retries admitting a revision that could not be persisted, for example because the operator was stopped.</summary>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task RetryAsync(CancellationToken cancellationToken)
     {
         if (_unwritten is var (revision, documents) && await TryWriteAsync(revision, cancellationToken))
@@ -68,7 +70,10 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords? re
         }
     }
 
-    /// <summary>Gives up a revision that could not be written down, since a later one is held and its clusters stay as they were.</summary>
+    /// <summary>
+    /// Discards the revision that could not be persisted. Call this method when a later revision is held back, which leaves the clusters
+    /// unchanged.
+    /// </summary>
     public void DropUnwritten() => _unwritten = null;
 
     private async Task<bool> TryWriteAsync(string revision, CancellationToken cancellationToken) =>

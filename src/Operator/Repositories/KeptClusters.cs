@@ -5,11 +5,11 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Clusters that stay as they were accepted, since their documents cannot be used.</summary>
+/// <summary>Finds the clusters that keep their last accepted manifest because the newest manifest cannot be used.</summary>
 internal static class KeptClusters
 {
-    /// <summary>Returns the clusters that errors are about, each with what its status says.</summary>
-    /// <param name="wasAccepted">Whether a cluster has had a document that was accepted.</param>
+    /// <summary>Returns each cluster that has an error, with the blocker to show in its status.</summary>
+    /// <param name="wasAccepted">Returns whether a manifest was ever accepted for a cluster.</param>
     public static Dictionary<ClusterKey, Blocker> By(ImmutableArray<Finding> findings, Func<ClusterKey, bool> wasAccepted) =>
         findings
             .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: not null })

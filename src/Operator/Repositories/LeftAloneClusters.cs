@@ -4,14 +4,14 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Remembers which live clusters of a repository nothing is changed of, since git suspends them or defines them no more. An operator that
-/// is started while git cannot be read looks after all others.
+/// Persists the list of live clusters that the operator must not change because they are suspended or no longer defined in Git. If Git is
+/// unreadable at startup, the operator maintains every cluster that is not on this list.
 /// </summary>
 internal sealed class LeftAloneClusters(RepositoryRecords records)
 {
-    /// <param name="repository">By its name in the configuration.</param>
-    /// <returns>Null if that is not known.</returns>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <param name="repository">The repository's name in the configuration.</param>
+    /// <returns>The clusters, or null if the record is missing or unreadable.</returns>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<IReadOnlySet<ClusterKey>?> ReadAsync(string repository, CancellationToken cancellationToken)
     {
         if (await records.ReadAsync(KeyOf(repository), cancellationToken) is not { } text)

@@ -6,18 +6,20 @@ using GitOpsOperator.Sync.Files;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Finds clusters that nothing defines any more though the file that did is still there. A file that was replaced by a pointer or a
-/// template, is truncated, has an error or is outside the followed folder releases no cluster. A deleted file does.
+/// Finds clusters whose manifest has disappeared although its file still exists. Deleting a file releases its clusters. The operator keeps
+/// a cluster if its file is truncated, invalid, outside the configured folder, or replaced by a pointer or template.
 /// </summary>
 internal static class LostDefinitions
 {
-    /// <param name="before">The repository's clusters, each with the file that it was made from; empty where that is not known.</param>
-    /// <param name="files">Those that were read of the revision.</param>
-    /// <param name="documents">What they define.</param>
-    /// <param name="findings">What was found wrong in them: a document with an error defines its cluster still.</param>
-    /// <param name="exists">Whether the revision has a file, also outside the folder that is followed.</param>
-    /// <param name="isLetGo">Whether a cluster was in no document any more before this revision.</param>
-    /// <param name="originOf">Returns how a cluster's last manifest was included. Null if it was not included, or is not known.</param>
+    /// <param name="before">The file that defined each of the repository's clusters. The path is empty if the file is unknown.</param>
+    /// <param name="files">The files that were read from the revision.</param>
+    /// <param name="documents">The valid manifests in those files.</param>
+    /// <param name="findings">The findings for those files. An invalid manifest still counts as defining its cluster.</param>
+    /// <param name="exists">Returns whether a file exists in the revision, including outside the configured folder.</param>
+    /// <param name="isLetGo">Returns whether a cluster was already released before this revision.</param>
+    /// <param name="originOf">
+    /// Returns how a cluster's last manifest was included, or null if the manifest was read directly or is unknown.
+    /// </param>
     public static IEnumerable<Finding> Find(
         IReadOnlyDictionary<ClusterKey, string> before,
         RepositoryScope scope,
@@ -73,19 +75,20 @@ internal static class LostDefinitions
                 return MaybeDefined(cluster, file, cause);
             }
 
-            // A base is outside the followed folder by design, and it stays in the repository when an overlay stops including it.
+            // A Kustomize base is normally outside the configured folder, and it remains in the repository after an overlay stops including
+            // it.
             return origin is null && !scope.Contains(file) && exists(file) ? OutsidePath(cluster, file, scope.Path) : null;
         }
 
-        // A managed cluster needs no exact match, because an overlay can change the name and namespace that its file contains.
+        // A managed cluster does not need an exact match, because an overlay can override the name and namespace in the file.
         bool IsCutOff(ClusterKey cluster, ImmutableHashSet<ClusterKey> lost) =>
             lost.Contains(cluster) || (lost.Any(other => other.Domain == cluster.Domain) && !isLetGo(cluster));
     }
 
-    /// <summary>Finds clusters whose documents may have moved into a file that cannot be read, such as a renamed one.</summary>
-    /// <param name="clusters">Those that were under management, and of which no document was read since the operator was started.</param>
-    /// <param name="documents">What the revision defines.</param>
-    /// <param name="findings">What was found wrong in it.</param>
+    /// <summary>Finds clusters whose manifests may have moved to an unreadable file, for example during a rename.</summary>
+    /// <param name="clusters">The previously managed clusters whose manifests have not been read since startup.</param>
+    /// <param name="documents">The valid manifests of the revision.</param>
+    /// <param name="findings">The findings for the revision.</param>
     public static IEnumerable<Finding> FindMoved(
         IEnumerable<ClusterKey> clusters,
         ImmutableArray<ClusterDocument> documents,

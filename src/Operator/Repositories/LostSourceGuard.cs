@@ -4,13 +4,15 @@ using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Rejects a revision that loses manifests because a Flux, Argo CD or Kustomize source can no longer be followed.</summary>
-/// <param name="records">Provides the last admitted revision after a restart. Null if that is not stored.</param>
+/// <summary>Rejects a revision that loses manifests because a Flux, Argo CD or Kustomize source can no longer be resolved.</summary>
+/// <param name="records">
+/// The store that provides the last admitted revision after a restart, or null if the revision is not persisted.
+/// </param>
 internal sealed class LostSourceGuard(string repository, GitMirror mirror, RepositoryRecords? records)
 {
     private SourceSummary? _applied;
 
-    /// <summary>Loads the sources of the last admitted revision, once after a start.</summary>
+    /// <summary>Loads the sources of the last admitted revision on the first call after startup.</summary>
     /// <exception cref="IOException">The API server does not respond, or the mirror is damaged.</exception>
     public async Task RecallAsync(string newest, CancellationToken cancellationToken)
     {

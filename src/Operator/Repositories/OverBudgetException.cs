@@ -1,4 +1,4 @@
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Something of a repository takes more memory or time than the repository may have. The message names the limit.</summary>
+/// <summary>Thrown when an operation exceeds a repository's memory or CPU time budget. The message names the limit.</summary>
 internal sealed class OverBudgetException(string message) : IOException(message);

@@ -2,14 +2,14 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Compares the plain reading of a revision with the result of Kustomize, Flux and Argo CD.</summary>
+/// <summary>Compares a revision's plain YAML manifests with the manifests that Kustomize, Flux and Argo CD would render.</summary>
 internal static class ReadingDifference
 {
     private const int MaxNames = 3;
 
-    /// <param name="plain">Null if the folder cannot be read in that way.</param>
-    /// <param name="rendered">Null if the folder cannot be read in that way.</param>
-    /// <returns>A sentence without a final period, or null if both readings define the same manifests.</returns>
+    /// <param name="plain">The result of reading plain YAML, or null if that failed.</param>
+    /// <param name="rendered">The result of rendering, or null if that failed.</param>
+    /// <returns>A sentence without a final period, or null if both modes produce the same manifests.</returns>
     public static string? Describe(DesiredState? plain, DesiredState? rendered)
     {
         if (rendered is null)

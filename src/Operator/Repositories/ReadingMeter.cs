@@ -4,8 +4,10 @@ using GitOpsOperator.Sync.Budgets;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Ends one reading when it passes the memory or the processor time that it may have. Disposing gives the memory back.</summary>
-/// <param name="what">What is read, as the beginning of a sentence.</param>
+/// <summary>
+/// Aborts a read operation that exceeds its memory or CPU time budget. Disposing of the meter releases its reserved memory.
+/// </summary>
+/// <param name="what">The name of the content being read, capitalized to start an error message.</param>
 internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadingMeter, IDisposable
 {
     private const int ThreadClock = 3;
@@ -14,21 +16,24 @@ internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadin
     private readonly TimeSpan _began = ProcessorTimeOfThread();
     private long _spent;
 
-    /// <summary>Bytes that it may spend before it draws on the account.</summary>
+    /// <summary>The number of bytes that the read may use before it is charged to the account.</summary>
     public long Credit { get; init; }
 
-    /// <summary>Bytes that it may spend at most, also where the account has more.</summary>
+    /// <summary>The maximum number of bytes that the read may use, even if the account has more available.</summary>
     public long MaxBytes { get; init; } = long.MaxValue;
 
-    /// <summary>Null for a reading that changes its thread. Processor time is used so that a busy node refuses nothing.</summary>
+    /// <summary>
+    /// The CPU time limit. It must be null for a read that switches threads. The limit uses CPU time so that a busy node does not cause
+    /// failures.
+    /// </summary>
     public TimeSpan? MaxTime { get; init; }
 
-    /// <summary>Makes lasting room for the result, and throws if there is none.</summary>
+    /// <summary>Reserves long-term memory for the result, and throws if the budget is insufficient.</summary>
     public Action<DesiredState>? Admit { get; init; }
 
     public long Spent => _spent;
 
-    /// <exception cref="OverBudgetException">The reading has to end.</exception>
+    /// <exception cref="OverBudgetException">The read has exceeded its budget.</exception>
     public void Spend(long bytes)
     {
         if (ProcessorTimeOfThread() - _began > MaxTime)
@@ -58,7 +63,7 @@ internal sealed class ReadingMeter(string what, BudgetAccount account) : IReadin
 
     public void Dispose() => _claim.Dispose();
 
-    /// <param name="room">Bytes that were not enough.</param>
+    /// <param name="room">The number of bytes that were available.</param>
     public static OverBudgetException Refusal(string what, BudgetAccount account, long room) =>
         new(
             $"{what} is too large: {account.Describe(room)}. Nothing is changed; have fewer or smaller documents and open pull requests, "

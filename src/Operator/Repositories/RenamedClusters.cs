@@ -4,13 +4,14 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Recognises clusters that look renamed: a file defines a new one where it defined another, which still runs. The new one begins empty.
+/// Detects attempts to rename a cluster, where a file defines a new cluster in place of a cluster that is still running. The new cluster
+/// starts without data.
 /// </summary>
 internal static class RenamedClusters
 {
-    /// <summary>Returns the cluster in whose place a document puts a new one. Null if it puts it in the place of none.</summary>
-    /// <param name="defined">The clusters that documents define now.</param>
-    /// <param name="made">The clusters that there are, each with the file that it was made from.</param>
+    /// <summary>Returns the cluster that a new manifest replaces, or null if the manifest does not replace a cluster.</summary>
+    /// <param name="defined">The clusters that the current manifests define.</param>
+    /// <param name="made">The running clusters, each with the file that it was created from.</param>
     public static ClusterKey? FormerOf(
         ClusterDocument document,
         IReadOnlySet<ClusterKey> defined,
@@ -31,18 +32,18 @@ internal static class RenamedClusters
         return gone.Count == 0 ? null : gone.Min();
     }
 
-    /// <summary>Describes what becomes of both clusters, as a sentence without a full stop.</summary>
+    /// <summary>Describes the effect on both clusters, as a sentence without a final period.</summary>
     public static string Explain(ClusterKey added, ClusterKey former) =>
         $"a cluster cannot be renamed: {added} is a new one and begins empty; {former} keeps running with its data, and is no longer "
         + "managed. How the data comes along: docs/operations.md, \"Another name or namespace\"";
 
-    /// <summary>The warning for who changes the document.</summary>
+    /// <summary>Returns the warning for the author of the change.</summary>
     public static Finding Warn(ClusterDocument added, ClusterKey former) =>
         new(FindingSeverity.Warning, added.Location, "metadata.name", Explain(added.Key, former), RepositoryRules.NotRenamed.Id, added.Key);
 
     /// <summary>
-    /// Clusters remember the path from the repository's root; a command may have been given a folder or the file alone. That is too vague
-    /// for a build, because every overlay has a file of the same name.
+    /// Compares paths by suffix. A cluster stores its path from the repository root, but a command may receive only a subfolder or a single
+    /// file. Suffix matching is not suitable for Kustomize builds, because every overlay has a file with the same name.
     /// </summary>
     private static bool IsSameFile(string made, string path) =>
         made.Length > 0

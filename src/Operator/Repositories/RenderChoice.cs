@@ -9,10 +9,11 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Resolves <c>render: auto</c> for one repository. Earlier releases read every YAML file as a complete manifest, and an upgrade must not
-/// move or change the clusters that they created. The plain reading is therefore kept if Kustomize would give a different result.
+/// Resolves <c>render: auto</c> for one repository. Running clusters may have been created in plain mode, which reads every YAML file as a
+/// complete manifest. An operator upgrade must not move or change those clusters, so plain mode is kept if Kustomize would produce a
+/// different result.
 /// </summary>
-/// <param name="records">Stores the choice. Null if it need not survive a restart.</param>
+/// <param name="records">The store that persists the choice, or null if the choice does not need to survive a restart.</param>
 internal sealed class RenderChoice(
     string repository,
     GitMirror mirror,
@@ -31,7 +32,7 @@ internal sealed class RenderChoice(
     private string RecordKey => $"{repository}.render";
 
     /// <summary>
-    /// The mode in which the running clusters were read, while a change of the <c>render</c> setting has not been applied. Otherwise null.
+    /// The mode that the running clusters still use after the <c>render</c> setting has changed, or null if no change is pending.
     /// </summary>
     public RenderMode? PreviousMode { get; private set; }
 
@@ -56,7 +57,9 @@ internal sealed class RenderChoice(
         _isDecided = true;
     }
 
-    /// <summary>Stores the mode. Call it after a revision was applied in that mode, or while there is no previous mode.</summary>
+    /// <summary>
+    /// Persists the current mode. Call this method only after a revision was applied in that mode, or if no mode change is pending.
+    /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task RememberAsync(CancellationToken cancellationToken)
     {
@@ -67,7 +70,9 @@ internal sealed class RenderChoice(
         }
     }
 
-    /// <returns>The mode that the running clusters depend on. Null if none runs, or if both modes give the same result.</returns>
+    /// <returns>
+    /// The mode that the running clusters depend on. Null if no cluster is running or both modes produce the same result.
+    /// </returns>
     private async Task<RenderMode?> FindModeInForceAsync(string revision, CancellationToken cancellationToken)
     {
         var running = clusters.RunningInAllShardsFrom(repository).ToList();
@@ -81,7 +86,7 @@ internal sealed class RenderChoice(
             return recorded == Plain ? RenderMode.Plain : RenderMode.Kustomize;
         }
 
-        // The clusters follow the last admitted revision. A newer one may already rely on Kustomize.
+        // The clusters run the last admitted revision. A newer revision may already rely on Kustomize.
         var admitted = await ReadAsync(AdmittedDocuments.KeyFor(repository), cancellationToken);
         var inForce = admitted is not null && mirror.Has(admitted) ? admitted : revision;
         var rendered = mirror.ReadFiles(inForce, mode: RenderMode.Kustomize);
@@ -93,7 +98,7 @@ internal sealed class RenderChoice(
         return Compare(inForce, rendered, meter: null) is null ? null : RenderMode.Plain;
     }
 
-    /// <summary>Returns a warning with the difference if the plain reading was kept without the user's choice.</summary>
+    /// <summary>Returns a warning that describes the difference between the modes if the operator kept plain mode automatically.</summary>
     /// <exception cref="IOException">The mirror is damaged.</exception>
     public IEnumerable<Finding> Report(string revision, IReadingMeter? meter)
     {
@@ -128,7 +133,7 @@ internal sealed class RenderChoice(
         }
     }
 
-    /// <returns>A sentence that describes the difference between the two readings, or null if there is none.</returns>
+    /// <returns>A sentence that describes the difference between the two modes, or null if their results are equal.</returns>
     private string? Compare(string revision, RevisionFiles rendered, IReadingMeter? meter) =>
         rendered is RevisionFiles.BuildFailed { Error: var error }
             ? $"With Kustomize, the folder fails at {error.Location}: {error.Message.TrimEnd('.')}"
@@ -142,7 +147,10 @@ internal sealed class RenderChoice(
             }
             : null;
 
-    /// <summary>The record can be lost. A cluster's path annotation also shows that it came from a build, Flux or Argo CD.</summary>
+    /// <summary>
+    /// Returns whether a cluster's path annotation points to a Kustomize, Flux or Argo CD source. This check is the fallback if the stored
+    /// mode is lost.
+    /// </summary>
     private bool WasRendered(KeyValuePair<ClusterKey, ClusterOrigin> cluster, RevisionFiles rendered)
     {
         var path = cluster.Value.Path;
@@ -157,7 +165,9 @@ internal sealed class RenderChoice(
     private async Task<string?> ReadAsync(string key, CancellationToken cancellationToken) =>
         records is null ? null : await records.ReadAsync(key, cancellationToken);
 
-    /// <summary>Limits a reading whose result is not kept, so that it does not replace the followed revision's share of memory.</summary>
+    /// <summary>
+    /// Meters a read whose result is discarded. The read does not replace the memory reservation of the applied revision.
+    /// </summary>
     private sealed class SpendOnlyMeter(IReadingMeter inner) : IReadingMeter
     {
         public void Spend(long bytes) => inner.Spend(bytes);

@@ -12,13 +12,13 @@ using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>What a repository says of its clusters at one revision.</summary>
+/// <summary>The cluster manifests and findings of a repository at one revision.</summary>
 internal sealed record RevisionDocuments(ImmutableArray<SourcedDocument> Documents, ImmutableArray<Finding> Findings)
 {
-    /// <summary>The revision, where somebody wants to know it.</summary>
+    /// <summary>The revision that was read, or null if the caller does not need it.</summary>
     public string? Revision { get; init; }
 
-    /// <summary>Leaves out clusters that are not the repository's to define, and has a finding say of each why.</summary>
+    /// <summary>Removes the clusters that belong to other repositories, and adds a finding with the reason for each.</summary>
     public RevisionDocuments Without(IReadOnlyDictionary<ClusterKey, string> others) =>
         new(
             Documents.RemoveAll(document => others.ContainsKey(document.Cluster)),
@@ -30,8 +30,10 @@ internal sealed record RevisionDocuments(ImmutableArray<SourcedDocument> Documen
         );
 }
 
-/// <summary>Reads the documents of one repository, each with the commit that changed it last and what its cluster's status says.</summary>
-/// <param name="readStatuses">Reads what was last written of its clusters; throws <see cref="IOException"/> where it cannot.</param>
+/// <summary>
+/// Reads the manifests of one repository. Each manifest is returned with the last commit that changed it and its cluster's recorded status.
+/// </summary>
+/// <param name="readStatuses">Reads the recorded statuses from the status branch. Throws <see cref="IOException"/> on failure.</param>
 internal sealed class RepositoryDocuments(
     GitMirror mirror,
     DocumentReader reader,
@@ -43,13 +45,18 @@ internal sealed class RepositoryDocuments(
 {
     private RecordedClusterStatuses _statuses = RecordedClusterStatuses.None;
 
-    /// <summary>Why the statuses could not be read at the last try; null where they were. No cluster is founded without them.</summary>
+    /// <summary>
+    /// The error from the last attempt to read the statuses, or null if the attempt succeeded. No new cluster is created while the statuses
+    /// are unreadable.
+    /// </summary>
     public string? StatusUnread { get; private set; }
 
-    /// <summary>Whether the branch may have statuses that this process has never read. A tip that is unreadable has none.</summary>
+    /// <summary>
+    /// Whether the status branch may contain statuses that this process has not read yet. A branch with an unreadable tip counts as empty.
+    /// </summary>
     public bool AwaitsStatuses { get; private set; } = true;
 
-    /// <summary>What is known of any cluster while no revision can be read.</summary>
+    /// <summary>The source information to use for any cluster while no revision can be read.</summary>
     public DocumentSource Unread => new(mirror.Options.Url, "", mode) { Policy = reader.Policy };
 
     public async Task ReadStatusesAsync(CancellationToken cancellationToken)
@@ -94,9 +101,9 @@ internal sealed class RepositoryDocuments(
         );
     }
 
-    /// <summary>What is known of a cluster beside its document.</summary>
-    /// <param name="commit">The last commit that changed the document.</param>
-    /// <param name="approvals">Digests that any document of the revision approves.</param>
+    /// <summary>Returns the source information that accompanies a cluster's manifest.</summary>
+    /// <param name="commit">The last commit that changed the manifest.</param>
+    /// <param name="approvals">The digests that any manifest in the revision approves.</param>
     public DocumentSource SourceOf(ClusterKey cluster, string commit, ImmutableArray<string> approvals)
     {
         var statuses = _statuses;
@@ -115,11 +122,11 @@ internal sealed class RepositoryDocuments(
     /// <inheritdoc cref="DocumentReader.MayDefine"/>
     public bool MayDefine(ClusterKey cluster) => reader.MayDefine(cluster);
 
-    /// <summary>Returns whether the cluster has a status in git, which does not say that it was let go.</summary>
+    /// <summary>Returns whether the status branch lists the cluster as managed rather than orphaned.</summary>
     public bool WasManaged(ClusterKey cluster) =>
         _statuses.Find(cluster) is not null || _statuses.ReportOf(cluster) is { Phase: not ClusterPhase.Orphaned };
 
-    /// <summary>What it said of its clusters at an earlier revision; nothing where that is gone.</summary>
+    /// <summary>Returns the manifests of an earlier revision. The result is empty if the revision is missing or unreadable.</summary>
     public IReadOnlyDictionary<ClusterKey, SourcedDocument> At(string revision, RenderMode? render = null) =>
         mirror.Has(revision) && mirror.ReadFiles(revision, mode: render) is RevisionFiles.Read read
             ? Interpret(revision, read).Documents.ToDictionary(document => document.Cluster)

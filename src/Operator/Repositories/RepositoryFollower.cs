@@ -10,8 +10,8 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Follows one repository: a pass looks at the remote and, where the revision is new, applies what its documents say to the clusters.
-/// Whatever cannot be read changes nothing: the clusters stay as they last were.
+/// Syncs one repository. Each pass polls the remote and applies the manifests of a new revision to the clusters. If the revision cannot be
+/// read, the clusters keep their current manifests.
 /// </summary>
 internal sealed partial class RepositoryFollower(
     string name,
@@ -29,23 +29,26 @@ internal sealed partial class RepositoryFollower(
     RepositoryMemory? memory = null
 )
 {
-    /// <summary>The number of a revision's commits that are remembered by id. Whoever has pushed one asks for it soon after.</summary>
+    /// <summary>The number of recent commit IDs to keep. Users normally query a commit soon after they push it.</summary>
     private const int MaxCommits = 1000;
 
-    /// <summary>A revision that was over the budget is read again after so many times as long as reading it took.</summary>
+    /// <summary>The delay before retrying an over-budget revision, as a multiple of the time that the failed read took.</summary>
     private const int PauseFactor = 10;
 
-    /// <summary>The last revision that was over the budget.</summary>
+    /// <summary>The last revision that exceeded the budget.</summary>
     private (string Revision, string Why, DateTimeOffset Until)? _refused;
 
-    /// <summary>Whether the mirror knows what was accepted last, by whichever replica. Until then its revision may be an old one.</summary>
+    /// <summary>
+    /// Whether the last accepted revision has been loaded from the records. Until then, the mirror may be outdated because another replica
+    /// was active.
+    /// </summary>
     private bool _isRecalled = accepted is null;
 
     public string Name => name;
 
     public string Url => mirror.Options.Url;
 
-    /// <summary>What is to be said of the repository.</summary>
+    /// <summary>The repository's current report.</summary>
     public RepositoryReport Report => known[name].Report;
 
     public async Task PassAsync(CancellationToken cancellationToken)
@@ -73,12 +76,12 @@ internal sealed partial class RepositoryFollower(
                 await sources.RecallAsync(revision, cancellationToken);
                 (after, var unusable) = await ApplyAsync(before, revision, cancellationToken);
 
-                // A rewrite comes first: it may be the attempt to take the unusable revision back.
+                // Report a history rewrite first, because it may be a user's attempt to undo the unusable revision.
                 error = failure?.Kind == SyncErrorKind.Rewritten ? error : unusable ?? error;
             }
             catch (IOException unread)
             {
-                // A damaged copy: the next poll fetches it anew, and what it says is applied then.
+                // If the mirror is damaged, the next poll fetches it again and then applies the revision.
                 error ??= unread.Message;
             }
         }
@@ -114,7 +117,8 @@ internal sealed partial class RepositoryFollower(
     }
 
     /// <summary>
-    /// Writes down what the next start has to know if git cannot be read then, and looks after the clusters by it if that is so now.
+    /// Persists the state that the operator needs if Git is unreadable after a restart. If no revision has been readable since startup,
+    /// maintains the clusters from that state instead.
     /// </summary>
     private async Task RememberAsync(RepositorySnapshot after, string? error, CancellationToken cancellationToken)
     {
@@ -130,8 +134,8 @@ internal sealed partial class RepositoryFollower(
         }
     }
 
-    /// <summary>Reads what the repository says now of its clusters, and applies nothing. What is live has to be known by then.</summary>
-    /// <exception cref="IOException">It cannot be read; the message says why.</exception>
+    /// <summary>Reads the repository's current manifests without applying them. The live state must already be loaded.</summary>
+    /// <exception cref="IOException">The repository cannot be read. The message contains the cause.</exception>
     public async Task<RevisionDocuments> ReadWithoutApplyingAsync(CancellationToken cancellationToken)
     {
         if (await PollAsync(isApplied: false, cancellationToken) is { } error)
@@ -153,8 +157,8 @@ internal sealed partial class RepositoryFollower(
         return all with { Revision = revision, Findings = all.Findings.AddRange(rendering.Report(revision, meter: null)) };
     }
 
-    /// <param name="isApplied">What is found is applied, and so is what the next start compares with.</param>
-    /// <returns>Why the repository cannot be followed now; null where it can.</returns>
+    /// <param name="isApplied">Whether the fetched revision will be applied. If so, it is persisted as the last accepted revision.</param>
+    /// <returns>The sync error, or null if the poll succeeded.</returns>
     private async Task<SyncError?> PollAsync(bool isApplied, CancellationToken cancellationToken)
     {
         var source = $"{mirror.Options.Url} {mirror.Options.Ref}";
@@ -188,7 +192,7 @@ internal sealed partial class RepositoryFollower(
         }
     }
 
-    /// <summary>Without them no cluster is founded, and all else goes on.</summary>
+    /// <summary>Reads the recorded statuses. A failure blocks only the creation of new clusters.</summary>
     private async Task ReadStatusesAsync(CancellationToken cancellationToken)
     {
         await documents.ReadStatusesAsync(cancellationToken);
@@ -201,7 +205,9 @@ internal sealed partial class RepositoryFollower(
     private RevisionDocuments WithoutOthers(RevisionDocuments all) =>
         all.Without(clusters.Owners.OfOthers(all.Documents.Select(document => document.Cluster), name));
 
-    /// <returns>What is known after it, and why the revision's documents cannot be applied at all; null where they were.</returns>
+    /// <returns>
+    /// The updated snapshot, and an error if the whole revision is unusable. The error is null if the revision was applied.
+    /// </returns>
     private async Task<(RepositorySnapshot After, string? Error)> ApplyAsync(
         RepositorySnapshot before,
         string revision,

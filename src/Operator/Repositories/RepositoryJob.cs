@@ -2,7 +2,9 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Runs one pass of one repository. Passes of the same repository never overlap: each has its own job key.</summary>
+/// <summary>
+/// Runs one sync pass for a repository. Each repository has its own job key, so passes for the same repository never overlap.
+/// </summary>
 [DisallowConcurrentExecution]
 internal sealed class RepositoryJob(RepositoryRegistry repositories) : IJob
 {

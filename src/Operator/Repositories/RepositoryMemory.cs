@@ -6,9 +6,9 @@ using GitOpsOperator.Sync.Budgets;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>The memory that following one repository takes: its documents, its clusters and the files of its status branch.</summary>
-/// <param name="maxReadTime">Processor time to read one revision.</param>
-/// <param name="records">Where the size of the documents is stored for the next start. Null if it is not stored.</param>
+/// <summary>Accounts for the memory that one repository uses for its manifests, clusters and status files.</summary>
+/// <param name="maxReadTime">The CPU time limit for reading one revision.</param>
+/// <param name="records">The store that persists the size of the manifests across restarts, or null if the size is not persisted.</param>
 internal sealed class RepositoryMemory(
     string repository,
     BudgetAccount account,
@@ -17,7 +17,10 @@ internal sealed class RepositoryMemory(
     RepositoryRecords? records = null
 )
 {
-    /// <summary>A cluster's loop, report and cached objects. It is a little less than etcd clusters were measured to take.</summary>
+    /// <summary>
+    /// The estimated size of a cluster's reconcile loop, report and cached objects. It is slightly below the measured size for etcd
+    /// clusters.
+    /// </summary>
     public const long BytesPerCluster = 88 * 1024;
 
     private const long Mebibyte = 1024 * 1024;
@@ -26,19 +29,27 @@ internal sealed class RepositoryMemory(
     private readonly BudgetClaim _statuses = account.Claim();
     private readonly BudgetClaim _earlierFiles = account.Claim();
 
-    /// <summary>The size of the last admitted revision. The first one after a start adds nothing if all its clusters run.</summary>
+    /// <summary>
+    /// The size of the last admitted revision. The initial value lets the first revision after startup pass if all of its clusters are
+    /// already running.
+    /// </summary>
     private long _documentBytes = long.MaxValue;
 
-    /// <summary>Room that is claimed for the documents of before the start, until a revision is admitted.</summary>
+    /// <summary>The memory that is reserved for the manifests from before the restart, until a revision is admitted.</summary>
     private long _recalledBytes;
 
     private string RecordKey => $"{repository}.mebibytes";
 
-    /// <summary>Counts the clusters that ran before the start, so that no repository takes their room by being read first.</summary>
+    /// <summary>
+    /// Reserves memory for the clusters that are already running at startup, so that a repository that is read earlier cannot use that
+    /// memory.
+    /// </summary>
     public void CountRunning() => _followed.Set(clusters.RunningFrom(repository).Count() * BytesPerCluster);
 
-    /// <summary>Adds the room that the documents had before the start. Call it once, after <see cref="CountRunning"/>.</summary>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <summary>
+    /// Reserves the memory that the manifests used before the restart. Call this method once, after <see cref="CountRunning"/>.
+    /// </summary>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task RecallDocumentsAsync(CancellationToken cancellationToken)
     {
         if (records is null)
@@ -53,14 +64,19 @@ internal sealed class RepositoryMemory(
         }
     }
 
-    /// <summary>Stores the size of the admitted documents, in whole mebibytes so that few commits cause a write.</summary>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <summary>
+    /// Persists the size of the admitted manifests. The size is rounded down to whole mebibytes, so that most commits do not cause a write.
+    /// </summary>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     public Task RememberDocumentsAsync(CancellationToken cancellationToken) =>
         records is null || _documentBytes == long.MaxValue
             ? Task.CompletedTask
             : records.WriteAsync(RecordKey, (_documentBytes / Mebibyte).ToString(CultureInfo.InvariantCulture), cancellationToken);
 
-    /// <summary>The credit lets a repository that has no room left read the commit that makes it smaller.</summary>
+    /// <summary>
+    /// Creates a meter for reading a revision. Its credit lets a repository with an exhausted budget still read a commit that reduces its
+    /// size.
+    /// </summary>
     public ReadingMeter BeginReading(string revision) =>
         new(Describe(revision), account)
         {
@@ -69,8 +85,8 @@ internal sealed class RepositoryMemory(
             Admit = state => Admit(revision, state),
         };
 
-    /// <summary>Makes room for what a revision defines, in place of the revision before.</summary>
-    /// <exception cref="OverBudgetException">There is no room, and the revision before stays.</exception>
+    /// <summary>Replaces the previous revision's memory reservation with a reservation for the new revision.</summary>
+    /// <exception cref="OverBudgetException">The new revision exceeds the budget. The previous revision remains in effect.</exception>
     private void Admit(string revision, DesiredState state)
     {
         var defined = state.Documents.Select(document => document.Key).Where(key => !clusters.IsOfAnotherShard(key)).ToHashSet();
@@ -79,7 +95,7 @@ internal sealed class RepositoryMemory(
             .Keys.Union(clusters.RunningFrom(repository).Select(running => running.Key))
             .ToHashSet();
 
-        // A cluster whose document is gone keeps its loop and its objects.
+        // A cluster whose manifest was removed still has its reconcile loop and cached objects.
         var needed = state.Bytes + (defined.Union(managed).Count() * BytesPerCluster);
         var addsNothing = defined.IsSubsetOf(managed) && state.Bytes <= _documentBytes;
         if (!addsNothing && !_followed.TryResize(needed))
@@ -93,8 +109,8 @@ internal sealed class RepositoryMemory(
         _recalledBytes = 0;
     }
 
-    /// <summary>Reads the status branch within the budget, in place of what was read of it before.</summary>
-    /// <exception cref="OverBudgetException">There is no room for it.</exception>
+    /// <summary>Reads the status branch within the budget, and replaces the reservation of the previous read.</summary>
+    /// <exception cref="OverBudgetException">The status branch exceeds the budget.</exception>
     public async Task<T> ReadStatusesAsync<T>(Func<Action<long>, Task<T>> read)
     {
         using var meter = new ReadingMeter("The status branch", account) { Credit = _statuses.Bytes };
@@ -103,11 +119,14 @@ internal sealed class RepositoryMemory(
         return statuses;
     }
 
-    /// <summary>Reads the files that an earlier process has written, which the writer of the branch keeps.</summary>
-    /// <exception cref="OverBudgetException">There is no room for them.</exception>
+    /// <summary>
+    /// Reads the previous process's status files within the budget. The status branch writer keeps these files in memory.
+    /// </summary>
+    /// <exception cref="OverBudgetException">The files exceed the budget.</exception>
     public async Task ReadEarlierFilesAsync(Func<Action<long>, Task> read)
     {
-        // The process that wrote them had them within what its clusters are charged, and a restart must not need more.
+        // In the previous process, the per-cluster estimate covered these files. The credit ensures that a restart does not need a larger
+        // budget.
         using var meter = new ReadingMeter("The status branch", account) { Credit = _followed.Bytes / 4 };
         await read(meter.Spend);
         _earlierFiles.Set(Math.Max(0, meter.Spent - meter.Credit));

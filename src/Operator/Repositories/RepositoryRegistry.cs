@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>The repositories that are followed, by the names the configuration gives them.</summary>
+/// <summary>The synced repositories, keyed by their configured names.</summary>
 internal sealed class RepositoryRegistry(IEnumerable<RepositoryFollower> followers)
 {
     private readonly Dictionary<string, RepositoryFollower> _followers = followers.ToDictionary(follower => follower.Name);

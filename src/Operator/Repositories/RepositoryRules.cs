@@ -3,7 +3,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>What is found wrong with a repository when its documents are compared with the clusters that there are.</summary>
+/// <summary>The validation rules that compare a repository's manifests with the existing clusters.</summary>
 internal static class RepositoryRules
 {
     public static readonly Rule OtherRepository = new(
@@ -52,7 +52,7 @@ internal static class RepositoryRules
         PlainReadingKept,
     ];
 
-    /// <param name="why">With what to do about it.</param>
+    /// <param name="why">The description of the conflict, including how to resolve it.</param>
     public static Finding OfAnother(ClusterDocument document, string why) =>
         new(FindingSeverity.Error, document.Location, "metadata.name", why, OtherRepository.Id, document.Key);
 }

@@ -3,8 +3,8 @@ using GitOpsOperator.Sync.Git.Status;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Keeps what one repository takes on disk near what is followed of it.</summary>
-/// <param name="status">Null where no status is written.</param>
+/// <summary>Limits a repository's disk usage by pruning Git data that is no longer needed.</summary>
+/// <param name="status">The status branch, or null if the operator does not write one.</param>
 internal sealed partial class RepositoryUpkeep(string name, GitMirror mirror, StatusBranch? status, ILogger<RepositoryUpkeep> logger)
 {
     public string Name => name;
@@ -33,7 +33,7 @@ internal sealed partial class RepositoryUpkeep(string name, GitMirror mirror, St
         }
         catch (IOException error)
         {
-            // A damaged one is told by the next poll, and a full disk may have room the next time.
+            // Only log the error. The next poll reports a damaged mirror, and a full disk may have free space on the next run.
             LogNotPruned(name, what, error.Message);
         }
     }

@@ -2,13 +2,13 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Looks after the disk beside the polls, which go on meanwhile.</summary>
+/// <summary>Prunes a repository's data on disk. Polling continues while this job runs.</summary>
 [DisallowConcurrentExecution]
 internal sealed class RepositoryUpkeepJob(IEnumerable<RepositoryUpkeep> repositories) : IJob
 {
     public const string NameKey = "repository";
 
-    /// <summary>Time between two looks; most find nothing to do.</summary>
+    /// <summary>The interval between runs. Most runs find no data to prune.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(10);
 
     public async ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken)

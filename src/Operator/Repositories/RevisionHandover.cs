@@ -13,8 +13,9 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Has the clusters of one repository follow a revision: those that are its to define, that could be read, and whose turn it is. The others
-/// stay as they were accepted, and a finding says why.
+/// Applies a revision to the clusters of one repository. A cluster receives its new manifest if the repository owns the cluster, the
+/// manifest is valid, and the cluster's wave has started. Every other cluster keeps its accepted manifest, and a finding reports the
+/// reason.
 /// </summary>
 internal sealed class RevisionHandover(
     string repository,
@@ -30,22 +31,26 @@ internal sealed class RevisionHandover(
     private readonly RepositoryScope _scope = new(repository, mirror.Options.Url, mirror.Options.Path, []);
     private readonly AdmittedDocuments _admitted = new(repository, records);
 
-    /// <summary>Clusters that it defines and did not get at the last revision, each with why.</summary>
+    /// <summary>
+    /// The clusters that the last revision defined but that this repository could not take ownership of, each with the reason.
+    /// </summary>
     private IReadOnlyDictionary<ClusterKey, string> _notTaken = ImmutableDictionary<ClusterKey, string>.Empty;
 
-    /// <summary>How far its waves are; null while every cluster is as git says.</summary>
+    /// <summary>The progress of the rollout in waves, or null if no rollout is in progress.</summary>
     public RolloutReport? Rollout => rollout?.Report;
 
-    /// <summary>Whether another repository has let go of a cluster that this one defines, or it is another reason now.</summary>
+    /// <summary>Whether an ownership conflict has been resolved or has changed since the last revision was applied.</summary>
     public bool HasUnreadClusters =>
         _notTaken.Count > 0 && clusters.Owners is var owners && _notTaken.Any(entry => WhyNot(owners, entry.Key) != entry.Value);
 
     /// <param name="read">The files of the revision.</param>
-    /// <param name="said">What they say.</param>
-    /// <param name="documents">Of the same repository.</param>
-    /// <param name="previousMode">The mode in which the clusters were last read, if the <c>render</c> setting has changed since.</param>
-    /// <returns>What is wrong with the revision, and with having it followed.</returns>
-    /// <exception cref="IOException">It cannot be remembered which clusters begin: none does.</exception>
+    /// <param name="said">The manifests and findings from those files.</param>
+    /// <param name="documents">The manifest reader of the same repository.</param>
+    /// <param name="previousMode">
+    /// The mode in which the clusters were last read, or null if the <c>render</c> setting has not changed.
+    /// </param>
+    /// <returns>The findings from validating and applying the revision.</returns>
+    /// <exception cref="IOException">The rollout state cannot be persisted. No cluster starts the change.</exception>
     public async Task<ImmutableArray<Finding>> ApplyAsync(
         string revision,
         RevisionFiles.Read read,
@@ -64,8 +69,8 @@ internal sealed class RevisionHandover(
         var managed = clusters.ListByRepository(repository);
         findings = findings.AddRange(Lost(revision, read, said, managed, documents, findings));
 
-        // What could not be read may define clusters that are not named here; none may be released because of it. A link or a submodule
-        // keeps only those that were defined at or below it, which are among the findings by now.
+        // An unreadable file may define additional clusters, so no cluster may be released while such a file exists. A symlink or submodule
+        // protects only the clusters that were defined at or below its path, and those clusters already have findings.
         var isWhole = !findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject is null);
         var named = desired.Select(document => document.Cluster).ToHashSet();
         var running = clusters.RunningFrom(repository).Select(entry => entry.Key).ToHashSet();
@@ -76,7 +81,7 @@ internal sealed class RevisionHandover(
             kept.Remove(cluster);
         }
 
-        // New clusters are no part of a rollout, and neither are monitors and rules.
+        // New clusters, monitors and rules do not take part in a rollout.
         ImmutableArray<ClusterKey> unusable = [.. kept.Keys.Where(WasAccepted)];
         if (isWhole)
         {
@@ -139,7 +144,8 @@ internal sealed class RevisionHandover(
         ImmutableArray<string> approvals = [.. said.Documents.SelectMany(document => document.Document.Approvals)];
         foreach (var (cluster, why) in kept)
         {
-            // Keeping a cluster makes it this repository's, which naming one of another team's namespace or kind must not do.
+            // Keeping a cluster assigns it to this repository. An invalid manifest must not let a repository claim a cluster in a namespace
+            // or of a kind that it may not use.
             var source = documents.SourceOf(cluster, revision, approvals) with
             {
                 Held = why,
@@ -159,13 +165,16 @@ internal sealed class RevisionHandover(
         return findings.RemoveAll(finding => finding.Subject is { } subject && clusters.IsOfAnotherShard(subject));
     }
 
-    /// <summary>Writes down what could not be when the last revision was applied, as while the operator is stopped.</summary>
-    /// <exception cref="IOException">The API server does not answer.</exception>
+    /// <summary>
+    /// Persists the last applied revision if the earlier write was skipped, for example because the operator was stopped.
+    /// </summary>
+    /// <exception cref="IOException">The API server does not respond.</exception>
     public Task RememberAsync(CancellationToken cancellationToken) => _admitted.RetryAsync(cancellationToken);
 
     /// <summary>
-    /// Why a cluster is not this repository's to define, now; null where it is. Of two that define a new one, the first of the
-    /// configuration has it: so at the start the others wait until that has been asked.
+    /// Returns the reason why this repository cannot own a cluster now, or null if it can. If two repositories define a new cluster, the
+    /// first repository in the configuration wins. At startup, a repository therefore waits until all earlier repositories have been
+    /// polled.
     /// </summary>
     private string? WhyNot(ClusterOwners owners, ClusterKey cluster) =>
         owners.IsNew(cluster)
@@ -173,7 +182,7 @@ internal sealed class RevisionHandover(
             ? $"{cluster} is new, and the repository '{first.Name}', which may define it as well, was not asked yet; it is taken then"
             : owners.FindOwnershipConflict(cluster, repository);
 
-    /// <param name="defined">The clusters that documents define, with those whose documents have an error.</param>
+    /// <param name="defined">The clusters that the revision defines, including clusters with invalid manifests.</param>
     private IEnumerable<Finding> Renamed(ImmutableArray<SourcedDocument> desired, HashSet<ClusterKey> defined)
     {
         var running = clusters.RunningFrom(repository).ToDictionary();
@@ -183,7 +192,7 @@ internal sealed class RevisionHandover(
             select RenamedClusters.Warn(document.Document, former.Value);
     }
 
-    /// <param name="managed">Its clusters, each with its file where that is known.</param>
+    /// <param name="managed">The repository's clusters, each with its file, or null if the file is unknown.</param>
     private IEnumerable<Finding> Lost(
         string revision,
         RevisionFiles.Read read,
@@ -215,17 +224,17 @@ internal sealed class RevisionHandover(
             ),
         ];
 
-        // A cluster whose document this process has read stays under management anyway while any file cannot be read.
+        // If this process has read a cluster's manifest, the cluster already remains managed while any file is unreadable.
         var unseen = places.Keys.Where(cluster => managed.GetValueOrDefault(cluster) is null && !IsLetGo(cluster));
         return lost.Concat(LostDefinitions.FindMoved(unseen, defined, findings.AddRange(lost)));
 
         bool IsLetGo(ClusterKey cluster) => !managed.ContainsKey(cluster) && !documents.WasManaged(cluster);
     }
 
-    /// <summary>Returns the clusters that the revision lets go, each with the file that defined it.</summary>
-    /// <param name="admitted">The documents that last passed the limit.</param>
-    /// <param name="managed">The clusters of this shard, each with its file where that is known.</param>
-    /// <param name="defined">Those that the revision defines, also where their documents have an error.</param>
+    /// <summary>Returns the clusters that the revision releases, each with the file that defined it.</summary>
+    /// <param name="admitted">The manifests that last passed the bulk change limit.</param>
+    /// <param name="managed">This shard's clusters, each with its file, or null if the file is unknown.</param>
+    /// <param name="defined">The clusters that the revision defines, including clusters with invalid manifests.</param>
     private static Dictionary<ClusterKey, string?> FindLeft(
         IReadOnlyDictionary<ClusterKey, ClusterDocument> admitted,
         IReadOnlyDictionary<ClusterKey, string?> managed,
@@ -237,9 +246,9 @@ internal sealed class RevisionHandover(
             .Where(entry => !defined.Contains(entry.Key))
             .ToDictionary();
 
-    /// <summary>One for each cluster that would change or be let go, where these are more than one commit may have.</summary>
-    /// <param name="admitted">The documents that last passed the limit.</param>
-    /// <param name="left">Those that no document defines any more, each with its file.</param>
+    /// <summary>Returns an error for each changed or released cluster if the revision exceeds the bulk change limit.</summary>
+    /// <param name="admitted">The manifests that last passed the limit.</param>
+    /// <param name="left">The clusters that the revision releases, each with its file.</param>
     private ImmutableArray<Finding> TooMany(
         ImmutableArray<SourcedDocument> desired,
         IReadOnlyDictionary<ClusterKey, ClusterDocument> admitted,
@@ -248,7 +257,8 @@ internal sealed class RevisionHandover(
         bool usesWaves
     )
     {
-        // Waves already stop a mistake from reaching all clusters. They compare commits, so they do not see a change of the render mode.
+        // Waves already prevent a mistake from reaching all clusters. However, waves compare commits, so they cannot detect a change of
+        // render mode.
         var changed = !usesWaves
             ? desired.Where(document => IsChange(document, admitted)).Select(document => document.Document).ToList()
             : [];
@@ -269,7 +279,7 @@ internal sealed class RevisionHandover(
     {
         if (document.Document.IsSwitchedOff)
         {
-            // Nothing of the cluster is changed then. In an emergency that may be wanted of all of them.
+            // Disabling reconciliation does not modify the cluster, and an emergency may require disabling it for all clusters.
             return false;
         }
 
@@ -278,13 +288,15 @@ internal sealed class RevisionHandover(
             return document.Document.DiffersFrom(last);
         }
 
-        // The cluster followed this very document before the operator was started, as its status in git says. That may differ for ever from
-        // what was accepted, such as one that a rule refuses.
+        // The status branch shows whether the cluster already had this manifest before the restart. If so, the manifest is not a new
+        // change, even if it differs from the accepted version because a rule refuses it.
         var isFollowed = document.Source.Known?.Revision == document.Source.Commit;
         return !isFollowed && clusters.IsChange(document.Document);
     }
 
-    /// <summary>What a cluster follows while it waits for its wave; null where no revision is known that has it.</summary>
+    /// <summary>
+    /// Returns the manifest that a cluster uses while it waits for its wave, or null if no known revision contains that manifest.
+    /// </summary>
     private static SourcedDocument? InForce(SourcedDocument newest, HeldCluster waiting)
     {
         if (waiting.Document is not var (document, source))
@@ -293,7 +305,7 @@ internal sealed class RevisionHandover(
         }
 
         return new(
-            // What people say about the live cluster, such as an approval, waits for no wave.
+            // Instructions about the live cluster, such as approvals, take effect without waiting for the wave.
             document.WithAnswersOf(newest.Document),
             newest.Source with
             {

@@ -3,7 +3,7 @@ using GitOpsOperator.Sync.Files;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Answers which role a file has in a revision, in order to decide whether a cluster's disappearance is intended.</summary>
+/// <summary>Classifies the files of a revision, so that the operator can decide whether a cluster was removed intentionally.</summary>
 internal sealed class RevisionPaths(RevisionFiles.Read read)
 {
     private readonly ILookup<string, string> _byEntry = read.Files.ToLookup(file => file.EntryPath, file => file.Path);
@@ -16,13 +16,15 @@ internal sealed class RevisionPaths(RevisionFiles.Read read)
     ];
 
     /// <summary>
-    /// Returns true if all manifests of the file were read. That is not known of a built file, because a patch can delete a manifest.
+    /// Returns true if all manifests in the file were read. Returns false for a built file, because a Kustomize patch can delete a
+    /// manifest.
     /// </summary>
     public bool IsReadWhole(string file) => _whole.Contains(file);
 
-    /// <summary>Returns the files of the revision that can contain a manifest that was last seen in a file.</summary>
+    /// <summary>Returns the files of the revision that may now contain a manifest that was last seen in the given file.</summary>
     /// <param name="searchesIncluded">
-    /// True to add the files that the file includes. After a restart, the operator knows only the entry in a cluster's annotation.
+    /// True to also return the files that the given file includes. After a restart, the operator knows only the entry file from the
+    /// cluster's annotation.
     /// </param>
     public IReadOnlyCollection<string> FindSources(string file, bool searchesIncluded)
     {

@@ -5,19 +5,21 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Finds the clusters that were cut off the end of a file. It uses only the file's Git history, so a restarted operator and a pull request
-/// review reach the same result. An instance covers one revision.
+/// Finds the clusters whose manifests were lost when a file was truncated. The check uses only the file's Git history, so a restarted
+/// operator and a pull request review get the same result. Each instance covers one revision.
 /// </summary>
 /// <param name="readVersions">Returns the versions of a file, newest first.</param>
 internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumerable<SourceFile>> readVersions)
 {
-    /// <summary>Limits the search in a file that has only ever grown.</summary>
+    /// <summary>The maximum number of versions to examine. It bounds the search in a file that has only been appended to.</summary>
     private const int MaxVersions = 20;
 
     private readonly Dictionary<string, ImmutableHashSet<ClusterKey>> _lost = [];
     private readonly Dictionary<string, bool> _abrupt = [];
 
-    /// <summary>Returns the clusters that the file defined after the cut. Empty if the file is not truncated.</summary>
+    /// <summary>
+    /// Returns the clusters that were defined in the missing part of the file. The result is empty if the file is not truncated.
+    /// </summary>
     /// <exception cref="IOException">The mirror is damaged.</exception>
     public ImmutableHashSet<ClusterKey> FindLostClusters(string path)
     {
@@ -31,7 +33,9 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
         return lost;
     }
 
-    /// <summary>Returns true if the last change cut off a file that includes other files, such as a list of Flux Kustomizations.</summary>
+    /// <summary>
+    /// Returns true if the last change truncated a file that includes other files, such as a list of Flux Kustomizations.
+    /// </summary>
     /// <exception cref="IOException">The mirror is damaged.</exception>
     public bool EndsAbruptly(string path)
     {
@@ -46,7 +50,8 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
     }
 
     /// <summary>
-    /// A failing generator can cut a file at a different place in each commit, so the search passes over a series of cuts.
+    /// Finds the last complete version of a truncated file. The search skips consecutive truncated versions, because a failing generator
+    /// can truncate a file at a different position in each commit.
     /// </summary>
     private (SourceFile Current, SourceFile Complete)? FindCut(string path)
     {

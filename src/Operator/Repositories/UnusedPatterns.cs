@@ -6,15 +6,15 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>
-/// Finds waves and maintenance windows of the configuration that protect no cluster, since nothing in the repository has the name or the
-/// labels that they ask for.
+/// Finds configured waves and maintenance windows that have no effect, because their name patterns or label selectors match no cluster in
+/// the repository.
 /// </summary>
 internal static class UnusedPatterns
 {
-    /// <param name="waves">Null if the clusters follow without waves.</param>
-    /// <param name="windows">Null if there are none.</param>
-    /// <param name="documents">Every document that can be used.</param>
-    /// <param name="others">Clusters whose documents cannot be used.</param>
+    /// <param name="waves">The configured waves, or null if waves are not used.</param>
+    /// <param name="windows">The maintenance windows, or null if no windows are configured.</param>
+    /// <param name="documents">The valid manifests.</param>
+    /// <param name="others">The clusters whose manifests are invalid.</param>
     public static IEnumerable<Finding> Find(
         Waves? waves,
         MaintenanceWindows? windows,
@@ -36,7 +36,7 @@ internal static class UnusedPatterns
                 yield return Warn("waves.clusters", $"'{pattern}' is the name of no cluster: the wave '{wave.Name}' has none by it");
             }
 
-            // Labels of a document that cannot be used are not known.
+            // The labels of an invalid manifest are unknown, so its cluster may belong to this wave.
             var mayHaveOthers = others.Any(cluster => ClusterPatterns.Match(wave.Clusters, cluster));
             if (unused.Count == 0 && !mayHaveOthers && !documents.Any(document => waves!.All[waves.IndexOf(document)] == wave))
             {
@@ -48,7 +48,7 @@ internal static class UnusedPatterns
     private static IEnumerable<string> Unused(IEnumerable<string> patterns, HashSet<ClusterKey> clusters) =>
         patterns.Distinct().Where(pattern => clusters.Count > 0 && !clusters.Any(cluster => ClusterPatterns.Match(pattern, cluster)));
 
-    /// <summary>The place is the repository as a whole: the configuration is no file of it.</summary>
+    /// <summary>Creates a warning at the repository root, because the operator's configuration is not a file in the repository.</summary>
     private static Finding Warn(string option, string message) =>
         new(
             FindingSeverity.Warning,

@@ -5,13 +5,13 @@ using GitOpsOperator.Operator.Webhooks;
 
 namespace GitOpsOperator.Operator.Requests;
 
-/// <summary>Polls repositories now, for whoever wants to know what was pushed a moment ago.</summary>
-/// <param name="time">The clock of <see cref="RepositorySnapshot.PollBegan"/>.</param>
+/// <summary>Polls repositories on demand, for callers that need to see a commit that was just pushed.</summary>
+/// <param name="time">The clock that <see cref="RepositorySnapshot.PollBegan"/> uses.</param>
 internal sealed class FreshPolls(PollHints hints, RepositorySnapshots repositories, TimeProvider time)
 {
-    /// <summary>Returns once each repository was polled by a poll that began after this call.</summary>
-    /// <param name="names">As the configuration has them.</param>
-    /// <param name="waited">For how long the caller has waited before. A poll that began since then is enough.</param>
+    /// <summary>Waits until each repository has completed a poll that started after this call.</summary>
+    /// <param name="names">The repository names from the configuration.</param>
+    /// <param name="waited">How long the caller has already waited. A poll that started within this period also counts.</param>
     public async Task PollAsync(ImmutableArray<string> names, TimeSpan waited, CancellationToken cancellationToken)
     {
         var polls = new ChangeSignal();
@@ -29,7 +29,7 @@ internal sealed class FreshPolls(PollHints hints, RepositorySnapshots repositori
             {
                 var seen = polls.Count;
 
-                // A poll that had begun before may have missed what was pushed since.
+                // A poll that started before the request may have missed the latest push.
                 if (names.All(repository => repositories[repository].PollBegan >= asked))
                 {
                     return;

@@ -9,20 +9,23 @@ using Microsoft.AspNetCore.Routing;
 namespace GitOpsOperator.Operator.Requests;
 
 /// <summary>
-/// <c>POST /api/poll</c>: polls the repositories that the caller may see, as their next poll would. Commands ask for it before they show
-/// what the operator knows, so that this includes what was just pushed.
+/// Serves <c>POST /api/poll</c>, which immediately polls the repositories that the caller may see. Commands call this endpoint before they
+/// query the operator, so that their output includes recently pushed commits.
 /// </summary>
 internal sealed class PollRoutes(FreshPolls polls, OperatorState state, ViewerFilter viewers, TimeProvider time) : IFurtherRoutes
 {
     public const string Poll = "/api/poll";
 
     /// <summary>
-    /// Parameter of who asks again: milliseconds since the first question. A poll that began since then is enough, so that a git server
-    /// that is slower than <see cref="Patience"/> is waited for as well.
+    /// The query parameter in which a retrying client sends the milliseconds since its first request. Any poll that started in that period
+    /// counts, so a client can wait for a Git server that is slower than <see cref="Patience"/>.
     /// </summary>
     public const string Waited = "waited";
 
-    /// <summary>A slow git server is polled on; the caller sees when each repository was last read.</summary>
+    /// <summary>
+    /// How long a request waits for the poll. A slower poll continues in the background, and the status API shows when each repository was
+    /// last polled.
+    /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromSeconds(8);
 
     public void Map(IEndpointRouteBuilder routes) => routes.MapPost(Poll, (Delegate)AnswerAsync).AddEndpointFilter(viewers);
@@ -52,7 +55,7 @@ internal sealed class PollRoutes(FreshPolls polls, OperatorState state, ViewerFi
         }
     }
 
-    /// <summary>Anything but a number counts as the first question.</summary>
+    /// <summary>Parses the <c>waited</c> parameter. A missing or invalid value counts as a first request.</summary>
     private static TimeSpan ReadWaited(HttpRequest request) =>
         int.TryParse(request.Query[Waited], NumberStyles.None, CultureInfo.InvariantCulture, out var milliseconds)
             ? TimeSpan.FromMilliseconds(milliseconds)

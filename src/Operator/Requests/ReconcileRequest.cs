@@ -3,14 +3,18 @@ using System.Globalization;
 namespace GitOpsOperator.Operator.Requests;
 
 /// <summary>
-/// A request to reconcile now: the value of an annotation on the ConfigMap that is named as the Lease is. Who may write that ConfigMap may
-/// ask, by Kubernetes' own rules.
+/// A request to reconcile immediately. A user makes the request by annotating the ConfigMap that has the same name as the Lease, so
+/// Kubernetes RBAC controls who can make requests.
 /// </summary>
-/// <param name="Value">All of it. A new one is a new request, as with Flux' <c>reconcile.fluxcd.io/requestedAt</c>.</param>
-/// <param name="Target">A repository's name, or a cluster; null for all repositories.</param>
+/// <param name="Value">
+/// The full annotation value. Each new value is a new request, as with Flux's <c>reconcile.fluxcd.io/requestedAt</c>.
+/// </param>
+/// <param name="Target">The name of a repository or cluster, or null for all repositories.</param>
 internal sealed record ReconcileRequest(string Value, string? Target)
 {
-    /// <summary>Its value is a time, or anything else that has not been there before, and after a space what is meant.</summary>
+    /// <summary>
+    /// The annotation key. The value is a timestamp or another unique string, optionally followed by a space and the target.
+    /// </summary>
     public const string Annotation = "gitops-operator.dev/requested-at";
 
     public static ReconcileRequest At(DateTimeOffset time, string? target) =>

@@ -8,10 +8,10 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Requests;
 
 /// <summary>
-/// Carries out requests to reconcile now, one after the other: repositories are polled, and a cluster is looked at though its loop waits
-/// after failures. Rules, windows and limits hold as ever.
+/// Processes reconcile requests one at a time. A request polls the repositories and reconciles the target cluster, even if the cluster is
+/// in backoff after failures. Rules, maintenance windows and limits still apply.
 /// </summary>
-/// <param name="map">The ConfigMap that has the annotation.</param>
+/// <param name="map">The ConfigMap that holds the annotation.</param>
 internal sealed partial class ReconcileRequests(
     WatchedConfigMap map,
     FreshPolls polls,
@@ -21,12 +21,12 @@ internal sealed partial class ReconcileRequests(
     ILogger<ReconcileRequests> logger
 )
 {
-    /// <summary>After which a request is left to itself, so that the next one is carried out.</summary>
+    /// <summary>How long to wait for a request before processing the next request. A slower request continues in the background.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     private string? Requested => map.Current?.GetAnnotation(ReconcileRequest.Annotation);
 
-    /// <summary>On the active replica, until cancelled.</summary>
+    /// <summary>Processes requests until canceled. Only the active replica runs this method.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -77,7 +77,9 @@ internal sealed partial class ReconcileRequests(
         }
     }
 
-    /// <summary>Returns the repositories that a request is about: all of them, that of a cluster, or the one with that name.</summary>
+    /// <summary>
+    /// Returns the repositories that a request targets: all repositories, the target cluster's repository, or the named repository.
+    /// </summary>
     private ImmutableArray<string> FindRepositories(string? target, ClusterKey? cluster, ImmutableArray<string> all)
     {
         if (target is null)

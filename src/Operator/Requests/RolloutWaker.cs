@@ -6,10 +6,10 @@ using GitOpsOperator.Operator.Webhooks;
 namespace GitOpsOperator.Operator.Requests;
 
 /// <summary>
-/// Has a repository looked at as soon as what became of a cluster, or a soak time that is over, may let the next ones begin. Without it
-/// that would wait for the next poll.
+/// Triggers a sync pass when a cluster's outcome changes or a soak time ends, so that a rollout can advance without waiting for the next
+/// poll.
 /// </summary>
-/// <param name="rollouts">Of each repository, by its name.</param>
+/// <param name="rollouts">The rollout of each repository, keyed by repository name.</param>
 internal sealed class RolloutWaker(
     IReadOnlyDictionary<string, RepositoryRollout> rollouts,
     OperatorState state,
@@ -19,7 +19,6 @@ internal sealed class RolloutWaker(
 {
     private readonly ChangeSignal _news = new();
 
-    /// <summary>Until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         state.Clusters.Changed += Note;
@@ -47,7 +46,7 @@ internal sealed class RolloutWaker(
         }
     }
 
-    /// <summary>Until something may be new. What was asked for just now is given the time to be done.</summary>
+    /// <summary>Waits for a change or for the next due time. The minimum delay gives a pass that was just triggered time to run.</summary>
     private async Task WaitAsync(long seen, CancellationToken cancellationToken)
     {
         var due = rollouts.Values.Select(rollout => rollout.Due).Min() - time.GetUtcNow();

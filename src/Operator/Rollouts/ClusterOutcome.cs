@@ -4,26 +4,26 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Rollouts;
 
-/// <summary>What has become of a cluster since it was changed.</summary>
+/// <summary>The result of rolling out a change to a cluster.</summary>
 internal enum ClusterOutcome
 {
-    /// <summary>It is being changed, waits for somebody or something, or was not looked at yet.</summary>
+    /// <summary>The cluster is being updated, is waiting, or has not been reconciled yet.</summary>
     UnderWay,
 
-    /// <summary>It is as desired, and all of it is healthy.</summary>
+    /// <summary>The cluster has converged, and all of its members are healthy.</summary>
     Healthy,
 
-    /// <summary>It cannot go on.</summary>
+    /// <summary>The cluster cannot complete the change.</summary>
     Failed,
 
-    /// <summary>Git says that nothing of it is to be changed: nobody waits for it.</summary>
+    /// <summary>The manifest disables reconciliation, so the rollout does not wait for the cluster.</summary>
     SwitchedOff,
 }
 
-/// <summary>Judges a cluster by its report, whatever its domain.</summary>
+/// <summary>Derives a cluster's outcome from its report, independently of the cluster's domain.</summary>
 internal static class ClusterOutcomes
 {
-    /// <summary>What holds a cluster back that nothing is wrong with.</summary>
+    /// <summary>The blockers that delay a cluster but do not count as a rollout failure.</summary>
     private static readonly BlockerRule[] Waits =
     [
         AdmissionBlockers.OperatorStopped,
@@ -39,8 +39,8 @@ internal static class ClusterOutcomes
         ReconcileBlockers.PassFailed,
     ];
 
-    /// <param name="report">Null where it was not looked at since it was changed.</param>
-    /// <returns>The outcome, and since when it is that; null where that is not known.</returns>
+    /// <param name="report">The cluster's report, or null if the cluster has not been reconciled since the change.</param>
+    /// <returns>The outcome and the time when it was reached. The time is null if it is unknown.</returns>
     public static (ClusterOutcome Outcome, DateTimeOffset? Since) FromReport(ClusterReport? report) =>
         report switch
         {

@@ -10,15 +10,15 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
 
-/// <summary>What a repository says of its clusters at one revision, by cluster.</summary>
+/// <summary>Returns a repository's manifests at a revision, keyed by cluster.</summary>
 internal delegate IReadOnlyDictionary<ClusterKey, SourcedDocument> DocumentsAt(string revision);
 
-/// <summary>A cluster that does not follow the newest revision yet.</summary>
-/// <param name="Why">What it waits for.</param>
-/// <param name="Document">What is in force for it; null where no revision is known that has it.</param>
+/// <summary>A cluster that is held at an older revision.</summary>
+/// <param name="Why">The reason why the cluster is waiting.</param>
+/// <param name="Document">The manifest that is in effect, or null if no known revision contains it.</param>
 internal sealed record HeldCluster(Blocker Why, SourcedDocument? Document);
 
-/// <summary>Has the clusters of one repository follow it in waves.</summary>
+/// <summary>Rolls out a repository's revisions to its clusters in waves.</summary>
 internal sealed class RepositoryRollout(
     string repository,
     Waves waves,
@@ -38,30 +38,33 @@ internal sealed class RepositoryRollout(
     private volatile RolloutPlan? _plan;
     private bool _isForgotten;
 
-    /// <summary>What had become of each cluster that has begun, when the last decision was made.</summary>
+    /// <summary>The outcome of each started cluster at the time of the last decision.</summary>
     private ImmutableDictionary<ClusterKey, ClusterOutcome> _judged = ImmutableDictionary<ClusterKey, ClusterOutcome>.Empty;
 
     public Waves Waves => waves;
 
-    /// <summary>Null while every cluster is as git says.</summary>
+    /// <summary>The progress of the rollout, or null if no rollout is in progress.</summary>
     public RolloutReport? Report => _plan?.Report;
 
-    /// <summary>When time alone lets further clusters begin; null where it does not.</summary>
+    /// <summary>The next time at which a timer may let more clusters start, or null if no timer is running.</summary>
     public DateTimeOffset? Due => Report is null ? null : _plan?.Due;
 
-    /// <summary>Whether what has become of a cluster since the last decision may let others begin, or stop them.</summary>
+    /// <summary>Whether a cluster's outcome has changed since the last decision, which may advance or stop the rollout.</summary>
     public bool IsNews => _judged.Any(judged => judged.Value != OutcomeOf(judged.Key).Outcome);
 
-    /// <summary>Whether others may wait for what becomes of the cluster.</summary>
+    /// <summary>Returns whether the cluster's outcome can affect the rollout.</summary>
     public bool Concerns(ClusterKey cluster) => _judged.ContainsKey(cluster);
 
-    /// <summary>Decides which clusters follow a revision now, and remembers it.</summary>
-    /// <param name="documents">Those of the revision that can be followed.</param>
-    /// <param name="unusable">Clusters that are there, and whose documents in the revision cannot be followed.</param>
-    /// <param name="isLive">Whether a cluster is there with another spec than the document's, where no revision tells.</param>
-    /// <param name="isWhole">Nothing of the revision is left out.</param>
-    /// <returns>The clusters that do not follow it yet.</returns>
-    /// <exception cref="IOException">It cannot be remembered: nothing may begin.</exception>
+    /// <summary>Decides which clusters receive a revision now, and persists the decision.</summary>
+    /// <param name="documents">The valid manifests of the revision.</param>
+    /// <param name="unusable">The existing clusters whose manifests in the revision are invalid.</param>
+    /// <param name="isLive">
+    /// Returns whether a cluster is running with a spec that differs from the manifest. It is used if no earlier revision is available for
+    /// comparison.
+    /// </param>
+    /// <param name="isWhole">Whether every manifest in the revision can be applied.</param>
+    /// <returns>The clusters that are held at an older revision.</returns>
+    /// <exception cref="IOException">The decision cannot be persisted, so no cluster may start the change.</exception>
     public async Task<IReadOnlyDictionary<ClusterKey, HeldCluster>> DecideAsync(
         string revision,
         IReadOnlyCollection<ClusterDocument> documents,
@@ -96,7 +99,7 @@ internal sealed class RepositoryRollout(
         _judged = clusters
             .Where(cluster => plan.Rollout.Begun.ContainsKey(cluster.Key))
             .ToImmutableDictionary(cluster => cluster.Key, cluster => cluster.Outcome)
-            // What they were before they began is no news once they have.
+            // Reset the outcome of clusters that start now, because their previous outcome refers to the old spec.
             .SetItems(plan.Begins.Select(cluster => KeyValuePair.Create(cluster, ClusterOutcome.UnderWay)));
         _rollout = plan.Rollout;
         _plan = plan;
@@ -130,8 +133,8 @@ internal sealed class RepositoryRollout(
             return isLive(document) ? "unknown" : null;
         }
 
-        // A slip in the name of a canary makes a new cluster of it, which begins at once. Others wait for it as they would have for the
-        // former one. As soon as it is live, it waits for its wave as any other.
+        // A typo in a canary's name creates a new cluster, which starts immediately. Later waves wait for the new cluster as they would
+        // have waited for the original. Once the new cluster is running, it waits for its wave like any other cluster.
         RolloutCluster JudgeRenamed(ClusterDocument document, ClusterDocument former)
         {
             var (outcome, since) = document.IsSwitchedOff ? (ClusterOutcome.SwitchedOff, null) : OutcomeOf(document.Key);
@@ -157,7 +160,7 @@ internal sealed class RepositoryRollout(
             return gone.Find(one => one.Key.Domain == document.Key.Domain && one.Location.Path == document.Location.Path);
         }
 
-        // Its labels are not known, so it stays in the wave that it was in.
+        // The labels of an invalid manifest are unknown, so the cluster remains in its previous wave.
         RolloutCluster JudgeUnusable(ClusterKey cluster)
         {
             var former = InForce(cluster)?.Document;
@@ -176,7 +179,10 @@ internal sealed class RepositoryRollout(
             read.TryGetValue(commit, out var known) ? known : read[commit] = at(commit);
     }
 
-    /// <summary>Clears the record of former waves. Were waves configured again, it would hold clusters at the revision of then.</summary>
+    /// <summary>
+    /// Clears the rollout record after waves are removed from the configuration. If waves were enabled again later, a stale record would
+    /// hold clusters at an old revision.
+    /// </summary>
     private async Task ForgetAsync(CancellationToken cancellationToken)
     {
         if (!_isForgotten)
@@ -186,7 +192,7 @@ internal sealed class RepositoryRollout(
         }
     }
 
-    /// <summary>Returns whether the cluster goes on without a monitor, rule or AlertmanagerConfig that the change is about.</summary>
+    /// <summary>Returns whether the cluster has excluded a monitor, rule or AlertmanagerConfig that the change modifies.</summary>
     private bool LeavesOutChange(ClusterDocument former, ClusterDocument followed) =>
         known.Find(repository, followed.Key) is { LeftOut.IsEmpty: false } report
         && !LeftOutParts.Changed(FieldChange.Between(former.Fields, followed.Fields), report.LeftOut).IsEmpty;

@@ -5,25 +5,25 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>
-/// How far the clusters of one repository have followed it. It is written down before any of them follows, so that another life of the
-/// operator goes on from there. Specs are named by their digests.
+/// The persistent state of a repository's rollout. The state is stored before any cluster starts a change, so that the operator can resume
+/// after a restart. Specs are identified by their digests.
 /// </summary>
 internal sealed record Rollout
 {
     public static readonly Rollout None = new();
 
-    /// <summary>The revision that every cluster followed before; null before the first.</summary>
+    /// <summary>The revision that all clusters had before the rollout, or null if no revision has been applied yet.</summary>
     public string? Base { get; init; }
 
-    /// <summary>Clusters that have begun to follow something newer.</summary>
+    /// <summary>The clusters that have started to apply a newer revision.</summary>
     public ImmutableSortedDictionary<ClusterKey, RolloutStart> Begun { get; init; } =
         ImmutableSortedDictionary<ClusterKey, RolloutStart>.Empty;
 
-    /// <summary>What the clusters were changed from by the last rollout that has ended: the way back needs no proof.</summary>
+    /// <summary>The spec of each cluster before the last completed rollout. A rollback to this spec does not wait for waves.</summary>
     public ImmutableSortedDictionary<ClusterKey, string> Former { get; init; } = ImmutableSortedDictionary<ClusterKey, string>.Empty;
 
     /// <summary>
-    /// A line for each revision, followed by the clusters that have begun to follow it: ten thousand have to fit into one ConfigMap.
+    /// Serializes the state. Each revision is written once, followed by its clusters, so that 10,000 clusters fit in one ConfigMap.
     /// </summary>
     public string Write() =>
         string.Join(
@@ -49,7 +49,7 @@ internal sealed record Rollout
             ]
         );
 
-    /// <summary>What <see cref="Write"/> wrote; a line that says nothing known is left out.</summary>
+    /// <summary>Parses the output of <see cref="Write"/>. Unrecognized lines are ignored.</summary>
     public static Rollout Read(string text)
     {
         var @base = (string?)null;
@@ -90,14 +90,14 @@ internal sealed record Rollout
     }
 }
 
-/// <summary>A cluster that has begun to follow a revision.</summary>
-/// <param name="From">The last spec that has proved itself with it.</param>
-/// <param name="To">The spec that it was given.</param>
+/// <summary>The state of a cluster that has started to apply a revision.</summary>
+/// <param name="From">The cluster's last known good spec.</param>
+/// <param name="To">The spec that is being applied.</param>
 internal sealed record RolloutStart(string Revision, string From, string To, DateTimeOffset At)
 {
-    /// <summary>It has converged and been healthy for its wave's soak time.</summary>
+    /// <summary>Whether the cluster has converged and remained healthy for its wave's soak time.</summary>
     public bool IsDone { get; init; }
 
-    /// <summary>It has failed and was not healthy since, also if it is tried again now.</summary>
+    /// <summary>Whether the cluster has failed and has not been healthy since. The flag remains set during a retry.</summary>
     public bool HasFailed { get; init; }
 }

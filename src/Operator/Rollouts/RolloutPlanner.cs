@@ -8,12 +8,12 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
 
-/// <summary>A cluster of the repository, as git has it and as it is.</summary>
-/// <param name="Wave">Index of its wave.</param>
-/// <param name="Wanted">Digest of the spec that git has.</param>
-/// <param name="InForce">Digest of the spec that it had before the rollout; null where the cluster is new, and has none.</param>
-/// <param name="Outcome">Of what it was last changed to.</param>
-/// <param name="Since">Since when the outcome is that; null where that is not known.</param>
+/// <summary>The desired and current state of one cluster, as input to the rollout planner.</summary>
+/// <param name="Wave">The index of the cluster's wave.</param>
+/// <param name="Wanted">The digest of the spec in Git.</param>
+/// <param name="InForce">The digest of the spec before the rollout, or null for a new cluster.</param>
+/// <param name="Outcome">The outcome of the cluster's last change.</param>
+/// <param name="Since">The time when the outcome was reached, or null if the time is unknown.</param>
 internal sealed record RolloutCluster(
     ClusterKey Key,
     int Wave,
@@ -24,26 +24,29 @@ internal sealed record RolloutCluster(
 )
 {
     /// <summary>
-    /// Whether git has a document of it that cannot be used. What it is to become is not known, so its wave is not over, and
-    /// <see cref="Wanted"/> says nothing.
+    /// Whether the cluster's manifest is invalid. The desired spec is then unknown, so <see cref="Wanted"/> has no meaning and the
+    /// cluster's wave cannot complete.
     /// </summary>
     public bool IsUnusable { get; init; }
 
-    /// <summary>Whether it takes the place of another cluster and is not live yet. It waits for nobody, and others wait for it.</summary>
+    /// <summary>
+    /// Whether the cluster replaces another cluster and is not running yet. It starts immediately, and later waves wait for it.
+    /// </summary>
     public bool IsNew { get; init; }
 
     /// <summary>
-    /// Whether it cannot follow a part of the change, such as a rule with an error, and goes on as it was there. Its wave is not over.
+    /// Whether the cluster cannot apply a changed selected resource, such as an invalid rule. The cluster keeps the previous version of
+    /// that resource, and its wave cannot complete.
     /// </summary>
     public bool LacksPart { get; init; }
 }
 
-/// <summary>What of a revision the clusters follow now.</summary>
-/// <param name="Rollout">To be remembered before any of them follows.</param>
-/// <param name="Begins">Clusters that follow it from now on.</param>
-/// <param name="Held">Clusters that stay as they are, each with why.</param>
-/// <param name="Report">Null where no cluster that is there is changed.</param>
-/// <param name="Due">When time alone lets others begin; null where it does not.</param>
+/// <summary>The decision about which clusters receive a revision now.</summary>
+/// <param name="Rollout">The new rollout state, which must be persisted before any cluster starts the change.</param>
+/// <param name="Begins">The clusters that start the change now.</param>
+/// <param name="Held">The clusters that are held back, each with the reason.</param>
+/// <param name="Report">The progress of the rollout, or null if no existing cluster is being changed.</param>
+/// <param name="Due">The next time at which a timer may let more clusters start, or null if no timer is running.</param>
 internal sealed record RolloutPlan(
     Rollout Rollout,
     ImmutableArray<ClusterKey> Begins,
@@ -53,12 +56,15 @@ internal sealed record RolloutPlan(
 );
 
 /// <summary>
-/// Decides which clusters follow a revision now. Pure: it reads no clock and asks nobody. A cluster begins when every wave before its own
-/// is over. One that has failed takes whatever is newer at once, and so does one that goes back to the spec it had before.
+/// Decides which clusters receive a revision now. The planner is a pure function that does not read the clock or perform I/O. A cluster
+/// starts when all earlier waves are complete. A cluster does not wait for its wave if it has failed or is rolling back to its previous
+/// spec.
 /// </summary>
 internal static class RolloutPlanner
 {
-    /// <param name="isWhole">Every cluster of the revision can follow it, so that none has to go by an older one.</param>
+    /// <param name="isWhole">
+    /// Whether every manifest in the revision can be applied, so that no cluster depends on an older revision.
+    /// </param>
     public static RolloutPlan Decide(
         Waves waves,
         Rollout rollout,
@@ -157,7 +163,7 @@ internal static class RolloutPlanner
     private static Rollout Continued(Rollout rollout, string revision, List<Member> members, List<Member> begun, DateTimeOffset now) =>
         rollout with
         {
-            // Of a cluster that git no longer has, nothing is left to be known.
+            // Clusters that were removed from Git are dropped from the state.
             Begun = members
                 .Where(member => member.Start is not null)
                 .Select(member =>
@@ -190,7 +196,7 @@ internal static class RolloutPlanner
                 .ToImmutableSortedDictionary(group => group.Key, group => group.Last()),
         };
 
-    /// <summary>What later waves wait for while this one is not over.</summary>
+    /// <summary>Returns the blocker that later waves report while this wave is incomplete.</summary>
     private static Blocker WaitsFor(string place, Wave wave, IEnumerable<Member> members)
     {
         if (members.FirstOrDefault(member => member.ProvesNothing) is not { } member)
@@ -227,42 +233,44 @@ internal static class RolloutPlanner
 
     private static string Healthy(TimeSpan soak) => soak > TimeSpan.Zero ? $" and be healthy for {AgeText.Format(soak)}" : "";
 
-    /// <summary>A cluster that the rollout changes, or is to change.</summary>
+    /// <summary>A cluster that the rollout is changing or will change.</summary>
     private sealed class Member(RolloutCluster cluster, RolloutStart? start, TimeSpan soak, DateTimeOffset now)
     {
         public RolloutCluster Cluster => cluster;
 
         public RolloutStart? Start => start;
 
-        /// <summary>Others wait for it, and nobody knows what it is to become.</summary>
+        /// <summary>Whether the cluster blocks later waves because its manifest is invalid.</summary>
         public bool IsUnusable { get; } = cluster is { IsUnusable: true, Outcome: not ClusterOutcome.SwitchedOff };
 
-        /// <summary>It does not follow yet what git says.</summary>
+        /// <summary>Whether the cluster has yet to start applying the spec in Git.</summary>
         public bool IsPending { get; } =
             !cluster.IsUnusable
             && cluster.Outcome != ClusterOutcome.SwitchedOff
             && (start?.To ?? cluster.InForce) is { } inForce
             && inForce != cluster.Wanted;
 
-        /// <summary>It cannot follow the change as a whole, so that others wait until that is corrected.</summary>
+        /// <summary>Whether the cluster cannot apply the whole change. Later waves wait until the error is fixed.</summary>
         public bool ProvesNothing => IsUnusable || cluster is { LacksPart: true, Outcome: not ClusterOutcome.SwitchedOff };
 
         public bool HasFailed => !IsPending && HasFailedBefore;
 
-        /// <summary>What it was last changed to has failed. It counts as that until it is healthy, also after a restart.</summary>
+        /// <summary>
+        /// Whether the cluster's last change failed. The failure counts until the cluster is healthy again, even across operator restarts.
+        /// </summary>
         private bool HasFailedBefore { get; } =
             start is not null
             && (cluster.Outcome == ClusterOutcome.Failed || (start.HasFailed && cluster.Outcome == ClusterOutcome.UnderWay));
 
-        /// <summary>The last spec that has proved itself with it. Null if the cluster is new.</summary>
+        /// <summary>The cluster's last known good spec, or null for a new cluster.</summary>
         public string? Proved => start is { IsDone: true } ? start.To : start?.From ?? cluster.InForce;
 
-        /// <summary>It leaves what it has begun for what it had before.</summary>
+        /// <summary>Whether the cluster is rolling back from a started change to its previous spec.</summary>
         public bool GoesBack => start is not null && (cluster.Wanted == start.From || cluster.Wanted == cluster.InForce);
 
         public bool IsUnderWay => !IsPending && !IsDone && start is { IsDone: false } && cluster.Outcome == ClusterOutcome.UnderWay;
 
-        /// <summary>When it will have been healthy for long enough; null where it is not healthy.</summary>
+        /// <summary>The time when the cluster's soak time ends, or null if the cluster is not healthy.</summary>
         public DateTimeOffset? DoneAt
         {
             get
@@ -279,13 +287,17 @@ internal static class RolloutPlanner
         public bool IsDone =>
             !IsPending && !ProvesNothing && (start!.IsDone || DoneAt <= now || cluster.Outcome == ClusterOutcome.SwitchedOff);
 
-        /// <summary>When it will have failed for so long that the others need not wait for it, where failures are allowed.</summary>
+        /// <summary>
+        /// The time when later waves stop waiting for a failed cluster, provided that the failure limit has not been reached.
+        /// </summary>
         public DateTimeOffset? GivenUpAt => HasFailed && !IsUnusable ? Latest(cluster.Since ?? now, start!.At) + soak : null;
 
         public bool IsGivenUp => GivenUpAt <= now;
 
-        /// <summary>It waits for no wave: it has failed, or goes back to what it had before.</summary>
-        /// <param name="former">What clusters had before the last rollout that has ended.</param>
+        /// <summary>
+        /// Returns whether the cluster can start without waiting for its wave, because it is new, has failed or is rolling back.
+        /// </summary>
+        /// <param name="former">The spec of each cluster before the last completed rollout.</param>
         public bool IsFree(ImmutableSortedDictionary<ClusterKey, string> former) =>
             cluster.IsNew || HasFailedBefore || GoesBack || cluster.Wanted == former.GetValueOrDefault(cluster.Key);
 

@@ -6,22 +6,22 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.Rollouts;
 
-/// <summary>Clusters that follow a commit together.</summary>
-/// <param name="Selector">On the labels of their documents; null: any.</param>
-/// <param name="Clusters">Patterns of their keys.</param>
-/// <param name="Soak">For how long all of them have to be converged and healthy before the next wave begins.</param>
-/// <param name="AtOnce">How many may be in the middle of the change at the same time; 0: any number.</param>
+/// <summary>A group of clusters that receive a commit together.</summary>
+/// <param name="Selector">The selector for the labels of the manifests, or null to match any labels.</param>
+/// <param name="Clusters">The patterns that match cluster keys.</param>
+/// <param name="Soak">How long all clusters in the wave must be converged and healthy before the next wave starts.</param>
+/// <param name="AtOnce">The maximum number of clusters that are updated concurrently, or 0 for no limit.</param>
 internal sealed record Wave(string Name, LabelSelector? Selector, ImmutableArray<string> Clusters, TimeSpan Soak, int AtOnce)
 {
     public bool Has(ClusterDocument document) =>
         Selector?.Mismatch(document.Labels) is null && ClusterPatterns.Match(Clusters, document.Key);
 }
 
-/// <summary>The order in which the clusters of a repository follow a commit.</summary>
-/// <param name="stopAfterFailures">So many clusters that fail keep all others from beginning.</param>
+/// <summary>The order in which the clusters of a repository receive a commit.</summary>
+/// <param name="stopAfterFailures">The number of failed clusters at which the rollout stops.</param>
 internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
 {
-    /// <summary>Name of the last wave: the clusters that no other has.</summary>
+    /// <summary>The name of the implicit last wave, which contains all clusters that match no other wave.</summary>
     public const string Rest = "rest";
 
     private const int MaxNames = 5;
@@ -30,28 +30,28 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
 
     public int StopAfterFailures => stopAfterFailures;
 
-    /// <summary>Without any, all clusters follow a commit at once.</summary>
+    /// <summary>Whether no waves are configured, in which case all clusters receive a commit at the same time.</summary>
     public bool IsEmpty => All.Length == 1;
 
-    /// <summary>Index of the wave that a cluster is of.</summary>
+    /// <summary>Returns the index of the cluster's wave.</summary>
     public int IndexOf(ClusterDocument document) => All.IndexOf(All.First(wave => wave.Has(document)));
 
     /// <summary>
-    /// Index of the wave in which a cluster follows a change of its document. If the change takes it to another wave, the earlier one
-    /// counts: a slip in the label of a canary must not let the others begin.
+    /// Returns the index of the wave in which a cluster receives a change. If the change moves the cluster to another wave, the earlier
+    /// wave is used, so that a typo in a canary's label cannot skip the canary stage.
     /// </summary>
-    /// <param name="former">The document before the change. Null if there is none.</param>
+    /// <param name="former">The manifest before the change, or null for a new cluster.</param>
     public int IndexOf(ClusterDocument document, ClusterDocument? former) =>
         former is null ? IndexOf(document) : Math.Min(IndexOf(document), IndexOf(former));
 
-    /// <summary>Index of the first wave that may have a cluster, whatever its labels are.</summary>
+    /// <summary>Returns the index of the first wave whose name patterns match the cluster. Labels are ignored.</summary>
     public int IndexOf(ClusterKey cluster) => All.IndexOf(All.First(wave => ClusterPatterns.Match(wave.Clusters, cluster)));
 
     /// <summary>
-    /// For whoever reviews a commit: a sentence without a full stop for each wave that it has, and what ends it early. None where all
-    /// follow at once, or there is one cluster.
+    /// Describes the rollout for a reviewer, with one sentence per affected wave and one for the failure limit. The sentences have no final
+    /// period. The result is empty if no waves are configured or fewer than two clusters change.
     /// </summary>
-    /// <param name="changed">Clusters that are there and that the commit changes, each with the document after it and before it.</param>
+    /// <param name="changed">The existing clusters that the commit changes, each with its new and previous manifest.</param>
     public ImmutableArray<string> Describe(IReadOnlyCollection<(ClusterDocument Document, ClusterDocument? Former)> changed)
     {
         if (IsEmpty || changed.Count < 2)

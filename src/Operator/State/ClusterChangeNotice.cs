@@ -2,6 +2,6 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>Signals that a cluster's state may have changed. Receivers read the state for what it is.</summary>
-/// <param name="Repository">Name of the repository that it is known by.</param>
+/// <summary>Signals that a cluster's state may have changed. Subscribers read the new state from the store.</summary>
+/// <param name="Repository">The name of the repository that the cluster is listed under.</param>
 internal readonly record struct ClusterChangeNotice(string Repository, ClusterKey Cluster);

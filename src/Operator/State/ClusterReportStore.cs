@@ -6,8 +6,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>
-/// What is known of clusters, by the name of the repository that defines them, or that has made them and no longer does. Everything that
-/// shows a cluster reads its report here, with what was found in its document. May be read and written from any thread.
+/// Stores the report of each cluster under the repository that defines it. An orphaned cluster is stored under the repository that created
+/// it. All outputs read their reports from this store, which adds the findings for each manifest. This class is thread-safe.
 /// </summary>
 internal sealed class ClusterReportStore
 {
@@ -15,19 +15,19 @@ internal sealed class ClusterReportStore
     private readonly Dictionary<ClusterKey, string> _managed = [];
     private readonly Dictionary<string, SortedDictionary<ClusterKey, ClusterReport>> _reports = [];
 
-    /// <summary>What was found in the documents of each repository, and the same as text for each cluster.</summary>
+    /// <summary>The findings of each repository, both as objects and as text per cluster.</summary>
     private readonly Dictionary<string, (ImmutableArray<Finding> All, ILookup<ClusterKey, string> Texts)> _findings = [];
 
-    /// <summary>Those of which something was desired since they were last looked at.</summary>
+    /// <summary>The clusters that have not been reconciled since their desired state was last set.</summary>
     private readonly HashSet<ClusterKey> _pending = [];
 
-    /// <summary>Repositories that have said for certain which clusters they define.</summary>
+    /// <summary>The repositories whose complete list of clusters is known.</summary>
     private readonly HashSet<string> _certain = [];
 
-    /// <summary>Raised, from any thread and after the state has it, for each cluster of which something new may be known.</summary>
+    /// <summary>Raised for each cluster whose report may have changed. The event is raised after the update and on any thread.</summary>
     public event Action<ClusterChangeNotice>? Changed;
 
-    /// <summary>Every cluster of which something is known, in order.</summary>
+    /// <summary>All cluster reports, sorted by cluster.</summary>
     public ImmutableArray<ClusterReport> All
     {
         get
@@ -44,9 +44,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>
-    /// Returns the reports, in order, of the repository's clusters and of those that were made from it and that it no longer defines.
-    /// </summary>
+    /// <summary>Returns the sorted reports of a repository's clusters, including its orphaned clusters.</summary>
     public ImmutableArray<ClusterReport> ListByRepository(string repository)
     {
         lock (_lock)
@@ -57,7 +55,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Those that the repository defines and that were never looked at.</summary>
+    /// <summary>Returns the clusters that the repository defines but that have no report yet.</summary>
     public HashSet<ClusterKey> NotLookedAt(string repository)
     {
         lock (_lock)
@@ -72,7 +70,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Null where the repository has no such cluster, or nothing is known of it yet.</summary>
+    /// <summary>Returns a cluster's report, or null if the repository has no report for the cluster.</summary>
     public ClusterReport? Find(string repository, ClusterKey cluster)
     {
         lock (_lock)
@@ -83,7 +81,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>The report of a cluster, whichever repository it is of; null where nothing is known of it.</summary>
+    /// <summary>Returns a cluster's report and repository, or null if no repository has a report for the cluster.</summary>
     public (string Repository, ClusterReport Report)? Find(ClusterKey cluster)
     {
         lock (_lock)
@@ -101,7 +99,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Name of the repository by which the cluster is managed; null where it is not.</summary>
+    /// <summary>Returns the name of the repository that manages the cluster, or null if the cluster is unmanaged.</summary>
     public string? RepositoryOf(ClusterKey cluster)
     {
         lock (_lock)
@@ -110,7 +108,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>The repository has said for certain which clusters it defines.</summary>
+    /// <summary>Returns whether the repository's complete list of clusters is known.</summary>
     public bool IsCertain(string repository)
     {
         lock (_lock)
@@ -119,7 +117,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>The cluster is managed by what this repository says; what was said of it as an orphan is no longer true.</summary>
+    /// <summary>Marks a cluster as managed by a repository, and removes any previous report of the cluster as an orphan.</summary>
     public void Manage(string repository, ClusterKey cluster)
     {
         List<string> orphaned;
@@ -135,7 +133,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>What is desired of the cluster was said anew, and its report is of what was desired before.</summary>
+    /// <summary>Marks a cluster's report as outdated because its desired state was set again.</summary>
     public void MarkReportPending(ClusterKey cluster)
     {
         lock (_lock)
@@ -145,7 +143,8 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>
-    /// Whether the cluster was not looked at since something was desired of it, so that its report may be of an earlier commit.
+    /// Returns whether the cluster has not been reconciled since its desired state was last set. If so, its report may describe an earlier
+    /// commit.
     /// </summary>
     public bool IsPending(ClusterKey cluster)
     {
@@ -155,8 +154,8 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>What is true of a managed cluster now. Where that is what was true before, it is no news.</summary>
-    /// <param name="isCurrent">It is of what is desired now.</param>
+    /// <summary>Stores the report of a managed cluster. An unchanged report does not raise <c>Changed</c>.</summary>
+    /// <param name="isCurrent">Whether the report is based on the current desired state.</param>
     public void Report(string repository, ClusterReport report, bool isCurrent = true)
     {
         bool isNews;
@@ -174,7 +173,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Replaces what was found in the documents of a repository.</summary>
+    /// <summary>Replaces the findings of a repository.</summary>
     public void SetFindings(string repository, ImmutableArray<Finding> findings)
     {
         List<ClusterKey> changed;
@@ -200,11 +199,11 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>
-    /// The repository has said for certain which clusters it defines. What was released is an orphan at once where it is still there:
-    /// nobody may ever read that it is neither.
+    /// Records that the repository's complete list of clusters is known. Released clusters that still exist become orphans in the same
+    /// atomic update, so readers never see a cluster that is neither managed nor orphaned.
     /// </summary>
-    /// <param name="released">No longer managed.</param>
-    /// <param name="orphans">Those that the repository has made and does not define.</param>
+    /// <param name="released">The clusters that are no longer managed.</param>
+    /// <param name="orphans">The clusters that the repository created but no longer defines.</param>
     public void Settle(string repository, IReadOnlyCollection<ClusterKey> released, IReadOnlyCollection<ClusterKey> orphans)
     {
         List<ClusterKey> changed = [];
@@ -241,8 +240,8 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>
-    /// The clusters that a repository has made and that no loop looks after: it does not define them any more, or had left them alone
-    /// before it could not be read.
+    /// The clusters that a repository created but that have no reconcile loop. Either the repository no longer defines the cluster, or the
+    /// cluster was excluded from reconciliation before the repository became unreadable.
     /// </summary>
     public ImmutableArray<Orphan> Orphans
     {
@@ -260,7 +259,7 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>An orphan's certificates were looked at. Ignored if the cluster is none any more.</summary>
+    /// <summary>Updates the certificates in an orphan's report. Has no effect if the cluster is no longer an orphan.</summary>
     public void Renewed(Orphan orphan, ImmutableArray<CertificateReport> certificates)
     {
         lock (_lock)

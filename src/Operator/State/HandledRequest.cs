@@ -2,12 +2,12 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>A request to reconcile now that was carried out, or could not be.</summary>
-/// <param name="Value">As it stood in Kubernetes, by which whoever asked knows it again.</param>
-/// <param name="Repositories">Those that were polled, by their names.</param>
-/// <param name="Error">Why it was not carried out; null where it was.</param>
+/// <summary>The result of a request to reconcile immediately.</summary>
+/// <param name="Value">The annotation value, which lets the client recognize its own request.</param>
+/// <param name="Repositories">The names of the repositories that were polled.</param>
+/// <param name="Error">The reason why the request failed, or null if it succeeded.</param>
 internal sealed record HandledRequest(string Value, ImmutableArray<string> Repositories, string? Error)
 {
-    /// <summary>It is still being carried out, and takes longer than a request is waited for.</summary>
+    /// <summary>Whether the request exceeded the wait time and is still running.</summary>
     public bool GoesOn { get; init; }
 }

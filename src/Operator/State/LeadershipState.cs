@@ -3,10 +3,10 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>
-/// Which of several replicas is the active one, as far as this one knows. Only monotonic time counts: what was held ends by itself.
+/// Tracks which replica is active, as seen by this replica. Leadership is measured on the monotonic clock and expires unless it is renewed.
 /// </summary>
-/// <param name="identity">Of this replica among those that contend; null where it is active without being elected.</param>
-/// <param name="renewDeadline">This replica is active until this long after it sent its last renewal that succeeded.</param>
+/// <param name="identity">This replica's identity in the leader election, or null if leader election is disabled.</param>
+/// <param name="renewDeadline">How long this replica remains active after it sends a successful renewal.</param>
 internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, TimeProvider time) : ILeadership
 {
     private const long Never = long.MinValue;
@@ -19,37 +19,42 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     /// <summary>Returns the state of a replica that leads without an election.</summary>
     public static LeadershipState Unconditional(TimeProvider time) => new(null, TimeSpan.Zero, time);
 
-    /// <summary>What has to be held as well; null where nothing has.</summary>
+    /// <summary>A second leadership that this replica must also hold, or null if only one is required.</summary>
     public LeadershipState? Beside { get; init; }
 
-    /// <summary>From the moment before the last renewal was sent, so what the network takes is on the safe side.</summary>
+    /// <summary>
+    /// Whether this replica is active. The deadline counts from before the last renewal was sent, so network latency cannot extend the
+    /// leadership.
+    /// </summary>
     public bool IsLeader => LeadsAlone && Beside is not { IsLeader: false };
 
     private bool LeadsAlone =>
         identity is null || (Interlocked.Read(ref _renewalSent) is var sent and not Never && time.GetElapsedTime(sent) < renewDeadline);
 
-    /// <summary>Who was last seen to be active; null before anybody was, and where nobody is elected.</summary>
+    /// <summary>The identity of the last known active replica. Null if no leader has been seen or leader election is disabled.</summary>
     public string? Holder => IsLeader ? identity : _other;
 
-    /// <summary>Whether any replica, this one or another, was ever seen to be active.</summary>
+    /// <summary>Whether any replica, including this one, has ever been seen as active.</summary>
     public bool WasAnySeen => (identity is null || _hasHeld || _other is not null) && Beside is not { WasAnySeen: false };
 
-    /// <summary>The address of the active replica's page and webhooks, if that is another replica.</summary>
+    /// <summary>
+    /// The address of the active replica's web UI and webhooks. Null if this replica is active or the address is unknown.
+    /// </summary>
     public Uri? HolderPage => IsLeader ? null : _otherPage;
 
-    /// <param name="sent">Monotonic time before the renewal that succeeded was sent.</param>
+    /// <param name="sent">The monotonic timestamp from just before the successful renewal was sent.</param>
     public void Renewed(long sent)
     {
         Interlocked.Exchange(ref _renewalSent, sent);
         _hasHeld = true;
     }
 
-    /// <summary>This replica is not active any more.</summary>
-    /// <returns>False where it was not before either.</returns>
+    /// <summary>Ends this replica's leadership.</summary>
+    /// <returns>False if this replica was not the leader.</returns>
     public bool End() => Interlocked.Exchange(ref _renewalSent, Never) != Never;
 
     public void SeeOther(string holder) => _other = holder;
 
-    /// <param name="page">Null where the other has none.</param>
+    /// <param name="page">The other replica's address, or null if it does not publish an address.</param>
     public void SeeOtherPage(Uri? page) => _otherPage = page;
 }

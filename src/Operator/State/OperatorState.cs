@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>
-/// All that the operator knows, in one place: what follows repositories, clusters, pull requests and the Lease writes it, and what shows it
-/// (status branch, custom resources, page, metrics, comments) only reads.
+/// The operator's shared state. The components that track repositories, clusters, pull requests and the Lease write to it. The outputs
+/// (status branch, custom resources, web UI, metrics and comments) only read it.
 /// </summary>
 internal sealed class OperatorState
 {
@@ -17,7 +17,7 @@ internal sealed class OperatorState
         Leadership = leadership;
         Repositories = repositories;
 
-        // Before anybody else hears of the poll: what was found in documents is a part of their clusters' reports.
+        // This handler must run before other subscribers, because the cluster reports that they read include the findings.
         repositories.Polled += repository => Clusters.SetFindings(repository, repositories[repository].Report.Findings);
     }
 
@@ -25,28 +25,28 @@ internal sealed class OperatorState
 
     public RepositorySnapshots Repositories { get; }
 
-    /// <summary>Why the status of a repository is not written back, by the name of the repository; none where it is.</summary>
+    /// <summary>The current status branch write error, keyed by repository name. Repositories without an error have no entry.</summary>
     public ConcurrentDictionary<string, string> NotWritten { get; } = [];
 
     public OpenPullRequests PullRequests { get; } = new();
 
     public LeadershipState Leadership { get; }
 
-    /// <summary>What is in Kubernetes has been listed for the first time.</summary>
+    /// <summary>Whether the initial listing of Kubernetes objects has completed.</summary>
     public bool IsLiveStateKnown
     {
         get => _isLiveStateKnown;
         set => _isLiveStateKnown = value;
     }
 
-    /// <summary>What came of the last request to reconcile now; null before the first.</summary>
+    /// <summary>The result of the last reconcile request, or null if no request has been made.</summary>
     public HandledRequest? HandledRequest
     {
         get => _handledRequest;
         set => _handledRequest = value;
     }
 
-    /// <summary>Why nothing is changed, where somebody has thrown the stop switch.</summary>
+    /// <summary>The reason why a user stopped the operator, or null if it is not stopped.</summary>
     public string? StoppedBecause
     {
         get => _stoppedBecause;

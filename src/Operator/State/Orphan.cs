@@ -2,5 +2,5 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>A cluster that a repository has made and does not define any more.</summary>
+/// <summary>A cluster that a repository created but no longer defines.</summary>
 internal sealed record Orphan(string Repository, ClusterKey Cluster);

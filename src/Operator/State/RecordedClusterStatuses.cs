@@ -5,15 +5,15 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>What the status branch last said of each cluster, as far as it is read back.</summary>
-/// <param name="ByCluster">By <see cref="ClusterKey"/> as text.</param>
+/// <summary>The cluster statuses that were read back from the status branch.</summary>
+/// <param name="ByCluster">The statuses, keyed by the string form of <see cref="ClusterKey"/>.</param>
 internal sealed record RecordedClusterStatuses(ImmutableDictionary<string, RecordedClusterStatus> ByCluster)
 {
     public static readonly RecordedClusterStatuses None = new(ImmutableDictionary<string, RecordedClusterStatus>.Empty);
 
-    /// <summary>Reads a cluster's whole report; null where there is none.</summary>
+    /// <summary>Parses a cluster's full report. Returns null if the branch has no readable report for the cluster.</summary>
     public Func<ClusterKey, ClusterReport?> ReportOf { get; init; } = _ => null;
 
-    /// <summary>Null where it spoke of no life of the cluster.</summary>
+    /// <summary>Returns a cluster's recorded status, or null if the branch records no incarnation of the cluster.</summary>
     public RecordedClusterStatus? Find(ClusterKey cluster) => ByCluster.GetValueOrDefault(cluster.ToString());
 }

@@ -5,12 +5,12 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>A cluster as people are told of it, with what is wrong with its document.</summary>
-/// <param name="Repository">Name of the one that defines it, or has made it.</param>
-/// <param name="Links">Where people find that repository; null where that is not known.</param>
+/// <summary>A cluster as it is shown to users, including the findings for its manifest.</summary>
+/// <param name="Repository">The name of the repository that defines or created the cluster.</param>
+/// <param name="Links">The links to the repository's web pages, or null if they are unknown.</param>
 public sealed record ReportedCluster(string Repository, ForgeLinks? Links, ClusterReport Report)
 {
-    /// <summary>Every cluster that anything is known of, also where that is only that its document is broken; in no order.</summary>
+    /// <summary>Returns all known clusters in no particular order, including clusters that exist only as an invalid manifest.</summary>
     internal static ImmutableArray<ReportedCluster> All(OperatorState state)
     {
         var all = ImmutableArray.CreateBuilder<ReportedCluster>();
@@ -46,17 +46,22 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
         return all.ToImmutable();
     }
 
-    /// <summary>Null where nothing is known of it. Of two repositories that know it, the one that defines it counts.</summary>
+    /// <summary>
+    /// Returns a cluster, or null if it is unknown. If two repositories list the cluster, the repository that defines it takes precedence.
+    /// </summary>
     internal static ReportedCluster? Find(OperatorState state, ClusterKey cluster)
     {
         var owner = state.Clusters.Find(cluster)?.Repository;
         return All(state).FirstOrDefault(known => known.Report.Cluster == cluster && (owner is null || known.Repository == owner));
     }
 
-    /// <summary>A monitor or a rule is no cluster: whatever is wrong with it is told of the clusters that select it.</summary>
+    /// <summary>
+    /// Returns whether the key identifies a selected resource, such as a monitor or rule. Its errors are reported on the clusters that
+    /// select it.
+    /// </summary>
     private static bool IsPart(ClusterKey key) => Modules.AllKinds.Any(kind => !kind.DefinesCluster && kind.Domain == key.Domain);
 
-    /// <summary>Nothing of the cluster was ever made or looked at.</summary>
+    /// <summary>Builds the report of a cluster that was never created or observed because its manifest is invalid.</summary>
     private static ClusterReport NeverAccepted(ClusterKey cluster, ImmutableArray<Finding> findings)
     {
         var first = findings.First(finding => finding.Severity == FindingSeverity.Error);

@@ -3,24 +3,24 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>What is to be said of a repository as a whole.</summary>
-/// <param name="Error">Why it cannot be followed now; null while it can.</param>
-/// <param name="Findings">Everything found wrong in its documents at <paramref name="Revision"/>.</param>
+/// <summary>The status of a whole repository.</summary>
+/// <param name="Error">The current sync error, or null if the repository is in sync.</param>
+/// <param name="Findings">All errors and warnings for the manifests at <paramref name="Revision"/>.</param>
 public sealed record RepositoryReport(string Repository, string? Revision, string? Error, ImmutableArray<Finding> Findings)
 {
-    /// <summary>The limit for bulk changes gives each held cluster the same finding.</summary>
+    /// <summary>The ID of the bulk change rule, which produces an identical finding for each held cluster.</summary>
     private const string RepeatedRule = "too-many-clusters-changed";
 
-    /// <summary>The findings to list for the whole repository, without repetitions.</summary>
+    /// <summary>The findings to list for the whole repository, without duplicates.</summary>
     public IEnumerable<Finding> ListedFindings =>
         Findings
             .Index()
             .DistinctBy(entry => entry.Item.Rule == RepeatedRule ? (-1, entry.Item.Message) : (entry.Index, ""))
             .Select(entry => entry.Item);
 
-    /// <summary>The rollout of <see cref="Revision"/> in waves; null where none is under way.</summary>
+    /// <summary>The rollout of <see cref="Revision"/> in waves, or null if no rollout is in progress.</summary>
     public RolloutReport? Rollout { get; init; }
 
-    /// <summary>True if every YAML file is read as it is, without Kustomize.</summary>
+    /// <summary>True if the YAML files are read as plain manifests, without Kustomize.</summary>
     public bool IsReadPlain { get; init; }
 }

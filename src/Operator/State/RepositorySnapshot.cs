@@ -4,36 +4,38 @@ using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>What is known of one repository; replaced as a whole after each poll.</summary>
-/// <param name="Name">As the configuration has it.</param>
+/// <summary>An immutable snapshot of one repository's state, which is replaced after each poll.</summary>
+/// <param name="Name">The repository's name in the configuration.</param>
 internal sealed record RepositorySnapshot(string Name, string Url)
 {
-    /// <summary>The links to its pages on the forge. Null if they are not known.</summary>
+    /// <summary>The links to the repository's web pages, or null if they are unknown.</summary>
     public ForgeLinks? Links { get; init; }
 
-    /// <summary>What is to be said of it.</summary>
     public RepositoryReport Report { get; init; } = new(Name, null, null, []);
 
-    /// <summary>The revision whose documents the clusters follow; null before the first was read.</summary>
+    /// <summary>The revision that is applied to the clusters, or null if no revision has been read yet.</summary>
     public RevisionInfo? Applied { get; init; }
 
-    /// <summary>The newest commits that <see cref="Applied"/> holds, itself among them.</summary>
+    /// <summary>The IDs of <see cref="Applied"/> and its most recent ancestors.</summary>
     public ImmutableHashSet<string> Commits { get; init; } = [];
 
-    /// <summary>Monotonic time at which the poll began that this is known from; null before the first.</summary>
+    /// <summary>The monotonic start time of the poll that produced this snapshot, or null before the first poll.</summary>
     public long? PollBegan { get; init; }
 
-    /// <summary>Bytes that its mirror takes on disk.</summary>
+    /// <summary>The size of the mirror on disk, in bytes.</summary>
     public long MirrorBytes { get; init; }
 
-    /// <summary>The status branch was not read yet, so reports of its clusters lack what only the branch knows.</summary>
+    /// <summary>
+    /// Whether the status branch has yet to be read. Until then, cluster reports lack the data that is stored only on the branch.
+    /// </summary>
     public bool AwaitsStatuses { get; init; }
 
-    /// <summary>A poll has ended, with an error or without.</summary>
+    /// <summary>Whether at least one poll has finished, successfully or not.</summary>
     public bool IsPolled { get; init; }
 
     /// <summary>
-    /// Monotonic time (<see cref="TimeProvider.GetTimestamp"/>) at which a poll last ended without an error; null before the first.
+    /// The monotonic time (<see cref="TimeProvider.GetTimestamp"/>) when the last successful poll finished, or null if no poll has
+    /// succeeded.
     /// </summary>
     public long? LastPolled { get; init; }
 }

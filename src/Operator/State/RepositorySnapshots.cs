@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>What is known of the configured repositories, by their names. May be read and written from any thread.</summary>
+/// <summary>The snapshots of the configured repositories, keyed by name. This class is thread-safe.</summary>
 internal sealed class RepositorySnapshots
 {
     private readonly Lock _lock = new();
@@ -15,7 +15,8 @@ internal sealed class RepositorySnapshots
     }
 
     /// <summary>
-    /// Raised, from any thread and after the state has it, with the name of a repository that was polled, whether anything is new or not.
+    /// Raised with the repository's name after every poll, even if the repository is unchanged. The event is raised after the update and on
+    /// any thread.
     /// </summary>
     public event Action<string>? Polled;
 
@@ -42,7 +43,7 @@ internal sealed class RepositorySnapshots
         }
     }
 
-    /// <summary>A poll has ended, and this is what is known after it.</summary>
+    /// <summary>Stores the result of a poll and notifies subscribers.</summary>
     public void Set(RepositorySnapshot repository)
     {
         lock (_lock)

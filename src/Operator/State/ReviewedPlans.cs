@@ -5,15 +5,15 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>
-/// What the comments of one repository say that its open and just merged pull requests would do, for the day they are merged. A commit is
-/// known again by what its document says, since a forge may merge by a merge, a squash or a rebase.
+/// Stores the plans that were published on a repository's open and recently merged pull requests, for comparison after the merge. Plans are
+/// matched by manifest content rather than commit ID, because a squash or rebase merge changes the ID.
 /// </summary>
 internal sealed class ReviewedPlans
 {
     private readonly Dictionary<int, ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)>> _plans = [];
     private readonly Lock _lock = new();
 
-    /// <summary>A comment says this now, in place of what it said before.</summary>
+    /// <summary>Replaces the published plans of a pull request.</summary>
     public void Set(int number, ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)> plans)
     {
         lock (_lock)
@@ -30,7 +30,10 @@ internal sealed class ReviewedPlans
         }
     }
 
-    /// <summary>What was said of a document with these words; null where nothing was. Of several reviews the newest counts.</summary>
+    /// <summary>
+    /// Returns the plan that was published for a manifest with identical content, or null if no plan matches. If several plans match, the
+    /// newest pull request wins.
+    /// </summary>
     public ReviewedPlan? Find(ClusterDocument document)
     {
         lock (_lock)

@@ -2,12 +2,12 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>A commit that the clusters of a repository follow in waves.</summary>
-/// <param name="Revision">What they follow, or will.</param>
-/// <param name="Waves">Those that have clusters which the commit changes, in order.</param>
+/// <summary>The status of a commit that is being rolled out in waves.</summary>
+/// <param name="Revision">The revision that is being rolled out.</param>
+/// <param name="Waves">The waves that contain changed clusters, in rollout order.</param>
 public sealed record RolloutReport(string Revision, ImmutableArray<WaveReport> Waves)
 {
-    /// <summary>Why no further cluster begins, and what to do; null while the rollout goes on.</summary>
+    /// <summary>The reason why the rollout stopped and how to resume it, or null if the rollout is running.</summary>
     public string? Stopped { get; init; }
 
     public int Clusters => Waves.Sum(wave => wave.Clusters);
@@ -16,7 +16,7 @@ public sealed record RolloutReport(string Revision, ImmutableArray<WaveReport> W
 
     public int Failed => Waves.Sum(wave => wave.Failed);
 
-    /// <summary>For people: <c>wave 2 of 3 (eu): 14 of 30 clusters done</c>.</summary>
+    /// <summary>A summary for display, such as <c>wave 2 of 3 (eu): 14 of 30 clusters done</c>.</summary>
     public string Summary
     {
         get
@@ -34,10 +34,10 @@ public sealed record RolloutReport(string Revision, ImmutableArray<WaveReport> W
     public override int GetHashCode() => HashCode.Combine(Revision, Stopped, Waves.Length);
 }
 
-/// <summary>How far one wave is.</summary>
-/// <param name="Clusters">How many of it the commit changes.</param>
-/// <param name="Begun">How many were changed, whatever came of it.</param>
-/// <param name="Done">How many have converged and been healthy for the soak time.</param>
-/// <param name="Failed">How many cannot go on.</param>
-/// <param name="IsOver">The next one may begin.</param>
+/// <summary>The progress of one wave.</summary>
+/// <param name="Clusters">The number of clusters in the wave that the commit changes.</param>
+/// <param name="Begun">The number of clusters that have started the change, regardless of the outcome.</param>
+/// <param name="Done">The number of clusters that have converged and remained healthy for the soak time.</param>
+/// <param name="Failed">The number of clusters that cannot complete the change.</param>
+/// <param name="IsOver">Whether the next wave may start.</param>
 public sealed record WaveReport(string Name, int Clusters, int Begun, int Done, int Failed, bool IsOver);

@@ -5,11 +5,11 @@ using Quartz;
 
 namespace GitOpsOperator.Operator.Webhooks;
 
-/// <summary>Brings the next poll of a repository forward, and that of its pull requests. That is all that a hint does.</summary>
-/// <param name="time">By which the schedule goes.</param>
+/// <summary>Schedules an early poll of a repository and its pull requests. A hint has no other effect.</summary>
+/// <param name="time">The scheduler's clock.</param>
 internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
 {
-    /// <summary>Between two polls of one repository that hints have brought forward, however many come.</summary>
+    /// <summary>The minimum interval between two early polls of a repository, regardless of the number of hints.</summary>
     public static readonly TimeSpan Gap = TimeSpan.FromSeconds(2);
 
     private readonly Lock _lock = new();
@@ -17,7 +17,7 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
     private readonly ConcurrentDictionary<JobKey, TriggerKey> _latest = [];
     private int _hints;
 
-    /// <summary>Returns before anything is polled.</summary>
+    /// <summary>Schedules the poll and returns without waiting for it.</summary>
     public async Task HintAsync(string repository, CancellationToken cancellationToken)
     {
         if (Plan(repository) is not { } at)
@@ -33,8 +33,8 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
                 continue;
             }
 
-            // A trigger of its own, since one that fires once waits for a pass that is under way. The repeating one would then be late,
-            // and be left out until its next interval.
+            // Use a separate one-shot trigger, which waits for a running pass to finish. The repeating trigger would misfire in that case
+            // and be skipped until its next interval.
             var key = new TriggerKey($"{job} {Interlocked.Increment(ref _hints)}", "hints");
             _latest[job] = key;
             var trigger = TriggerBuilder.Create().ForJob(job).WithIdentity(key).StartAt(at).Build();
@@ -42,11 +42,13 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
         }
     }
 
-    /// <summary>Whether the last hint has not led to a pass yet. One whose pass is under way has no further time to fire.</summary>
+    /// <summary>
+    /// Returns whether the last hint's trigger has yet to fire. A trigger whose pass is already running has no next fire time.
+    /// </summary>
     private async Task<bool> IsWaitingAsync(IScheduler scheduler, JobKey job, CancellationToken cancellationToken) =>
         _latest.TryGetValue(job, out var key) && await scheduler.GetTrigger(key, cancellationToken) is { NextFireTimeUtc: not null };
 
-    /// <returns>Null where a poll is planned that has not begun, and so sees what this hint is about.</returns>
+    /// <returns>The time for the poll, or null if an upcoming poll already covers this hint.</returns>
     private DateTimeOffset? Plan(string repository)
     {
         lock (_lock)

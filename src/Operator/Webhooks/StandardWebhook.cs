@@ -7,8 +7,8 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Operator.Webhooks;
 
 /// <summary>
-/// A call that is signed as Standard Webhooks say (github.com/standard-webhooks): with an id and the time, so that it cannot be repeated
-/// later.
+/// Signs and verifies requests according to Standard Webhooks (github.com/standard-webhooks). The signature covers an ID and a timestamp,
+/// which prevents later replays.
 /// </summary>
 internal static class StandardWebhook
 {
@@ -16,13 +16,13 @@ internal static class StandardWebhook
     public const string TimestampHeader = "webhook-timestamp";
     public const string SignatureHeader = "webhook-signature";
 
-    /// <summary>The time by which the caller's clock may differ from this one, in either direction.</summary>
+    /// <summary>The maximum difference between the sender's timestamp and the local clock, in either direction.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
 
     private const string Version = "v1,";
     private const string TokenBeginning = "whsec_";
 
-    /// <returns>Null where the text is no signing token.</returns>
+    /// <returns>The decoded key, or null if the secret is not a signing token.</returns>
     public static byte[]? KeyOf(string secret)
     {
         if (!secret.StartsWith(TokenBeginning, StringComparison.Ordinal))
@@ -34,7 +34,7 @@ internal static class StandardWebhook
         return Convert.TryFromBase64String(secret[TokenBeginning.Length..], key, out var length) && length > 0 ? key[..length] : null;
     }
 
-    /// <summary>Whether one of the keys fits, of those that both sides may have for a while.</summary>
+    /// <summary>Returns whether the signature matches any of the keys. Both sides can have several keys during a rotation.</summary>
     public static async Task<bool> FitsAsync(
         HttpRequest request,
         ImmutableArray<byte[]> keys,
@@ -60,7 +60,7 @@ internal static class StandardWebhook
         );
     }
 
-    /// <summary>Signs a call that has no body, by every key.</summary>
+    /// <summary>Signs a request without a body, adding one signature per key.</summary>
     public static void Sign(HttpRequestMessage request, string id, ImmutableArray<byte[]> keys, DateTimeOffset now)
     {
         var sent = now.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);

@@ -8,14 +8,14 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Operator.Webhooks;
 
 /// <summary>
-/// A call of a forge that a standby has checked, told to the active replica. It says no more than which repository has news, and is signed
-/// with the repository's secret, which both have.
+/// Forwards a verified webhook from a standby to the active replica. The forwarded request identifies only the repository. It is signed
+/// with the repository's webhook secret, which both replicas have.
 /// </summary>
 internal sealed class StandbyCalls(LeadershipState leadership, TimeProvider time) : IDisposable
 {
     private readonly LeaderClient _leader = new(time);
 
-    /// <returns>Whether the active replica has taken it.</returns>
+    /// <returns>Whether the active replica accepted the request.</returns>
     public async Task<bool> PassOnAsync(string repository, ImmutableArray<string> secrets, CancellationToken cancellationToken)
     {
         if (leadership.HolderPage is not { } leader)
@@ -28,7 +28,7 @@ internal sealed class StandbyCalls(LeadershipState leadership, TimeProvider time
         return await _leader.AskAsync(call, cancellationToken) is (HttpStatusCode.Accepted, _, _);
     }
 
-    /// <summary>Whether a standby has made this call.</summary>
+    /// <summary>Returns whether the request has a valid signature from a standby replica.</summary>
     public async Task<bool> FitsAsync(
         HttpRequest request,
         string repository,

@@ -2,14 +2,14 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Operator.Webhooks;
 
-/// <summary>The webhook by which one repository's forge reports changes.</summary>
-/// <param name="Repository">Its name in the configuration.</param>
+/// <summary>The webhook through which a Git provider reports changes to one repository.</summary>
+/// <param name="Repository">The repository's name in the configuration.</param>
 /// <param name="SecretFile">
-/// Has one secret a line, of which each fits, so that they can be exchanged one side after the other. Read at each call.
+/// The file of valid secrets, one per line. Multiple secrets allow rotation on one side at a time. The file is read on every request.
 /// </param>
 internal sealed record Webhook(string Repository, WebhookSignature Signature, string SecretFile)
 {
-    /// <returns>Without secrets, and why, where nobody can be told from anybody.</returns>
+    /// <returns>The secrets, or an empty array and an error if the file is empty or unreadable.</returns>
     public async Task<(ImmutableArray<string> Secrets, string? Error)> ReadSecretsAsync(CancellationToken cancellationToken)
     {
         try

@@ -4,14 +4,14 @@ using System.Text;
 
 namespace GitOpsOperator.Operator.Webhooks;
 
-/// <summary>What is made of a body and a key (HMAC-SHA256), and how it is compared.</summary>
+/// <summary>Computes and compares HMAC-SHA256 digests of request bodies.</summary>
 internal static class WebhookDigest
 {
     private const int BufferBytes = 16 * 1024;
 
-    /// <summary>Reads the body to its end, and keeps nothing of it.</summary>
-    /// <param name="before">What is signed before the body.</param>
-    /// <returns>One for each key.</returns>
+    /// <summary>Computes the digests by streaming the whole body, without storing it.</summary>
+    /// <param name="before">The signed text that precedes the body.</param>
+    /// <returns>One digest for each key.</returns>
     public static async Task<ImmutableArray<byte[]>> ComputeAsync(
         string before,
         Stream body,
@@ -37,7 +37,7 @@ internal static class WebhookDigest
         }
     }
 
-    /// <summary>Takes as long whatever differs, also where it is the length.</summary>
+    /// <summary>Compares two strings in constant time, even if their lengths differ.</summary>
     public static bool IsSame(string one, string other) =>
         CryptographicOperations.FixedTimeEquals(
             SHA256.HashData(Encoding.UTF8.GetBytes(one)),

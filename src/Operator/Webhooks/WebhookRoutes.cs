@@ -12,8 +12,8 @@ using Microsoft.AspNetCore.Routing;
 namespace GitOpsOperator.Operator.Webhooks;
 
 /// <summary>
-/// <c>POST /webhooks/NAME</c>: the forge of a repository says that there is news. Of what it says nothing is used but that it knows the
-/// secret, so a call that somebody repeats does no harm. A standby tells the active replica.
+/// Serves <c>POST /webhooks/NAME</c>, which a Git provider calls when a repository changes. The operator verifies the secret but ignores
+/// the payload, so a replayed request is harmless. A standby forwards the notification to the active replica.
 /// </summary>
 internal sealed partial class WebhookRoutes(
     IEnumerable<Webhook> webhooks,
@@ -23,15 +23,15 @@ internal sealed partial class WebhookRoutes(
     ILogger<WebhookRoutes> logger
 ) : IFurtherRoutes, IDisposable
 {
-    /// <summary>GitHub sends no larger ones.</summary>
+    /// <summary>The maximum body size, which matches GitHub's payload limit.</summary>
     public const int MaxBodyBytes = 25 * 1024 * 1024;
 
-    /// <summary>The time limit for reading the whole body. Forges wait no longer for an answer.</summary>
+    /// <summary>The time limit for reading the whole body. Git providers do not wait longer than this for a response.</summary>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Calls for one repository at once; there is room for a tenth as many each second. Those without the secret are counted apart, and by
-    /// address, so that no stranger keeps the forge out.
+    /// The burst limit for requests per repository. The sustained limit is one tenth of this value per second. Unauthenticated requests are
+    /// limited separately per client address, so that they cannot lock out the Git provider.
     /// </summary>
     public const int MaxCalls = 200;
 
@@ -54,7 +54,7 @@ internal sealed partial class WebhookRoutes(
 
     private async Task<IResult> AnswerAsync(string repository, HttpContext context)
     {
-        // Also where it is not read: the server does it then, so that the connection can stay.
+        // Raise the limit even if the handler does not read the body. The server drains an unread body to keep the connection open.
         context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = MaxBodyBytes;
         if (!_webhooks.TryGetValue(repository, out var webhook))
         {

@@ -4,10 +4,13 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Webhooks;
 
-/// <summary>How a forge shows that it knows the secret. Which one counts is configured: forges send each other's headers, too.</summary>
-/// <param name="Forge">As the configuration names it.</param>
-/// <param name="Header">Has the secret, or a digest of the body that is made with it.</param>
-/// <param name="Prefix">Stands before the digest; null where the secret itself is sent.</param>
+/// <summary>
+/// The scheme that a Git provider uses to authenticate its webhooks. The scheme is configured rather than detected, because providers also
+/// send each other's headers.
+/// </summary>
+/// <param name="Forge">The provider's name in the configuration.</param>
+/// <param name="Header">The header that contains the secret or the HMAC of the body.</param>
+/// <param name="Prefix">The text before the digest, or null if the provider sends the secret itself.</param>
 internal sealed record WebhookSignature(string Forge, string Header, string? Prefix)
 {
     public static ImmutableArray<WebhookSignature> All { get; } =
@@ -18,14 +21,14 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
         new("bitbucket", "X-Hub-Signature", "sha256="),
     ];
 
-    /// <summary>Why a call is refused, as a sentence without a full stop.</summary>
+    /// <summary>The error message for a rejected request, as a sentence without a final period.</summary>
     public string Refusal =>
         Prefix is null
             ? $"neither {StandardWebhook.SignatureHeader}, of the last {StandardWebhook.MaxAge.TotalMinutes} minutes, nor {Header} was "
                 + "made with a secret that the operator has for this repository"
             : $"{Header} is missing or was not made with the secret that the operator has for this repository";
 
-    /// <summary>Whether one of the secrets fits. A signed body is read to its end, and nothing of it is kept.</summary>
+    /// <summary>Returns whether the request matches any of the secrets. A signed body is read completely but not stored.</summary>
     public async Task<bool> FitsAsync(
         HttpRequest request,
         ImmutableArray<string> secrets,
@@ -49,8 +52,8 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
     }
 
     /// <summary>
-    /// GitLab sends a secret token as it is, and signs since version 19.0 where it has a signing token. Where both sides have one, only the
-    /// signature counts.
+    /// Verifies a GitLab request. GitLab sends a secret token as plain text. Since version 19.0, it also signs requests if it has a signing
+    /// token. If both sides have a signing token, only the signature is checked.
     /// </summary>
     private async Task<bool> FitsTokenAsync(
         HttpRequest request,

@@ -15,11 +15,12 @@ using Microsoft.AspNetCore.Routing;
 namespace GitOpsOperator.Operator.Outputs.Answers;
 
 /// <summary>
-/// Answers the commands <c>plan</c>, <c>diff</c> and <c>explain</c>: with what the operator itself says of a cluster, and with the settings
-/// by which a command plans documents that the operator does not know.
+/// Serves the <c>plan</c>, <c>diff</c> and <c>explain</c> commands from the running operator's state. Also serves the operator's settings,
+/// which a command needs to plan manifests that the operator has not read.
 /// </summary>
 /// <param name="settings">
-/// Writes the settings as YAML. Gets which repositories may be shown, by their names, and the namespaces of their clusters; null for all.
+/// Renders the settings as YAML. The arguments are a filter for the names of visible repositories, and the namespaces of their clusters
+/// (null for all namespaces).
 /// </param>
 internal sealed class AnswerRoutes(
     OperatorState state,
@@ -38,8 +39,8 @@ internal sealed class AnswerRoutes(
         $"/api/clusters/{Uri.EscapeDataString(cluster.Domain)}/{Uri.EscapeDataString(cluster.Namespace)}/"
         + $"{Uri.EscapeDataString(cluster.Name)}/{question}";
 
-    /// <summary>What differs of a cluster, in each form.</summary>
-    /// <param name="isConverged">Whether nothing of what git says is left to be done.</param>
+    /// <summary>Renders a cluster's drift in every output format.</summary>
+    /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
     public static CommandAnswer DriftOf(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true) =>
         new(
             drifts.Any(DriftFiles.IsOpen) ? PlanVerdict.Changes : PlanVerdict.NothingToDo,
@@ -81,7 +82,7 @@ internal sealed class AnswerRoutes(
 
     private string SettingsFor(Viewer viewer) => settings(viewer.Sees, viewer.Repositories is { } seen ? NamespacesOf(seen) : null);
 
-    /// <summary>Returns the namespaces in which repositories have clusters.</summary>
+    /// <summary>Returns the namespaces that contain clusters of the given repositories.</summary>
     private HashSet<string> NamespacesOf(IEnumerable<string> repositories) =>
         [
             .. repositories
@@ -97,7 +98,9 @@ internal sealed class AnswerRoutes(
     private IClusterDomain? Find(HttpContext context, ClusterKey cluster) =>
         IsSeen(ViewerFilter.GetViewer(context), cluster) ? domains.FirstOrDefault(domain => domain.Domain == cluster.Domain) : null;
 
-    /// <summary>A cluster of which nothing is known is of no repository, and has no answers either.</summary>
+    /// <summary>
+    /// Returns whether the viewer may see the cluster. An unknown cluster is hidden from viewers who are limited to some repositories.
+    /// </summary>
     private bool IsSeen(Viewer viewer, ClusterKey cluster) =>
         viewer.SeesAll || (state.Clusters.Find(cluster) is var (repository, _) && viewer.Sees(repository));
 }

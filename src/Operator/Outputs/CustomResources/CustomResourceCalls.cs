@@ -8,7 +8,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 
-/// <summary>The calls that read and write the custom resources of one kind.</summary>
+/// <summary>Wraps the API requests that modify the custom resources of one kind.</summary>
 internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind)
 {
     public ApiResource Resource => ApiResources.Custom(kind.Name, ProjectedKind.Group, ProjectedKind.Version, kind.Plural);
@@ -26,7 +26,7 @@ internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind
             cancellationToken: cancellationToken
         );
 
-    /// <summary>Takes away what somebody has put there besides: applying leaves fields alone that it does not name.</summary>
+    /// <summary>Replaces the whole spec to remove fields that a user added. Server-side apply would keep those fields.</summary>
     public Task ReplaceSpecAsync(CustomObject desired, CancellationToken cancellationToken) =>
         client.CustomObjects.PatchNamespacedCustomObjectAsync<CustomObject>(
             new V1Patch(

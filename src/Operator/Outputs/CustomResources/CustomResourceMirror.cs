@@ -13,13 +13,13 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 
 /// <summary>
-/// Keeps one object of Kubernetes for each cluster of one kind, so that <c>kubectl get</c> and other tools see its desired state and what
-/// has become of it. Only clusters that there is news of are looked at. Best effort: where the definition is not installed, or may not be
-/// written, everything else works as ever.
+/// Maintains a custom resource for each cluster of one kind, so that <c>kubectl get</c> and other tools can show the cluster's desired
+/// state and status. Only changed clusters are processed. Mirroring is best effort: the operator keeps working if the CRD or the write
+/// permission is missing.
 /// </summary>
 internal sealed partial class CustomResourceMirror
 {
-    /// <summary>Changes this close together are one write.</summary>
+    /// <summary>The period within which changes are combined into one write.</summary>
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(10);
@@ -40,10 +40,10 @@ internal sealed partial class CustomResourceMirror
     private readonly ChangeSignal _appeared = new();
     private string? _error;
 
-    /// <summary>Whether this operator manages a cluster; those of other shards are theirs to show.</summary>
+    /// <summary>Returns whether this shard manages a cluster. Each shard mirrors only its own clusters.</summary>
     public Func<ClusterKey, bool> IsManagedHere { get; init; } = _ => true;
 
-    /// <param name="notify">Told of each edit by hand that was reverted.</param>
+    /// <param name="notify">Receives an event for each manual edit that was reverted.</param>
     public CustomResourceMirror(
         IKubernetes client,
         KubernetesCache cache,
@@ -81,23 +81,23 @@ internal sealed partial class CustomResourceMirror
             }
         };
 
-        // What could not be written, and edits that were cured a while ago, are looked at again.
+        // Each poll retries failed writes and rechecks manual edits that were reverted earlier.
         state.Repositories.Polled += _ => _debouncer.NotifyAny();
     }
 
-    /// <summary>Raised when what somebody has changed by hand of a cluster's object is another than before.</summary>
+    /// <summary>Raised when the list of manual edits to a cluster's custom resource changes.</summary>
     public event Action<ClusterChangeNotice>? HandEditsChanged;
 
-    /// <summary>What somebody has changed of the cluster's object by hand.</summary>
+    /// <summary>Returns the manual edits to the cluster's custom resource.</summary>
     public ImmutableArray<DriftEntry> DriftsOf(ClusterKey cluster) => _shown.TryGetValue(cluster, out var shown) ? shown.HandEdits : [];
 
-    /// <summary>The domain whose clusters are shown.</summary>
+    /// <summary>The domain whose clusters are mirrored.</summary>
     public string Domain => _kind.Domain;
 
     /// <summary>
-    /// The object that shows a cluster. One that was just defined has its object within a moment, which is waited for.
+    /// Returns a reference to a cluster's custom resource. Waits briefly, because a new cluster may not have its resource yet.
     /// </summary>
-    /// <returns>Null where there is none.</returns>
+    /// <returns>The reference, or null if the resource does not exist.</returns>
     public async Task<V1ObjectReference?> FindAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
         using var limit = new CancellationTokenSource(2 * Window, _time);
@@ -136,7 +136,9 @@ internal sealed partial class CustomResourceMirror
         await WriteAsync(cancellationToken);
     }
 
-    /// <summary>Returns what is cached of an object. Only its existence matters if another operator shows it.</summary>
+    /// <summary>
+    /// Returns the part of a custom resource to cache. If another operator owns the resource, only its metadata is needed.
+    /// </summary>
     private CustomObject KeepOf(CustomObject item) =>
         item.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label ? new() { Metadata = item.Metadata } : item;
 
@@ -148,7 +150,7 @@ internal sealed partial class CustomResourceMirror
         {
             await _debouncer.WaitAsync(cancellationToken);
 
-            // A standby shows nothing; what there is news of is kept for when it is the active one.
+            // A standby replica does not write. It keeps the pending changes until it becomes active.
             if (_copy.Served && _state.Leadership.IsLeader)
             {
                 await WritePendingAsync(cancellationToken);
@@ -185,7 +187,7 @@ internal sealed partial class CustomResourceMirror
             }
         }
 
-        // Once, until it works again: tried anew with the next change.
+        // Log only the first of consecutive failures. The next change triggers a retry.
         if (error is not null && _error is null)
         {
             LogNotWritten(_kind.Name, error);
@@ -194,7 +196,7 @@ internal sealed partial class CustomResourceMirror
         _error = error;
     }
 
-    /// <summary>Every cluster of this kind that is known or shown.</summary>
+    /// <summary>Returns every cluster of this kind that has a report or a custom resource.</summary>
     private IEnumerable<ClusterKey> All() =>
         _state
             .Clusters.All.Select(report => report.Cluster)
@@ -223,8 +225,8 @@ internal sealed partial class CustomResourceMirror
     }
 
     /// <summary>
-    /// Says in the status of an object that somebody has made by hand that nothing becomes of it. Said once for each of its specs: another
-    /// operator may say the same with other repositories, and neither insists.
+    /// Reports in the status of a manually created resource that the operator ignores it. The status is written once per generation, so
+    /// that two operators with different repositories do not keep overwriting each other's message.
     /// </summary>
     private async Task RejectAsync(ClusterKey cluster, CustomObject live, CancellationToken cancellationToken)
     {
@@ -239,13 +241,17 @@ internal sealed partial class CustomResourceMirror
         _unmanaged[cluster] = said;
     }
 
-    /// <summary>Each of them has said which clusters it defines.</summary>
+    /// <summary>
+    /// Returns whether the complete list of clusters is known for each repository. Returns false if there are no repositories.
+    /// </summary>
     private bool AreCertain(IReadOnlyCollection<RepositorySnapshot> repositories) =>
         repositories.Count > 0 && repositories.All(repository => _state.Clusters.IsCertain(repository.Name));
 
     private ClusterKey ClusterOf(CustomObject item) => new(_kind.Domain, item.Metadata.NamespaceProperty, item.Metadata.Name);
 
-    /// <summary>Returns whether an object of ours shows a cluster that is in no document any more and does not exist either.</summary>
+    /// <summary>
+    /// Returns whether this operator's custom resource belongs to a cluster that no longer exists in Git or in Kubernetes.
+    /// </summary>
     private bool IsForgotten(CustomObject live) =>
         Ownership.IsOurs(live.Metadata, _owner)
         && live.GetAnnotation(ObjectLabels.RepositoryAnnotation) is { } repository

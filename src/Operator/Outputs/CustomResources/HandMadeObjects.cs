@@ -7,22 +7,22 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 
-/// <summary>Objects that somebody has made where the operator only shows clusters, and what is said to whoever made one.</summary>
-/// <param name="kind">Of the documents that define such clusters.</param>
-/// <param name="repositories">Each that is followed: where documents of it stand, and what they may define.</param>
+/// <summary>Detects custom resources that a user created, and builds the message that explains why they have no effect.</summary>
+/// <param name="kind">The kind of manifest that defines these clusters.</param>
+/// <param name="repositories">The location of the manifests and the policy for each configured repository.</param>
 internal sealed class HandMadeObjects(DocumentKind kind, ImmutableArray<(string Place, DocumentPolicy Policy)> repositories)
 {
     private static readonly FieldPath Spec = FieldPath.Root.Below("spec");
 
     /// <summary>
-    /// Returns true if the spec comes from a user, Flux or Argo CD, and no other operator shows the object. The owner label proves nothing,
-    /// because users copy it with the rest of an object.
+    /// Returns true if a user, Flux or Argo CD wrote the spec, and no other operator owns the resource. The owner label does not prove that
+    /// this operator created the resource, because users copy labels along with the rest of an object.
     /// </summary>
     public static bool IsHandMade(CustomObject live, OwnerId owner) =>
         (live.GetLabel(ObjectLabels.Owner) ?? owner.Label) == owner.Label
         && (DeliveryTools.Manage(live) || !new FieldOwners(live.Metadata).IsOurs(Spec));
 
-    /// <summary>Why nothing becomes of an object in this namespace, and what to do.</summary>
+    /// <summary>Returns a message that explains why a resource in this namespace is ignored and how to fix the problem.</summary>
     public string MessageFor(string @namespace)
     {
         var places = repositories

@@ -13,9 +13,9 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 
 /// <summary>
-/// The object that shows one cluster: what was asked of it, and what somebody has changed of it by hand. For one caller at a time.
+/// Writes the custom resource of one cluster, and tracks the last applied values and any manual edits. This class is not thread-safe.
 /// </summary>
-/// <param name="notify">Told of each edit by hand that was reverted.</param>
+/// <param name="notify">Receives an event for each manual edit that was reverted.</param>
 internal sealed class MirroredObject(
     ProjectedKind kind,
     OwnerId owner,
@@ -28,19 +28,19 @@ internal sealed class MirroredObject(
     private Asked? _spec;
     private Asked? _status;
 
-    /// <summary>What the object was last brought in line with, and how it was before.</summary>
+    /// <summary>The report that was last mirrored, and the live resource as it was before that update.</summary>
     private (ClusterReport Report, CustomObject? Live)? _shown;
 
-    /// <summary>What somebody has changed of it by hand. May be read from any thread.</summary>
+    /// <summary>The manual edits to the resource. Any thread may read this property.</summary>
     public ImmutableArray<DriftEntry> HandEdits => _ledger.Entries;
 
-    /// <summary>Brings the object in line with the report; makes no call where it is.</summary>
-    /// <param name="live">As the watch has it; null where it does not exist.</param>
+    /// <summary>Updates the resource to match the report. Makes no API call if the resource is up to date.</summary>
+    /// <param name="live">The cached resource, or null if the resource does not exist.</param>
     public async Task ShowAsync(ClusterReport report, string repository, CustomObject? live, CancellationToken cancellationToken)
     {
         if (_shown is var (shown, before) && ReferenceEquals(live, before) && report.EqualsIgnoringFigures(shown) && HandEdits.IsEmpty)
         {
-            // One cluster's news is no reason to compare a thousand others.
+            // Skip unchanged clusters, so that a change to one cluster does not trigger a thousand comparisons.
             return;
         }
 
@@ -62,8 +62,8 @@ internal sealed class MirroredObject(
     }
 
     /// <summary>
-    /// Leaves the spec to Flux or Argo CD, and keeps only the operator's own label and annotations. Those tools reach a commit at another
-    /// time and write values in another form, so two writers would keep reverting each other.
+    /// Hands the spec over to Flux or Argo CD, and applies only the operator's own label and annotations. Those tools apply a commit at a
+    /// different time and format values differently, so two writers would keep reverting each other.
     /// </summary>
     private async Task<CustomObject> ReleaseSpecAsync(CustomObject desired, CustomObject live, CancellationToken cancellationToken)
     {
@@ -74,7 +74,8 @@ internal sealed class MirroredObject(
             return live;
         }
 
-        // The API server removes the fields that only the operator has applied. The UID keeps a pruned object from being created again.
+        // The API server removes the fields that only the operator has applied. Setting the UID prevents this request from recreating a
+        // pruned resource.
         desired.Spec = null;
         desired.Metadata.Uid = live.Metadata.Uid;
         try
@@ -83,7 +84,8 @@ internal sealed class MirroredObject(
         }
         catch (HttpOperationException error) when (error.Response.StatusCode == HttpStatusCode.UnprocessableEntity)
         {
-            // Only the operator owns a required field. The other tool's next apply takes it over, and triggers another attempt.
+            // The operator is the only owner of a required field. The other tool takes over the field on its next apply, which triggers a
+            // retry.
             return live;
         }
     }
@@ -97,7 +99,7 @@ internal sealed class MirroredObject(
     {
         var text = desired.Spec!.ToJsonString();
 
-        // One that somebody made before there was a document becomes the cluster's, which is no edit of what git says.
+        // The operator adopts a resource that a user created before the manifest existed. Its differences from Git are not manual edits.
         var isHandMade = live is not null && HandMadeObjects.IsHandMade(live, owner);
         var ours = isHandMade ? null : live;
         var facts = ours is null ? [] : _ledger.Take(CustomResourceRenderer.HandEdits(desired, ours, _spec?.AsKept));
@@ -108,7 +110,7 @@ internal sealed class MirroredObject(
 
         var asked = _spec is not null && _spec.Desired == text && ours is not null && SameMetadata(desired, ours);
 
-        // Asked for already, and either it is so, or somebody else insists on something else.
+        // This spec was already applied. Either the resource matches it, or another writer keeps overriding it.
         if (asked && !facts.Any(fact => fact.Reverts))
         {
             return live;
@@ -164,6 +166,6 @@ internal sealed class MirroredObject(
         desired.Metadata.Labels.All(label => live.GetLabel(label.Key) == label.Value)
         && desired.Metadata.Annotations.All(annotation => live.GetAnnotation(annotation.Key) == annotation.Value);
 
-    /// <summary>What was asked for, and what the API server made of it: an older definition may not know all of it.</summary>
+    /// <summary>The applied value and the value that the API server stored. They differ if an older CRD lacks some of the fields.</summary>
     private sealed record Asked(string Desired, JsonObject? AsKept);
 }

@@ -11,11 +11,11 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Outputs.Events;
 
 /// <summary>
-/// Says in Kubernetes' own Events what becomes of each cluster: every step, every refusal and wait for a person, and when it is over. They
-/// are about the object that shows the cluster, so that <c>kubectl describe</c> has them, or about the document's kind and name where there
-/// is none. Best effort, as events are: one that cannot be written is dropped and counted, and holds up nothing.
+/// Publishes Kubernetes Events when a cluster runs a step, is refused a change, needs manual action or finishes a change. An Event refers
+/// to the cluster's custom resource, so that <c>kubectl describe</c> shows it. If that resource does not exist, the Event refers to the
+/// manifest's kind and name. Delivery is best effort: an Event that cannot be written is dropped and never blocks reconciliation.
 /// </summary>
-/// <param name="show">Finds the object that shows a cluster; null where there is none.</param>
+/// <param name="show">Finds a cluster's custom resource. Returns null if the resource does not exist.</param>
 internal sealed partial class EventWriter(
     IKubernetes client,
     ImmutableArray<DocumentKind> kinds,
@@ -27,7 +27,7 @@ internal sealed partial class EventWriter(
 {
     private const int Waiting = 500;
 
-    /// <summary>Kubernetes' limit for a note (API reference, Event).</summary>
+    /// <summary>The maximum length of an Event's note, according to the Kubernetes API reference.</summary>
     private const int MaxNoteLength = 1024;
 
     private static readonly TimeSpan CallLimit = TimeSpan.FromSeconds(5);
@@ -37,10 +37,10 @@ internal sealed partial class EventWriter(
     );
     private bool _failing;
 
-    /// <summary>Takes an event to be written; returns at once.</summary>
+    /// <summary>Queues an event without blocking.</summary>
     public void Write(ClusterEvent news) => _pending.Writer.TryWrite(news);
 
-    /// <summary>Nothing more will be reported; <see cref="RunAsync"/> ends when all is written.</summary>
+    /// <summary>Closes the queue. <see cref="RunAsync"/> returns after it has written the remaining events.</summary>
     public void Complete() => _pending.Writer.TryComplete();
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -72,7 +72,7 @@ internal sealed partial class EventWriter(
                 || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested)
             )
         {
-            // Once, until it works again: an API server that refuses events refuses all of them.
+            // Log only the first of consecutive failures. An API server that rejects one Event usually rejects all of them.
             if (!_failing)
             {
                 _failing = true;

@@ -5,14 +5,14 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Operator.Outputs.Http;
 
 /// <summary>
-/// Refuses requests of a browser that was led here by a foreign name. While somebody forwards the page's port to their machine, a website
-/// could read the page through their browser, by a name of its own that points to that machine.
+/// Protects a forwarded port against DNS rebinding by rejecting requests for unknown host names. Without this check, a website could point
+/// its own host name at the user's machine and read the web UI through the user's browser.
 /// </summary>
 internal static class ForwardedNames
 {
     private const string Local = "localhost";
 
-    /// <param name="publicHost">The host by which people reach the page. Null if that is not known.</param>
+    /// <param name="publicHost">The public host name of the web UI, or null if it is not configured.</param>
     public static void Refuse(IApplicationBuilder web, string? publicHost) =>
         web.Use(
             async (context, next) =>
@@ -36,7 +36,7 @@ internal static class ForwardedNames
             }
         );
 
-    /// <summary>A forwarded port arrives from the pod itself.</summary>
+    /// <summary>Returns whether the connection is from a loopback address, which is how port-forwarded traffic reaches the pod.</summary>
     private static bool IsForwarded(ConnectionInfo connection) =>
         connection.RemoteIpAddress is { } address
         && (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address) is var caller

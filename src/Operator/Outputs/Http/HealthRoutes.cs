@@ -8,8 +8,8 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace GitOpsOperator.Operator.Outputs.Http;
 
 /// <summary>
-/// <c>/healthz</c>: the process does its work. <c>/readyz</c>: it does what it is there for, one line a check as Kubernetes' own servers
-/// answer.
+/// Serves the liveness probe at <c>/healthz</c> and the readiness probe at <c>/readyz</c>. The readiness response has one line per check,
+/// in the format that Kubernetes components use.
 /// </summary>
 internal static class HealthRoutes
 {
@@ -29,7 +29,7 @@ internal static class HealthRoutes
 
     public static void Map(IEndpointRouteBuilder routes)
     {
-        // Whether anything that may be waited for is there is no reason to kill the process.
+        // The liveness probe runs no checks, because an unavailable dependency is not a reason to kill the process.
         routes.MapHealthChecks("/healthz", new() { Predicate = _ => false, ResponseWriter = WriteAsync }).WithMetadata(Get);
         routes.MapHealthChecks("/readyz", new HealthCheckOptions { ResponseWriter = WriteAsync }).WithMetadata(Get);
     }

@@ -9,12 +9,12 @@ using Microsoft.AspNetCore.Builder;
 namespace GitOpsOperator.Operator.Outputs.Http;
 
 /// <summary>
-/// The operator seen by probes, by Prometheus and by people. It is there before anything else is and ends after it, so that a replica that
-/// starts, stands by or stops is told apart from a dead one. What is not there is 404.
+/// Hosts the health probes, the metrics and the web UI. This service starts first and stops last, so that a replica that is starting, on
+/// standby or stopping does not appear dead. Unknown paths return 404.
 /// </summary>
 /// <remarks>
-/// Probes have a listener of their own: however many connections the page's port is kept busy with, the kubelet is answered. The listener
-/// of the page answers probes, too, for deployments that were made before there were two.
+/// Probes have their own listener, so that the kubelet gets a response even if the web UI's port has no free connections. The web UI's
+/// listener also serves the probes, for deployments that still send probes to that port.
 /// </remarks>
 internal sealed class HttpEndpoint(
     HttpOptions options,
@@ -26,7 +26,7 @@ internal sealed class HttpEndpoint(
     TimeProvider time
 ) : IHostedService, IAsyncDisposable
 {
-    /// <summary>Far more than Prometheus, people and other replicas need, and far less than would cost memory that matters.</summary>
+    /// <summary>The connection limit. It is far more than Prometheus, users and other replicas need, but keeps memory use low.</summary>
     private const int MaxConnections = 100;
 
     private readonly OperatorMetrics _metrics = new(state, options.CommonId, options.Shard, [.. domains], cache, time);
@@ -37,13 +37,16 @@ internal sealed class HttpEndpoint(
     private HttpServer? _server;
     private HttpServer? _health;
 
-    /// <summary>The address of the page and the metrics, with the real port. Null until they are served.</summary>
+    /// <summary>The bound address of the web UI and metrics, or null until the listener has started.</summary>
     public Uri? Address => _server?.Address;
 
-    /// <summary>The address for probes, with the real port. Null until they are served.</summary>
+    /// <summary>The bound address of the probes, or null until the listener has started.</summary>
     public Uri? HealthAddress => _health?.Address;
 
-    /// <summary>The address at which other replicas reach page and webhooks. Null if they cannot, or until they are served.</summary>
+    /// <summary>
+    /// The address at which other replicas reach the web UI and webhooks. Null if they cannot reach this replica or the listener has not
+    /// started.
+    /// </summary>
     public Uri? PageAddress => Address is { } address ? options.PageAt(address) : null;
 
     public async Task StartAsync(CancellationToken cancellationToken)

@@ -4,18 +4,21 @@ using GitOpsOperator.Operator.Outputs.Viewers;
 
 namespace GitOpsOperator.Operator.Outputs.Http;
 
-/// <summary>The addresses at which the operator listens, and what it shows there.</summary>
-/// <param name="ConfigMap">Namespace and name of the one by whose annotations the operator is told things.</param>
-/// <param name="Listen">Of page and metrics; null where there is to be no endpoint at all.</param>
-/// <param name="ListenHealth">Of the probes; null where there is to be none.</param>
-/// <param name="HasPage">Whether the page is served beside the metrics.</param>
-/// <param name="PageAt">Where other replicas find page and webhooks, from where they are bound; null where they cannot.</param>
-/// <param name="Viewers">Who may read the page; empty: everybody.</param>
-/// <param name="Settings">
-/// Writes what commands plan by, as YAML. Gets which repositories may be shown, by their names, and the namespaces of their clusters; null
-/// for all.
+/// <summary>The operator's listen addresses and the content that it serves.</summary>
+/// <param name="ConfigMap">The namespace and name of the ConfigMap whose annotations control the operator.</param>
+/// <param name="Listen">The listen address for the web UI and metrics, or null to disable HTTP.</param>
+/// <param name="ListenHealth">The listen address for the probes, or null to disable HTTP.</param>
+/// <param name="HasPage">Whether the web UI is served in addition to the metrics.</param>
+/// <param name="PageAt">
+/// Maps the bound address to the address at which other replicas reach the web UI and webhooks. Returns null if they cannot reach this
+/// replica.
 /// </param>
-/// <param name="Meters">What is counted by others than this program's own parts.</param>
+/// <param name="Viewers">The viewers who may read the web UI. If the list is empty, no authentication is required.</param>
+/// <param name="Settings">
+/// Renders as YAML the settings that commands need for planning. The arguments are a filter for the names of visible repositories, and the
+/// namespaces of their clusters (null for all namespaces).
+/// </param>
+/// <param name="Meters">The names of additional meters to export.</param>
 internal sealed record HttpOptions(
     string OperatorId,
     string ConfigMap,
@@ -28,12 +31,12 @@ internal sealed record HttpOptions(
     ImmutableArray<string> Meters
 )
 {
-    /// <summary>The id that all shards of the operator have. <see cref="OperatorId"/> names the shard as well.</summary>
+    /// <summary>The ID that all shards of the operator share. <see cref="OperatorId"/> also identifies the shard.</summary>
     public string CommonId { get; init; } = "default";
 
-    /// <summary>The part of all clusters that this operator manages, counted from 0, and how many parts there are.</summary>
+    /// <summary>The zero-based index of this shard and the total number of shards.</summary>
     public (int Index, int Count) Shard { get; init; } = (0, 1);
 
-    /// <summary>The host by which people reach the page. Null if the configuration does not say.</summary>
+    /// <summary>The public host name of the web UI, or null if it is not configured.</summary>
     public string? PublicHost { get; init; }
 }

@@ -8,23 +8,23 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace GitOpsOperator.Operator.Outputs.Http;
 
-/// <summary>One listener with limits of its own. Whoever connects and says nothing, or says it slowly, is soon sent away.</summary>
+/// <summary>An HTTP listener with its own limits. It disconnects idle and slow clients after a short timeout.</summary>
 internal sealed class HttpServer : IAsyncDisposable
 {
-    /// <summary>How long a connection may be silent. Prometheus and browsers connect anew where they find theirs closed.</summary>
+    /// <summary>The idle timeout of a connection. Prometheus and browsers reconnect if their connection was closed.</summary>
     public static readonly TimeSpan KeepAlive = TimeSpan.FromSeconds(10);
 
-    /// <summary>From the first byte of a request to the last of its headers.</summary>
+    /// <summary>The maximum time from the first byte of a request to the end of its headers.</summary>
     public static readonly TimeSpan HeadersTimeout = TimeSpan.FromSeconds(5);
 
     private readonly WebApplication _web;
 
     private HttpServer(WebApplication web) => _web = web;
 
-    /// <summary>The address that it listens on, with the real port.</summary>
+    /// <summary>The bound address, including the actual port.</summary>
     public Uri Address => new(_web.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.First());
 
-    /// <param name="maxConnections">At the same time; null: as many as come.</param>
+    /// <param name="maxConnections">The maximum number of concurrent connections, or null for no limit.</param>
     public static async Task<HttpServer> StartAsync(
         IPEndPoint endpoint,
         long? maxConnections,
@@ -33,7 +33,7 @@ internal sealed class HttpServer : IAsyncDisposable
         CancellationToken cancellationToken
     )
     {
-        // Empty: no environment, file or console of the surrounding program reaches into it.
+        // The empty builder isolates this server from the process's environment variables, configuration files and console.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrel(kestrel =>
         {

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace GitOpsOperator.Operator.Outputs.Http;
 
-/// <summary>What is in the clusters is known.</summary>
+/// <summary>Checks that the operator has loaded the live state from the API server.</summary>
 internal sealed class LiveStateCheck(OperatorState state) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
@@ -15,8 +15,8 @@ internal sealed class LiveStateCheck(OperatorState state) : IHealthCheck
 }
 
 /// <summary>
-/// Says whether this replica is the active one. Both are ready: a standby takes over when it has to. Before any was seen to be active
-/// none is, so that a rollout has not ended while nobody does the work.
+/// Reports whether this replica is active or on standby. Both roles count as ready, because a standby can take over when needed. The check
+/// fails until an active replica has been seen, so that a Deployment rollout cannot finish without a leader.
 /// </summary>
 internal sealed class LeadershipCheck(OperatorState state) : IHealthCheck
 {
@@ -37,8 +37,8 @@ internal sealed class LeadershipCheck(OperatorState state) : IHealthCheck
 }
 
 /// <summary>
-/// The active replica has polled the repository. One that cannot be reached is reported elsewhere: it does not make the operator unready
-/// for all others.
+/// Checks that the active replica has polled the repository. An unreachable repository passes the check and is reported elsewhere, so that
+/// the operator remains ready for the other repositories.
 /// </summary>
 internal sealed class RepositoryCheck(OperatorState state, string repository) : IHealthCheck
 {

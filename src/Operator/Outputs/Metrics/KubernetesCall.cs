@@ -1,8 +1,6 @@
 namespace GitOpsOperator.Operator.Outputs.Metrics;
 
-/// <summary>
-/// A call to the API server in the words of its access rules: a verb and a resource, without names, of which there may be many.
-/// </summary>
+/// <summary>Classifies an API server request by its RBAC verb and resource. Object names are omitted to limit metric cardinality.</summary>
 internal static class KubernetesCall
 {
     public static (string Verb, string Resource) Classify(string method, Uri? uri)

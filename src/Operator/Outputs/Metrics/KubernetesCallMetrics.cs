@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace GitOpsOperator.Operator.Outputs.Metrics;
 
-/// <summary>Counts and times every call to the API server. A watch is timed until it has begun.</summary>
+/// <summary>Counts and times every API server request. For a watch, only the time until the stream opens is measured.</summary>
 internal sealed class KubernetesCallMetrics(TimeProvider time) : DelegatingHandler
 {
     public const string MeterName = "GitOpsOperator.Kubernetes";

@@ -10,15 +10,15 @@ using OpenTelemetry.Metrics;
 namespace GitOpsOperator.Operator.Outputs.Metrics;
 
 /// <summary>
-/// <c>/metrics</c>, for Prometheus. The exporter keeps room for every series that it allows, whether it comes or not, and leaves out what
-/// is beyond them. So another one takes its place once there are more clusters than it has room for; counters begin at 0 then, as they
-/// do after a restart.
+/// Serves <c>/metrics</c> for Prometheus. The exporter preallocates memory for its maximum number of series and drops any series beyond
+/// that limit. This class therefore creates a larger exporter when the number of clusters exceeds the current capacity. Counters then reset
+/// to 0, as they do after a restart.
 /// </summary>
-/// <param name="furtherMeters">What is counted besides: by the domains, and by whoever calls Kubernetes.</param>
-/// <param name="clusters">How many there are now.</param>
+/// <param name="furtherMeters">The names of additional meters, from the domains and the Kubernetes client.</param>
+/// <param name="clusters">Returns the current number of clusters.</param>
 internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int> clusters) : IDisposable
 {
-    /// <summary>Clusters that there is room for at the start: some 4 MB.</summary>
+    /// <summary>The initial capacity in clusters, which uses about 4 MB.</summary>
     private const int AtFirst = 1_000;
 
     private static readonly double[] Seconds = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
@@ -74,7 +74,7 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int>
         }
     }
 
-    /// <summary>One that was replaced may still be answering.</summary>
+    /// <summary>Disposes of a replaced exporter once it has finished serving its scrapes.</summary>
     private void DisposeUnused(Exporter exporter)
     {
         if (exporter != _current && exporter.Scrapes == 0)
@@ -96,7 +96,7 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int>
 
     private static MetricStreamConfiguration? ConfigureStream(Instrument instrument, int clusters)
     {
-        // A cluster has one series for each phase, and at most two or three of each other metric.
+        // A cluster has one series for each phase, and at most two or three series for each other metric.
         if (instrument.Name == OperatorMetrics.PhaseName)
         {
             return new() { CardinalityLimit = clusters * Enum.GetValues<ClusterPhase>().Length };
@@ -111,10 +111,10 @@ internal sealed class MetricsRoutes(IEnumerable<string> furtherMeters, Func<int>
         return isDuration ? new ExplicitBucketHistogramConfiguration { Boundaries = Seconds } : null;
     }
 
-    /// <param name="Clusters">That there is room for.</param>
+    /// <param name="Clusters">The exporter's capacity, in clusters.</param>
     private sealed record Exporter(int Clusters, MeterProvider Provider, RequestDelegate Answer)
     {
-        /// <summary>Under way.</summary>
+        /// <summary>The number of scrapes in progress.</summary>
         public int Scrapes { get; set; }
     }
 }

@@ -8,19 +8,21 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Outputs.Metrics;
 
 /// <summary>
-/// What is true of repositories and clusters when somebody asks. Names and tags are part of what the operator promises; see
-/// docs/metrics.md. A standby has no repositories in step and no clusters, and says so by <c>leader</c> 0.
+/// Exposes the state of repositories and clusters as gauges that are evaluated at scrape time. Metric names and labels are part of the
+/// public API. A standby replica has no synced repositories or clusters, and reports <c>leader</c> as 0.
 /// </summary>
 internal sealed class OperatorMetrics : IDisposable
 {
     public const string MeterName = "GitOpsOperator.Operator";
 
-    /// <summary>How metrics begin that each cluster has.</summary>
+    /// <summary>The name prefix of per-cluster metrics.</summary>
     public const string ClusterPrefix = "gitops_operator.cluster.";
 
     public const string PhaseName = ClusterPrefix + "phase";
 
-    /// <summary>So long, whoever scrapes now and then sees it, and clusters at rest have none.</summary>
+    /// <summary>
+    /// How long an event's series is exported. The period is long enough for infrequent scrapes, and idle clusters have no event series.
+    /// </summary>
     private static readonly TimeSpan EventShown = TimeSpan.FromMinutes(15);
 
     private readonly Meter _meter = new(MeterName);

@@ -5,11 +5,12 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Outputs.Page;
 
 /// <summary>
-/// The clusters that the overview shows: those first that somebody should look at, and of many that are equal one row.
+/// The cluster table on the overview page. Clusters that need attention are listed first. In a long list, clusters with the same status
+/// share a row.
 /// </summary>
-/// <param name="Total">Of all clusters, whatever is asked for.</param>
-/// <param name="Phases">How many of all clusters are in each phase, of those phases that there are.</param>
-/// <param name="Shown">How many are in <paramref name="Rows"/>.</param>
+/// <param name="Total">The number of clusters before filtering.</param>
+/// <param name="Phases">The number of clusters in each phase before filtering. Phases without clusters are omitted.</param>
+/// <param name="Shown">The number of clusters in <paramref name="Rows"/>.</param>
 public sealed record ClusterList(
     int Total,
     ImmutableArray<(ClusterPhase Phase, int Count)> Phases,
@@ -18,10 +19,10 @@ public sealed record ClusterList(
     OverviewFilter Filter
 )
 {
-    /// <summary>So many fit on a screen or two; each then has a row of its own.</summary>
+    /// <summary>The maximum number of clusters that are listed without grouping. This many rows fit on one or two screens.</summary>
     private const int MaxSingleRows = 30;
 
-    /// <summary>Fewer equal ones are no more to read than a group of them.</summary>
+    /// <summary>The minimum size of a group. A smaller group would be no easier to read than separate rows.</summary>
     private const int LeastGroup = 3;
 
     public static ClusterList Create(ImmutableArray<ReportedCluster> clusters, OverviewFilter filter)
@@ -39,7 +40,7 @@ public sealed record ClusterList(
                 ? [.. shown.Select(cluster => new ClusterRow([cluster]))]
                 :
                 [
-                    // The first of a group decides on its place.
+                    // A group is sorted by its first cluster.
                     .. shown
                         .GroupBy(Likeness)
                         .SelectMany(group =>
@@ -50,7 +51,7 @@ public sealed record ClusterList(
         );
     }
 
-    /// <summary>All that a row says but for name, times and commit.</summary>
+    /// <summary>Returns the grouping key, which contains every value in a row except the name, timestamps and commit.</summary>
     private static (string, ClusterPhase, string, string, string, int, int) Likeness(ReportedCluster cluster) =>
         (
             cluster.Report.Cluster.Domain,
@@ -63,18 +64,22 @@ public sealed record ClusterList(
         );
 }
 
-/// <summary>One cluster, or several of which the same is to be said.</summary>
+/// <summary>A table row for one cluster, or for several clusters with the same status.</summary>
 public sealed record ClusterRow(ImmutableArray<ReportedCluster> Clusters)
 {
     public ClusterReport First => Clusters[0].Report;
 
-    /// <summary>The key that identifies the row when the page is refreshed: that of its first cluster, which is in no other row.</summary>
+    /// <summary>
+    /// The key that identifies the row when the page refreshes. It is the key of the row's first cluster, which is unique.
+    /// </summary>
     public string Key => $"{First.Cluster}";
 }
 
-/// <summary>Which clusters somebody wants to see.</summary>
-/// <param name="Text">Part of a name, version, step, repository or whatever else a row says; empty: all.</param>
-/// <param name="Phase">Null: all.</param>
+/// <summary>The user's filter for the cluster table.</summary>
+/// <param name="Text">
+/// The words to search for in a cluster's name, version, step, repository and other columns. Empty text matches all clusters.
+/// </param>
+/// <param name="Phase">The phase to show, or null for all phases.</param>
 public sealed record OverviewFilter(string Text, ClusterPhase? Phase)
 {
     public static OverviewFilter Parse(string? text, string? phase) =>

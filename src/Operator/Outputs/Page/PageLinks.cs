@@ -3,7 +3,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Outputs.Page;
 
-/// <summary>Paths of the pages.</summary>
+/// <summary>The URL paths of the web UI.</summary>
 internal static class PageLinks
 {
     public const string Overview = "/";

@@ -16,8 +16,8 @@ using Microsoft.AspNetCore.Routing;
 namespace GitOpsOperator.Operator.Outputs.Page;
 
 /// <summary>
-/// The read-only page: what the operator knows of clusters, pull requests and repositories, for people. It loads nothing from elsewhere and
-/// changes nothing; every value is encoded by the renderer.
+/// Serves the read-only web UI for clusters, pull requests and repositories. The UI loads no external resources, and the renderer
+/// HTML-encodes every value.
 /// </summary>
 internal sealed class PageRoutes(
     string operatorId,
@@ -29,7 +29,10 @@ internal sealed class PageRoutes(
     Func<Predicate<string>, IReadOnlySet<string>?, string> settings
 ) : IDisposable
 {
-    /// <summary>Nothing but our own two files: a value that got past the encoding could still do nothing.</summary>
+    /// <summary>
+    /// The content security policy. It allows only the operator's own script and stylesheet, so injected markup cannot run even if encoding
+    /// fails.
+    /// </summary>
     private const string Policy =
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'self'; "
         + "frame-ancestors 'none'";
@@ -137,7 +140,7 @@ internal sealed class PageRoutes(
             Rollout = repository.Report.Rollout,
         });
 
-    /// <summary>Forwards the request to the active replica if that is another one, since only it knows the state.</summary>
+    /// <summary>Forwards the request if this replica is a standby, because only the active replica has the current state.</summary>
     private async ValueTask<object?> AskLeaderAsync(EndpointFilterInvocationContext invocation, EndpointFilterDelegate next)
     {
         var context = invocation.HttpContext;

@@ -4,17 +4,17 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.Outputs.Page;
 
-/// <summary>The operator itself, as every page shows it.</summary>
-/// <param name="IsActive">Of several replicas, this is the active one.</param>
-/// <param name="Leader">The active replica where this one is not, as far as it is known.</param>
-/// <param name="Stopped">Why it changes nothing, where somebody has stopped it.</param>
-/// <param name="Now">The operator's time, from which ages count.</param>
+/// <summary>The operator details that appear on every page.</summary>
+/// <param name="IsActive">Whether this replica is the active replica.</param>
+/// <param name="Leader">The name of the active replica, or null if no leader is elected or known.</param>
+/// <param name="Stopped">The reason why a user stopped the operator, or null if it is not stopped.</param>
+/// <param name="Now">The operator's current time, which is used to calculate ages.</param>
 public sealed record OperatorView(string Id, string Version, bool IsActive, string? Leader, string? Stopped, DateTimeOffset Now);
 
-/// <summary>A repository that is followed.</summary>
-/// <param name="Error">Why it cannot be followed now; null while it can.</param>
-/// <param name="StatusError">Why its status is not written back; null while it is.</param>
-/// <param name="Age">Since it was last polled without an error; null before that.</param>
+/// <summary>A repository as shown in the web UI.</summary>
+/// <param name="Error">The current sync error, or null if the repository is in sync.</param>
+/// <param name="StatusError">The error that prevents writing the status branch, or null if writes succeed.</param>
+/// <param name="Age">The time since the last successful poll, or null if no poll has succeeded yet.</param>
 public sealed record RepositoryView(
     string Name,
     ForgeLinks? Links,
@@ -25,9 +25,9 @@ public sealed record RepositoryView(
     ImmutableArray<Finding> Findings
 )
 {
-    /// <summary>The commit that its clusters follow in waves; null where there is none.</summary>
+    /// <summary>The current rollout in waves, or null if no rollout is in progress.</summary>
     public State.RolloutReport? Rollout { get; init; }
 }
 
-/// <summary>A pull request with the address of its page on the forge; null where that is not known.</summary>
+/// <summary>A pull request with links to the Git provider. <c>Links</c> is null if the provider's web address is unknown.</summary>
 public sealed record PullView(State.OpenPull Pull, ForgeLinks? Links);

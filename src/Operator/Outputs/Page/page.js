@@ -1,5 +1,5 @@
-// Keeps the page true while somebody reads it: asks for it anew and changes only what is new, so that focus, selection, place and whatever
-// is opened stay as they are.
+// Refreshes the page periodically. Only changed DOM nodes are updated, which preserves the focus, text selection, scroll position and
+// expanded sections.
 "use strict";
 
 const pause = 5000;
@@ -26,13 +26,13 @@ async function refresh() {
     const notice = document.getElementById("no-answer");
     notice.textContent ||= `no answer since ${new Date(begun).toLocaleTimeString()} (${error.message})`;
   }
-  // An answer that takes long is asked for less often.
+  // Poll less often if the server responds slowly.
   timer = setTimeout(refresh, Math.max(pause, 10 * (Date.now() - begun)));
 }
 
 const keyOf = node => node.nodeType === Node.ELEMENT_NODE ? node.id || node.dataset.key : undefined;
 
-// Makes an element like a fresh one, in place. What is keyed is the same thing wherever it stands.
+// Updates a node in place to match its new version. Children that have a key are matched by key, regardless of their position.
 function renew(old, fresh) {
   if (old.nodeType !== Node.ELEMENT_NODE) {
     if (old.data !== fresh.data) old.data = fresh.data;
@@ -66,7 +66,7 @@ function renew(old, fresh) {
   }
 }
 
-// The filter is part of the address, so that it stays, can be passed on, and works without this script, too.
+// The filter is stored in the URL, so that it survives a reload, can be shared, and works without JavaScript.
 const form = document.querySelector("form.filter");
 form?.addEventListener("input", () => {
   const words = new URLSearchParams([...new FormData(form)].filter(([, value]) => value));

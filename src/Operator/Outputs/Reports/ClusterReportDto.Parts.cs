@@ -93,7 +93,7 @@ internal sealed class BlockerDto
 
     public string? WayOut { get; set; }
 
-    /// <summary>The digest that the document has to approve. Null if no approval would help.</summary>
+    /// <summary>The digest that the manifest must approve, or null if an approval cannot unblock the cluster.</summary>
     public string? Approval { get; set; }
 
     public string? Since { get; set; }

@@ -6,12 +6,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Outputs.Reports;
 
 /// <summary>
-/// A report in the words in which it is written: to the status branch as YAML, and to whoever asks the operator as JSON. What is written is
-/// read again by the next life of the operator and by commands.
+/// The serialized form of a cluster report. It is written as YAML to the status branch and as JSON to API clients. Commands read this
+/// format, and so does the operator after a restart.
 /// </summary>
 /// <remarks>
-/// <c>headline</c> and <c>refusal</c> with <c>wayOut</c> are the names until 0.1 of <c>summary</c> and <c>blocked</c>; both are written for
-/// one minor version.
+/// <c>headline</c> and <c>refusal</c> (with <c>wayOut</c>) are deprecated names from version 0.1 for <c>summary</c> and <c>blocked</c>.
+/// Both sets of names are written for one minor version.
 /// </remarks>
 internal sealed class ClusterReportDto
 {
@@ -60,7 +60,8 @@ internal sealed class ClusterReportDto
     public List<HistoryEntryDto>? History { get; set; }
 
     /// <summary>
-    /// The name of the repository that defines the cluster. This and what follows is told to whoever asks, and left out of git.
+    /// The name of the repository that defines the cluster. This property and the properties below it appear only in API responses, not on
+    /// the status branch.
     /// </summary>
     public string? Repository { get; set; }
 
@@ -70,7 +71,9 @@ internal sealed class ClusterReportDto
 
     public List<DriftEntryDto>? Drifts { get; set; }
 
-    /// <summary>A newer commit was read, and the cluster was not looked at since: what is said here is of the one before.</summary>
+    /// <summary>
+    /// Whether this report is outdated because the cluster has not been reconciled since the operator read a newer commit.
+    /// </summary>
     public bool? Pending { get; set; }
 
     public static ClusterReportDto FromReport(ClusterReport report) =>
@@ -164,7 +167,7 @@ internal sealed class ClusterReportDto
         };
 
     /// <summary>
-    /// Returns the report including values that change by themselves and those that the branch keeps in files of their own.
+    /// Returns the full report for the API. It adds volatile values and the values that the status branch stores in separate files.
     /// </summary>
     public static ClusterReportDto Complete(ClusterReport report)
     {
@@ -204,7 +207,7 @@ internal sealed class ClusterReportDto
         return written;
     }
 
-    /// <summary>The report as far as it was written; null where it names no cluster.</summary>
+    /// <summary>Converts the serialized fields back to a report. Returns null if the cluster name or phase is missing or invalid.</summary>
     public ClusterReport? Read() =>
         ClusterKey.TryParse(Cluster, out var cluster) && Enum.TryParse<ClusterPhase>(Phase, out var phase)
             ? new()

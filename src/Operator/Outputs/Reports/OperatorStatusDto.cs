@@ -7,13 +7,13 @@ using YamlDotNet.Serialization;
 
 namespace GitOpsOperator.Operator.Outputs.Reports;
 
-/// <summary>All that an operator knows, as it tells whoever asks: <c>GET /api/status</c>.</summary>
+/// <summary>The response to <c>GET /api/status</c>, which describes the operator, its repositories and its clusters.</summary>
 internal sealed class OperatorStatusDto
 {
-    /// <summary>The version of this format. A new field does not change it.</summary>
+    /// <summary>The version of this format. Adding a field does not change the version.</summary>
     public const int CurrentVersion = 1;
 
-    /// <summary>Not what is empty: most clusters have neither findings nor drift.</summary>
+    /// <summary>The serializer options. Null values are omitted, because most clusters have no findings or drift.</summary>
     public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
@@ -22,7 +22,7 @@ internal sealed class OperatorStatusDto
 
     public int Version { get; set; } = CurrentVersion;
 
-    /// <summary>When it was said, by the operator's clock.</summary>
+    /// <summary>The time of the response, according to the operator's clock.</summary>
     public string? Time { get; set; }
 
     public OperatorReplicaDto? Operator { get; set; }
@@ -34,7 +34,9 @@ internal sealed class OperatorStatusDto
     [JsonIgnore, YamlIgnore]
     public IEnumerable<ClusterReport> Reports => (Clusters ?? []).Select(cluster => cluster.Read()).OfType<ClusterReport>();
 
-    /// <summary><see cref="Time"/>, from which ages count: clocks differ.</summary>
+    /// <summary>
+    /// The parsed <see cref="Time"/>. Clients calculate ages from this value, because their clocks may differ from the operator's clock.
+    /// </summary>
     [JsonIgnore, YamlIgnore]
     public DateTimeOffset At => DriftTime.Read(Time) ?? DateTimeOffset.UnixEpoch;
 }
@@ -45,38 +47,38 @@ internal sealed class OperatorReplicaDto
 
     public string? Version { get; set; }
 
-    /// <summary>When this process was started.</summary>
+    /// <summary>The start time of the operator process.</summary>
     public string? Started { get; set; }
 
-    /// <summary>Whether this replica is the active one. A standby knows neither repositories nor clusters.</summary>
+    /// <summary>Whether this replica is active. A standby has no data about repositories or clusters.</summary>
     public bool IsActive { get; set; }
 
-    /// <summary>The replica that is active; null where none is elected, or none is known.</summary>
+    /// <summary>The name of the active replica, or null if no leader is elected or known.</summary>
     public string? Leader { get; set; }
 
-    /// <summary>Why it changes nothing, where somebody has stopped it.</summary>
+    /// <summary>The reason why a user stopped the operator, or null if it is not stopped.</summary>
     public string? Stopped { get; set; }
 
-    /// <summary>Namespace and name of the ConfigMap by whose annotations it is stopped and asked to reconcile.</summary>
+    /// <summary>The namespace and name of the ConfigMap whose annotations stop the operator or request a reconcile.</summary>
     public string? ConfigMap { get; set; }
 
-    /// <summary>The last request to reconcile now; null before the first.</summary>
+    /// <summary>The most recent reconcile request, or null if no request has been made.</summary>
     public ReconcileRequestDto? Request { get; set; }
 }
 
-/// <summary>What came of a request to reconcile now.</summary>
+/// <summary>The result of a request to reconcile immediately.</summary>
 internal sealed class ReconcileRequestDto
 {
-    /// <summary>As it stood in the annotation.</summary>
+    /// <summary>The value of the annotation that made the request.</summary>
     public string? Value { get; set; }
 
-    /// <summary>Names of those that were polled.</summary>
+    /// <summary>The names of the repositories that were polled.</summary>
     public List<string>? Repositories { get; set; }
 
-    /// <summary>Why it was not carried out; null where it was.</summary>
+    /// <summary>The reason why the request failed, or null if it did not fail.</summary>
     public string? Error { get; set; }
 
-    /// <summary>True where it is still being carried out.</summary>
+    /// <summary>True if the request is still in progress, otherwise null.</summary>
     public bool? GoesOn { get; set; }
 }
 
@@ -89,36 +91,37 @@ internal sealed class RepositoryStatusDto
     public string? Revision { get; set; }
 
     /// <summary>
-    /// Whether the revision that the clusters follow holds the commit that was asked for, among its newest thousand; null where none was.
+    /// Whether the requested commit is among the latest 1,000 commits of the applied revision. Null if the request did not specify a
+    /// commit.
     /// </summary>
     public bool? HasRevision { get; set; }
 
-    /// <summary>When it was last polled without an error.</summary>
+    /// <summary>The time of the last successful poll.</summary>
     public string? Polled { get; set; }
 
-    /// <summary>Why it cannot be followed now; null while it can.</summary>
+    /// <summary>The current sync error, or null if the repository is in sync.</summary>
     public string? Error { get; set; }
 
-    /// <summary>True if every YAML file is read as it is. Null if the folder is rendered.</summary>
+    /// <summary>True if the YAML files are read as plain manifests. Null if the folder is rendered.</summary>
     public bool? ReadPlain { get; set; }
 
-    /// <summary>Why its status is not written back; null while it is.</summary>
+    /// <summary>The error that prevents writing the status branch, or null if writes succeed.</summary>
     public string? StatusError { get; set; }
 
     public List<string>? Findings { get; set; }
 
-    /// <summary>Null where no commit is being rolled out in waves.</summary>
+    /// <summary>The current rollout in waves, or null if no rollout is in progress.</summary>
     public RolloutReportDto? Rollout { get; set; }
 }
 
-/// <summary>A commit that clusters follow in waves.</summary>
+/// <summary>The status of a commit that is being rolled out in waves.</summary>
 internal sealed class RolloutReportDto
 {
     public string? Revision { get; set; }
 
     public string? Summary { get; set; }
 
-    /// <summary>Why no further cluster begins, and what to do; null while it goes on.</summary>
+    /// <summary>The reason why the rollout stopped and how to resume it, or null if the rollout is running.</summary>
     public string? Stopped { get; set; }
 
     public List<WaveReport>? Waves { get; set; }

@@ -7,12 +7,15 @@ using Microsoft.AspNetCore.Routing;
 
 namespace GitOpsOperator.Operator.Outputs.Reports;
 
-/// <summary>What the operator knows, for programs. It is what the page shows, and as read-only.</summary>
+/// <summary>Serves the read-only status API, which returns the same data as the web UI.</summary>
 internal sealed class ReportRoutes(string operatorId, string version, string configMap, OperatorState state, TimeProvider time)
 {
     public const string Status = "/api/status";
 
-    /// <summary>Query of <see cref="Status"/>: a commit, of which each repository says whether it is followed.</summary>
+    /// <summary>
+    /// The query parameter of <see cref="Status"/> that specifies a commit. The response reports for each repository whether that commit is
+    /// applied.
+    /// </summary>
     public const string Revision = "revision";
 
     private readonly DateTimeOffset _started = time.GetUtcNow();

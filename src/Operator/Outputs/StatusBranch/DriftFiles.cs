@@ -10,8 +10,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// Drift reports: for people and machines, on the status branch and from the <c>diff</c> command. The same reports give the same bytes,
-/// and a cluster without anything to report has no file.
+/// Renders drift reports for the status branch and the <c>diff</c> command. The output is deterministic. A cluster without drift entries
+/// has no drift files.
 /// </summary>
 internal static class DriftFiles
 {
@@ -21,8 +21,8 @@ internal static class DriftFiles
         Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>The files of a cluster; none where there is nothing to report.</summary>
-    /// <param name="file">As <see cref="StatusFiles.FileOf"/> names it.</param>
+    /// <summary>Returns a cluster's drift files by path. The result is empty if the cluster has no drift entries.</summary>
+    /// <param name="file">The base path that <see cref="StatusFiles.FileOf"/> returns.</param>
     public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string file)
     {
         var none = ImmutableSortedDictionary<string, string>.Empty.WithComparers(StringComparer.Ordinal);
@@ -32,7 +32,7 @@ internal static class DriftFiles
                 .Add(PathOf(file, "md"), Markdown(report.Cluster, report.Drifts));
     }
 
-    /// <summary>A cluster's line of the summary; null where there is nothing to report.</summary>
+    /// <summary>Returns a cluster's row in the drift summary, or null if the cluster has no drift entries.</summary>
     public static string? Row(ClusterReport report, string file) =>
         report.Drifts.IsEmpty
             ? null
@@ -42,7 +42,10 @@ internal static class DriftFiles
 
     public static string PathOf(string file, string extension) => $"drift/{file}.{extension}";
 
-    /// <summary>What a commit's subject adds for a cluster that has drifted; a change of the desired state, the headline tells.</summary>
+    /// <summary>
+    /// Returns the suffix that describes a cluster's drift in a commit subject. Changes to the desired state are not counted, because the
+    /// cluster's summary already describes them.
+    /// </summary>
     public static string Suffix(ClusterReport report) =>
         report.Drifts.Count(entry => IsOpen(entry) && entry.Fact.Class != DriftClass.Intent) switch
         {
@@ -50,10 +53,10 @@ internal static class DriftFiles
             var count => $", {count} {(count == 1 ? "difference" : "differences")} from git",
         };
 
-    /// <summary>Live differs from git in it now.</summary>
+    /// <summary>Returns whether the live value still differs from Git.</summary>
     public static bool IsOpen(DriftEntry entry) => entry.CuredAt is null && entry.Fact.Differs;
 
-    /// <param name="isConverged">Whether nothing of what git says is left to be done.</param>
+    /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
     public static string Markdown(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
     {
         var text = new StringBuilder($"# Drift of {MarkdownText.Escape(cluster.ToString())}\n\n");
@@ -75,7 +78,7 @@ internal static class DriftFiles
         return text.ToString();
     }
 
-    /// <param name="isConverged">Whether nothing of what git says is left to be done.</param>
+    /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
     public static string Text(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
     {
         var text = new StringBuilder($"{cluster}: ");
@@ -129,7 +132,7 @@ internal static class DriftFiles
                 .ToList(),
         };
 
-    /// <param name="rows">Of the clusters that have something to report.</param>
+    /// <param name="rows">The table rows of the clusters that have drift entries.</param>
     public static string Summary(IReadOnlyCollection<string> rows)
     {
         var text = new StringBuilder(

@@ -4,28 +4,28 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// What an earlier process has written of clusters. It stays on the branch for those that this process has not looked at: it may be the
-/// only thing that knows of a cluster that is lost.
+/// The status files that a previous operator process wrote. A cluster's files are kept on the branch until this process has observed the
+/// cluster, because they may be the only remaining record of a lost cluster.
 /// </summary>
-/// <param name="files">The folders <c>status</c> and <c>drift</c> of the branch, content by path.</param>
+/// <param name="files">The file contents of the branch's <c>status</c> and <c>drift</c> folders, keyed by path.</param>
 internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
 {
     public static readonly EarlierFiles None = new(ImmutableDictionary<string, string>.Empty);
 
-    /// <summary>The files of a cluster without their folder and ending, as <see cref="StatusFiles.FileOf"/> names them.</summary>
+    /// <summary>The base path of each cluster's files, as returned by <see cref="StatusFiles.FileOf"/>.</summary>
     private readonly SortedDictionary<ClusterKey, string> _places = PlacesIn(files);
 
     private readonly string[] _statusRows = RowsOf(files, StatusFiles.SummaryPath);
     private readonly string[] _driftRows = RowsOf(files, "drift/README.md");
 
-    /// <summary>The file for people. Null if there is none.</summary>
+    /// <summary>The content of <c>status/README.md</c>, or null if the file does not exist.</summary>
     public string? Summary => files.GetValueOrDefault(StatusFiles.SummaryPath);
 
-    /// <summary>Returns the clusters that are still written as they were, in order.</summary>
-    /// <param name="isUnseen">Whether this process knows nothing of a cluster yet.</param>
+    /// <summary>Returns the clusters whose previous files must be kept, in sorted order.</summary>
+    /// <param name="isUnseen">Returns true for a cluster that this process has not observed yet.</param>
     public ImmutableArray<ClusterKey> Where(Func<ClusterKey, bool> isUnseen) => [.. _places.Keys.Where(isUnseen)];
 
-    /// <summary>Returns what was written of a cluster.</summary>
+    /// <summary>Returns the previously written files and summary rows of a cluster.</summary>
     public RenderedCluster Get(ClusterKey cluster)
     {
         var place = _places[cluster];

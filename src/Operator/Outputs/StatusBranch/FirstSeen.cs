@@ -8,8 +8,8 @@ using YamlDotNet.Serialization.NamingConventions;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// Since when differences have been there, across lives of the operator: taken from the drift reports that the last life wrote. It is only
-/// shown, never decided by. What cannot be read is as if it had not been there.
+/// Preserves the time when each drift was first seen across operator restarts. The times are read from the previous process's drift
+/// reports, and unreadable reports are ignored. The times are only displayed and never affect a decision.
 /// </summary>
 internal sealed class FirstSeen
 {
@@ -21,7 +21,7 @@ internal sealed class FirstSeen
     private readonly Dictionary<Difference, DateTimeOffset> _times = [];
     private readonly HashSet<Difference> _cured = [];
 
-    /// <param name="files">The folder <c>drift</c> of the branch, content by path.</param>
+    /// <param name="files">The file contents of the branch's <c>drift</c> folder, keyed by path.</param>
     public static FirstSeen In(IEnumerable<KeyValuePair<string, string>> files)
     {
         var seen = new FirstSeen();
@@ -33,14 +33,16 @@ internal sealed class FirstSeen
         return seen;
     }
 
-    /// <summary>The report with the earliest time known of each difference. One that the cluster no longer has is forgotten.</summary>
+    /// <summary>
+    /// Returns the report with the earliest known time for each drift. Discards the stored times of drift that no longer exists.
+    /// </summary>
     public ClusterReport Apply(ClusterReport report)
     {
         Forget(report);
         return report with { Drifts = [.. report.Drifts.Select(entry => Earliest(report, entry))] };
     }
 
-    /// <summary>What is gone, and what was cured and has come again: that is another difference.</summary>
+    /// <summary>Discards the times of drift that has disappeared. Drift that recurs after it was corrected counts as new.</summary>
     private void Forget(ClusterReport report)
     {
         var open = report.Drifts.Where(entry => entry.CuredAt is null).Select(entry => Difference.FromDrift(report, entry)).ToHashSet();
@@ -87,7 +89,7 @@ internal sealed class FirstSeen
         }
         catch (YamlException)
         {
-            // Edited by somebody, or of another release: the times begin anew with this life.
+            // A user edited the file, or another release wrote it. The first-seen times restart with this process.
         }
     }
 

@@ -5,23 +5,23 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
-/// <summary>The status files that tell the author of a part, such as a monitor, whether it is loaded.</summary>
+/// <summary>Renders the status files that show whether each selected resource, such as a ServiceMonitor, is loaded.</summary>
 internal static class PartFiles
 {
-    /// <summary>A forge shows no longer tables, and a cluster may have thousands of parts.</summary>
+    /// <summary>The row limit. A cluster can select thousands of resources, and Git providers do not render longer tables.</summary>
     private const int MaxRows = 1000;
 
     public static string PathOf(string file) => $"status/{file}-parts.md";
 
-    /// <summary>None where the cluster has no parts.</summary>
-    /// <param name="file">As <see cref="StatusFiles.FileOf"/> names it.</param>
+    /// <summary>Returns the file for a cluster's selected resources. The result is empty if the cluster selects no resources.</summary>
+    /// <param name="file">The base path that <see cref="StatusFiles.FileOf"/> returns.</param>
     public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string file)
     {
         var none = ImmutableSortedDictionary<string, string>.Empty.WithComparers(StringComparer.Ordinal);
         return report.Parts.IsEmpty ? none : none.Add(PathOf(file), Markdown(report));
     }
 
-    /// <summary>What is not at work comes first, and is never the part that is cut off.</summary>
+    /// <summary>Renders the table with inactive resources first, so that truncation drops active resources before inactive ones.</summary>
     private static string Markdown(ClusterReport report)
     {
         var atWork = report.Parts.Count(part => part.IsAtWork);

@@ -6,9 +6,10 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// What is read back of the status files. <c>uid</c> is which life of the cluster was there: one that was, and of which Kubernetes has
-/// nothing any more, is lost and not new, which only git still knows. <c>nextMember</c> tells which names were given out, <c>revision</c>
-/// which document was followed, and <c>phase</c> whether that suspended the cluster. What cannot be read says nothing.
+/// Reads the fields that the operator needs back from the status files, and ignores values that cannot be parsed. <c>uid</c> identifies the
+/// cluster's incarnation. If all of a cluster's Kubernetes objects are deleted, only this field shows that the cluster is lost rather than
+/// new. <c>nextMember</c> shows which member names have been used. <c>revision</c> identifies the accepted manifest, and <c>phase</c> shows
+/// whether that manifest suspended the cluster.
 /// </summary>
 internal static class RecordedStatusReader
 {
@@ -18,10 +19,10 @@ internal static class RecordedStatusReader
     private const string Revision = "revision: ";
     private const string Phase = "phase: ";
 
-    /// <param name="files">The folder <c>status</c> of the branch, content by path.</param>
+    /// <param name="files">The file contents of the branch's <c>status</c> folder, keyed by path.</param>
     public static RecordedClusterStatuses ReadStatuses(IReadOnlyDictionary<string, string> files)
     {
-        // By what a file says and not by its name, which may be another since.
+        // Identify the cluster by the file's content, because a cluster's file name can change.
         var contents = files
             .Where(file => file.Key.EndsWith(".yaml", StringComparison.Ordinal))
             .Select(file => (Cluster: Value(file.Value, Cluster), Content: file.Value))
@@ -39,7 +40,7 @@ internal static class RecordedStatusReader
         };
     }
 
-    /// <summary>The cluster that a status file is of; null where it says none.</summary>
+    /// <summary>Returns the cluster that a status file describes, or null if the file does not name a cluster.</summary>
     public static string? ClusterOf(string content) => Value(content, Cluster);
 
     private static RecordedClusterStatus? StatusOf(string content) =>
@@ -51,7 +52,9 @@ internal static class RecordedStatusReader
             }
             : null;
 
-    /// <summary>All are names that need no quotes, at the file's top level, as they are written.</summary>
+    /// <summary>
+    /// Returns the value of a top-level key. A YAML parser is not needed, because all of these values are simple single-line names.
+    /// </summary>
     private static string? Value(string content, string key)
     {
         foreach (var line in content.AsSpan().EnumerateLines())

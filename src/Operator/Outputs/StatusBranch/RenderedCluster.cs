@@ -3,11 +3,11 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
-/// <summary>All that the status branch says of one cluster. The same report gives the same bytes.</summary>
-/// <param name="File">As <see cref="StatusFiles.FileOf"/> names it.</param>
-/// <param name="Files">Content by path.</param>
-/// <param name="StatusRow">Its line of <c>status/README.md</c>.</param>
-/// <param name="DriftRow">Its line of <c>drift/README.md</c>; null where it has none.</param>
+/// <summary>The rendered content of the status branch for one cluster. The same report always produces the same bytes.</summary>
+/// <param name="File">The base path that <see cref="StatusFiles.FileOf"/> returns.</param>
+/// <param name="Files">The file contents, keyed by path.</param>
+/// <param name="StatusRow">The cluster's row in <c>status/README.md</c>.</param>
+/// <param name="DriftRow">The cluster's row in <c>drift/README.md</c>, or null if the cluster has no drift entries.</param>
 internal sealed record RenderedCluster(
     ClusterReport Report,
     string File,

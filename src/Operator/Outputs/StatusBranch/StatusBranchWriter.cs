@@ -8,8 +8,8 @@ using Branch = GitOpsOperator.Sync.Git.Status.StatusBranch;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// Writes one repository's status branch: waits for news, then for the window to pass so that changes close together are one commit. The
-/// commit has all files of the repository; only those of clusters that there is news of are rendered for it.
+/// Writes the status branch of one repository. After a change, the writer waits for a short window so that it can combine several changes
+/// into one commit. Each commit contains all status files, but only the files of changed clusters are rendered again.
 /// </summary>
 internal sealed partial class StatusBranchWriter
 {
@@ -27,9 +27,9 @@ internal sealed partial class StatusBranchWriter
     private FirstSeen? _firstSeen;
     private string? _error;
 
-    /// <param name="repository">Its name in the configuration.</param>
-    /// <param name="slots">So many status branches are written at a time, of all repositories: each needs a process of git's.</param>
-    /// <param name="identify">Tells which Kubernetes cluster this is; null where that cannot be known.</param>
+    /// <param name="repository">The repository's name in the configuration.</param>
+    /// <param name="slots">Limits the number of concurrent writes across all repositories, because each write starts a Git process.</param>
+    /// <param name="identify">Returns the identity of the Kubernetes cluster, or null if it cannot be determined.</param>
     public StatusBranchWriter(
         string repository,
         OperatorState state,
@@ -54,7 +54,7 @@ internal sealed partial class StatusBranchWriter
         state.Clusters.Changed += Notify;
         state.Repositories.Polled += polled =>
         {
-            // Whether anything is new or not: the branch may have been changed by somebody.
+            // Check the branch after every poll, because a user may have modified it.
             if (polled == repository)
             {
                 _debouncer.Notify();
@@ -63,11 +63,12 @@ internal sealed partial class StatusBranchWriter
     }
 
     /// <summary>
-    /// Reads the files of an earlier process within the repository's memory: it gives the reading the callback that counts bytes.
+    /// Runs the read of the previous process's files within the repository's memory budget. The read receives a callback to report the
+    /// bytes that it loads.
     /// </summary>
     public Func<Func<Action<long>, Task>, Task> WithinBudget { get; init; } = read => read(_ => { });
 
-    /// <summary>What is said of a cluster may have changed.</summary>
+    /// <summary>Schedules a write because a cluster's status may have changed.</summary>
     public void Notify(ClusterChangeNotice news)
     {
         if (news.Repository == _repository)
@@ -85,7 +86,7 @@ internal sealed partial class StatusBranchWriter
             {
                 await WriteAsync(cancellationToken);
             }
-#pragma warning disable CA1031 // Clusters are managed whether their status can be written or not; the next poll tries again.
+#pragma warning disable CA1031 // A failed status write must not stop cluster management. The next poll retries.
             catch (Exception error) when (error is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
             {
@@ -118,13 +119,13 @@ internal sealed partial class StatusBranchWriter
 
         if (repository.Applied is not { } revision)
         {
-            // The next write reads the branch again: it may be deleted or replaced until then.
+            // Read the branch again before the next write, because the branch may be deleted or replaced in the meantime.
             _firstSeen = null;
             await WriteBannerAsync(repository.Report.Error!, cancellationToken);
             return;
         }
 
-        // Written now, a cluster that is lost would lose its uid, and then be taken for a new one.
+        // Writing before the recorded statuses are read would erase a lost cluster's UID, and the cluster would then be treated as new.
         if (repository.AwaitsStatuses)
         {
             return;
@@ -163,14 +164,15 @@ internal sealed partial class StatusBranchWriter
     }
 
     /// <summary>
-    /// Adds to the summary why no revision could be read since the start. No other file is touched: the reports of this process lack what
-    /// only the branch knows.
+    /// Adds a banner to the summary that explains why no revision has been read since startup. The other files are not modified, because
+    /// they contain data that this process has not loaded.
     /// </summary>
     private async Task WriteBannerAsync(string error, CancellationToken cancellationToken)
     {
         if (_tree.EarlierSummary is not { } summary)
         {
-            // Nothing claims that all is well. And a forge makes the first branch of an empty repository its default one.
+            // Without a summary, there is no outdated status to correct. Also, a Git provider makes the first branch pushed to an empty
+            // repository the default branch.
             ClearError();
             return;
         }
@@ -185,7 +187,9 @@ internal sealed partial class StatusBranchWriter
         await TryPushAsync(commit, cancellationToken);
     }
 
-    /// <summary>Writes a commit as that of this Kubernetes cluster. Reports the error and returns false if that fails.</summary>
+    /// <summary>
+    /// Pushes a commit that is marked with this Kubernetes cluster's identity. On failure, reports the error and returns false.
+    /// </summary>
     private async Task<bool> TryPushAsync(StatusCommit commit, CancellationToken cancellationToken)
     {
         string? kubernetes;
@@ -215,8 +219,8 @@ internal sealed partial class StatusBranchWriter
         return true;
     }
 
-    /// <summary>Reads at first what an earlier process has written.</summary>
-    /// <returns>Null where the branch cannot be read, and so not written either.</returns>
+    /// <summary>Loads the previous process's files on the first call.</summary>
+    /// <returns>The first-seen times, or null if the branch cannot be read. In that case, the caller must not write the branch.</returns>
     private async Task<FirstSeen?> FirstSeenAsync(CancellationToken cancellationToken)
     {
         if (_firstSeen is not null)
@@ -237,7 +241,7 @@ internal sealed partial class StatusBranchWriter
         }
         catch (UnreadableTipException)
         {
-            // What is written now takes its place, and is told.
+            // The next write replaces the unreadable tip and logs a warning.
             return _firstSeen = FirstSeen.In([]);
         }
         catch (IOException error)

@@ -13,14 +13,17 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
-/// <summary>Turns reports into the files of the status branch. The same reports give the same bytes.</summary>
+/// <summary>Renders reports as the files of the status branch. The output is deterministic.</summary>
 public static class StatusFiles
 {
     public const string SummaryPath = "status/README.md";
 
     private const string Banner = "**The repository cannot be followed:** ";
 
-    /// <summary>A forge shows no longer lists. The file of each cluster has its own.</summary>
+    /// <summary>
+    /// The maximum number of excluded resources in the summary. Git providers do not render longer lists. Each cluster's own file has its
+    /// full list.
+    /// </summary>
     private const int MaxLeftOut = 1000;
 
     internal static readonly ISerializer Yaml = new SerializerBuilder()
@@ -36,14 +39,16 @@ public static class StatusFiles
         .IgnoreUnmatchedProperties()
         .Build();
 
-    /// <summary>The one file of a cluster.</summary>
-    /// <param name="file">As <see cref="FileOf"/> names it.</param>
+    /// <summary>Renders a cluster's status file.</summary>
+    /// <param name="file">The base path that <see cref="FileOf"/> returns.</param>
     public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string file) =>
         ImmutableSortedDictionary<string, string>
             .Empty.WithComparers(StringComparer.Ordinal)
             .Add($"status/{file}.yaml", Yaml.Serialize(ClusterReportDto.FromReport(report)));
 
-    /// <summary>What <see cref="Render"/> wrote; null where somebody or another release has made something else of it.</summary>
+    /// <summary>
+    /// Parses a file that <see cref="Render"/> wrote. Returns null if a user or another release has changed it to an unreadable format.
+    /// </summary>
     public static ClusterReport? Read(string content)
     {
         try
@@ -56,14 +61,15 @@ public static class StatusFiles
         }
     }
 
-    /// <summary>A cluster's line of the summary.</summary>
+    /// <summary>Returns a cluster's row in the summary table.</summary>
     public static string Row(ClusterReport report, string file) =>
         $"| [{report.Cluster}]({file}.yaml) | {report.Phase} | {DriftTime.Shown(report.Since)} "
         + $"| {Escape(report.Summary)} | {Escape(report.Desired)} | {Escape(report.DoingInTable)} |\n";
 
     /// <summary>
-    /// Returns the path of a cluster's files without their folder and ending. People and scripts point at them, so etcd clusters have no
-    /// domain in theirs, except where a <see cref="Namesake"/> has that name: no cluster's own name has a dot.
+    /// Returns the base path of a cluster's files, without the top-level folder and extension. Users and scripts depend on these paths, so
+    /// the path of an etcd cluster omits the domain unless it collides with a <see cref="Namesake"/>. The alternative path contains a dot,
+    /// which is not valid in a cluster name.
     /// </summary>
     internal static string FileOf(ClusterKey cluster, bool hasNamesake = false) =>
         (cluster.Domain, hasNamesake) switch
@@ -74,8 +80,8 @@ public static class StatusFiles
         };
 
     /// <summary>
-    /// Returns the one cluster of another domain whose files would have the same names: the Prometheus <c>main</c> for the etcd cluster
-    /// <c>prometheus-main</c>, and the other way round. Null where there can be none.
+    /// Returns the cluster of another domain whose file names would collide with this cluster's, or null if no collision is possible. For
+    /// example, the Prometheus <c>main</c> collides with the etcd cluster <c>prometheus-main</c>.
     /// </summary>
     internal static ClusterKey? Namesake(ClusterKey cluster)
     {
@@ -87,8 +93,11 @@ public static class StatusFiles
         return cluster.Name.Split('-', 2) is [var domain, var name] ? new(domain, cluster.Namespace, name) : null;
     }
 
-    /// <summary>Subject of the commit: the cluster, its summary and what is new where one changed, else a count.</summary>
-    /// <param name="before">What was last written of a cluster; null where nothing was.</param>
+    /// <summary>
+    /// Returns the commit subject. If one cluster changed, the subject contains its name, its summary and the change. Otherwise, the
+    /// subject contains the number of changed clusters.
+    /// </summary>
+    /// <param name="before">Returns the last written report of a cluster, or null if no report was written.</param>
     public static string Subject(IReadOnlyCollection<ClusterReport> changed, Func<ClusterKey, ClusterReport?> before) =>
         changed.Count switch
         {
@@ -98,8 +107,8 @@ public static class StatusFiles
             _ => $"status: {changed.Count} clusters, {changed.Count(report => report.Phase == ClusterPhase.Converged)} converged",
         };
 
-    /// <summary>The file for people: every cluster's row, and what is to be said of the repository.</summary>
-    /// <param name="leftOut">The parts that clusters go on without, each with its cluster and its fault.</param>
+    /// <summary>Renders <c>status/README.md</c>, which contains a row for each cluster and the repository's errors and findings.</summary>
+    /// <param name="leftOut">The selected resources that were excluded, each with its cluster and validation error.</param>
     public static string Summary(IReadOnlyCollection<string> rows, RepositoryReport repository, IReadOnlyCollection<string> leftOut)
     {
         var text = new StringBuilder(
@@ -144,7 +153,7 @@ public static class StatusFiles
         return text.ToString();
     }
 
-    /// <summary>Returns a summary that was written earlier, with why the repository cannot be followed now before its table.</summary>
+    /// <summary>Inserts the repository's current sync error above the table of a previously written summary.</summary>
     public static string WithBanner(string summary, string error)
     {
         const int TitleAndIntroduction = 2;

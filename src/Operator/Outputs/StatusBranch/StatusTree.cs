@@ -6,27 +6,27 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
 /// <summary>
-/// The files of one repository's status branch, kept by cluster: of a thousand clusters only those are rendered that there is news of. For
-/// one caller at a time.
+/// Holds the files of one repository's status branch. Files are cached per cluster, so that only changed clusters are rendered again. This
+/// class is not thread-safe.
 /// </summary>
-/// <param name="repository">Its name in the configuration.</param>
-/// <param name="furtherDrifts">What differs from git of a cluster beyond what its domain looks at.</param>
+/// <param name="repository">The repository's name in the configuration.</param>
+/// <param name="furtherDrifts">Returns drift that the cluster's domain does not detect, such as edits to the custom resource.</param>
 internal sealed class StatusTree(string repository, ClusterReportStore known, Func<ClusterKey, ImmutableArray<DriftEntry>> furtherDrifts)
 {
     private readonly SortedDictionary<ClusterKey, RenderedCluster> _rendered = [];
     private (RepositoryReport Report, ImmutableArray<ClusterKey> Unseen, ImmutableSortedDictionary<string, string> Files)? _files;
     private EarlierFiles _earlier = EarlierFiles.None;
 
-    /// <summary>Every cluster as it was last rendered, in order.</summary>
+    /// <summary>The most recently rendered content of each cluster, in sorted order.</summary>
     public IReadOnlyCollection<RenderedCluster> Clusters => _rendered.Values;
 
-    /// <summary>The summary that an earlier process has written. Null if the branch has none.</summary>
+    /// <summary>The summary that a previous process wrote, or null if the branch has no summary.</summary>
     public string? EarlierSummary => _earlier.Summary;
 
-    /// <summary>Keeps what an earlier process has written for as long as this one knows nothing of the cluster.</summary>
+    /// <summary>Keeps the previous process's files for each cluster until this process has a report for that cluster.</summary>
     public void Continue(EarlierFiles earlier) => _earlier = earlier;
 
-    /// <summary>Renders the clusters that there is news of.</summary>
+    /// <summary>Renders the changed clusters.</summary>
     public void Update(IEnumerable<ClusterKey> news, FirstSeen seen)
     {
         foreach (var cluster in WithNamesakes(news))
@@ -45,7 +45,7 @@ internal sealed class StatusTree(string repository, ClusterReportStore known, Fu
         }
     }
 
-    /// <summary>All of the branch, made of what was rendered; the same object while there is no news.</summary>
+    /// <summary>Returns all files of the branch. Returns the same instance until the content changes.</summary>
     public ImmutableSortedDictionary<string, string> Files(RepositoryReport report)
     {
         var unseen = _earlier.Where(IsUnseen);
@@ -59,13 +59,13 @@ internal sealed class StatusTree(string repository, ClusterReportStore known, Fu
     }
 
     /// <summary>
-    /// Whether the repository defines the cluster, or may define it, and nothing was reported of it yet. A repository that could not be
-    /// read as a whole may define any.
+    /// Returns whether the repository may define the cluster but the cluster has no report yet. A repository that could not be read
+    /// completely may define any cluster.
     /// </summary>
     private bool IsUnseen(ClusterKey cluster) =>
         !_rendered.ContainsKey(cluster) && (known.RepositoryOf(cluster) == repository || !known.IsCertain(repository));
 
-    /// <param name="clusters">In order.</param>
+    /// <param name="clusters">The rendered clusters, in sorted order.</param>
     public static ImmutableSortedDictionary<string, string> Files(IReadOnlyCollection<RenderedCluster> clusters, RepositoryReport report)
     {
         var files = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
@@ -83,7 +83,10 @@ internal sealed class StatusTree(string repository, ClusterReportStore known, Fu
         return files.ToImmutable();
     }
 
-    /// <summary>The files of a cluster are renamed when another that has their name comes or goes.</summary>
+    /// <summary>
+    /// Adds the clusters whose file names collide with the given clusters. A cluster's files are renamed when a colliding cluster is added
+    /// or removed.
+    /// </summary>
     private List<ClusterKey> WithNamesakes(IEnumerable<ClusterKey> clusters) =>
         [
             .. clusters

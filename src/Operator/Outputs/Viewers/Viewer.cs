@@ -2,9 +2,13 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Operator.Outputs.Viewers;
 
-/// <summary>Somebody who may read the page by a token.</summary>
-/// <param name="TokenFile">Has one token a line, of which each fits, so that they can be exchanged. Read at each request.</param>
-/// <param name="Repositories">Names of those of which clusters, pull requests and errors are shown. Null: all.</param>
+/// <summary>A user or client that reads the web UI with a token.</summary>
+/// <param name="TokenFile">
+/// The file of valid tokens, one per line. Multiple tokens allow rotation. The file is read on every request.
+/// </param>
+/// <param name="Repositories">
+/// The names of the repositories whose clusters, pull requests and errors the viewer may see, or null for all repositories.
+/// </param>
 internal sealed record Viewer(string TokenFile, ImmutableArray<string>? Repositories)
 {
     /// <summary>The viewer who sees everything, used when no viewers are configured.</summary>

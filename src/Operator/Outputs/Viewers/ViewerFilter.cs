@@ -7,14 +7,14 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Operator.Outputs.Viewers;
 
 /// <summary>
-/// Lets in who has a token, and says what of the page is theirs to see. Browsers ask for it as a password, with any name. Where no
-/// viewer is configured, everybody sees all.
+/// Authenticates a request by its token and attaches the matching viewer to the request. Browsers send the token as a basic authentication
+/// password, with any user name. If no viewers are configured, every request has full read access.
 /// </summary>
 internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogger<ViewerFilter> logger) : IEndpointFilter
 {
     private readonly ILogger _logger = logger;
 
-    /// <summary>Who asks; only behind this filter.</summary>
+    /// <summary>Returns the authenticated viewer. Only routes that use this filter may call this method.</summary>
     public static Viewer GetViewer(HttpContext context) =>
         context.Features.Get<Viewer>() ?? throw new InvalidOperationException("The route is not behind the filter of viewers");
 
@@ -56,7 +56,10 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
             : null;
     }
 
-    /// <summary>Each token is compared, by its digest, so that the time tells neither which one nearly fits nor how long one is.</summary>
+    /// <summary>
+    /// Finds the viewer for a token. The method compares the digests of all tokens in constant time, so that timing reveals neither a
+    /// partial match nor a token's length.
+    /// </summary>
     private async Task<Viewer?> FindAsync(string? token, CancellationToken cancellationToken)
     {
         if (token is null)
@@ -80,7 +83,7 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
         return found;
     }
 
-    /// <returns>None where the file cannot be read: then nobody comes in by it.</returns>
+    /// <returns>The tokens in the file. If the file cannot be read, the result is empty and the viewer cannot authenticate.</returns>
     private async Task<IEnumerable<string>> ReadAsync(string file, CancellationToken cancellationToken)
     {
         try

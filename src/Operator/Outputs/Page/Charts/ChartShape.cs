@@ -4,18 +4,18 @@ using System.Text;
 
 namespace GitOpsOperator.Operator.Outputs.Page.Charts;
 
-/// <summary>The line of a chart as SVG has it, in a box of <see cref="Width"/> by <see cref="Height"/>.</summary>
+/// <summary>Computes the SVG geometry of a line chart in a box of <see cref="Width"/> by <see cref="Height"/>.</summary>
 internal static class ChartShape
 {
     public const int Width = 240;
     public const int Height = 48;
 
-    /// <summary>Room above and below, so that a line at the edge is seen whole.</summary>
+    /// <summary>The margin above and below the chart, which prevents a line at the edge from being clipped.</summary>
     private const int Margin = 3;
 
     /// <summary>
-    /// The line, with gaps where nothing was measured. With a limit it is drawn against it from nothing up; without, between the least and
-    /// the most that was seen.
+    /// Returns the SVG path of a series, with gaps for missing samples. If the series has a limit, the vertical axis starts at 0 and
+    /// includes the limit. Otherwise, the axis spans the lowest to the highest sample.
     /// </summary>
     public static string Path(FigureSeries series)
     {
@@ -30,7 +30,7 @@ internal static class ChartShape
                 continue;
             }
 
-            // What was measured once is a dot: a line from a point to itself, with round ends.
+            // A single sample is drawn as a zero-length line, which appears as a dot because of its round caps.
             var x = X(i, series.Values.Length);
             var y = Y(value, least, most);
             path.Append(CultureInfo.InvariantCulture, $"{(isOn ? "L" : $"M{x} {y}L")}{x} {y}");
@@ -40,7 +40,7 @@ internal static class ChartShape
         return path.ToString();
     }
 
-    /// <summary>How high the limit is; null where there is none.</summary>
+    /// <summary>Returns the Y coordinate of the limit, or null if the series has no limit.</summary>
     public static string? LimitAt(FigureSeries series) =>
         series.Limit is { } limit && Range(series) is var (least, most) ? Y(limit, least, most) : null;
 

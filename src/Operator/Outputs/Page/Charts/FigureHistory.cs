@@ -5,15 +5,15 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Operator.Outputs.Page.Charts;
 
 /// <summary>
-/// Figures of clusters over the last hours, as this replica has seen them itself; nothing of it outlives the process. It never takes more
-/// than some megabytes: points, clusters and figures of one cluster are bounded.
+/// Stores the last few hours of cluster measurements that this replica observed. The history is held in memory and is lost on restart.
+/// Limits on the number of samples, clusters and series per cluster keep it to several megabytes.
 /// </summary>
 internal sealed class FigureHistory
 {
-    /// <summary>One each <see cref="Interval"/>.</summary>
+    /// <summary>The number of samples kept per series. One sample is recorded every <see cref="Interval"/>.</summary>
     public const int MaxPoints = 360;
 
-    /// <summary>The number of clusters that have a history. Those that were known first get one.</summary>
+    /// <summary>The maximum number of clusters with a history. Clusters that appear after the limit is reached have no history.</summary>
     public const int MaxClusters = 2000;
 
     private const int MaxFigures = 6;
@@ -23,10 +23,10 @@ internal sealed class FigureHistory
     private readonly Lock _lock = new();
     private readonly Dictionary<ClusterKey, OrderedDictionary<string, Ring>> _clusters = [];
 
-    /// <summary>How many points there are by now.</summary>
+    /// <summary>The number of sampling rounds so far.</summary>
     private int _count;
 
-    /// <summary>Takes the next point of every cluster; one that is not there any more is forgotten.</summary>
+    /// <summary>Records the next sample of every cluster, and discards the history of clusters that no longer exist.</summary>
     public void Record(IReadOnlyCollection<ClusterReport> clusters)
     {
         lock (_lock)
@@ -70,7 +70,7 @@ internal sealed class FigureHistory
         }
     }
 
-    /// <summary>None of a cluster that was not seen yet.</summary>
+    /// <summary>Returns a cluster's series, or an empty array if the cluster has not been sampled yet.</summary>
     public ImmutableArray<FigureSeries> GetSeries(ClusterKey cluster)
     {
         lock (_lock)
@@ -82,7 +82,8 @@ internal sealed class FigureHistory
     }
 
     /// <summary>
-    /// Returns a cluster's figures. The member with the highest value counts: it is the first to reach a limit, and the last to catch up.
+    /// Returns a cluster's measurements, using the highest value among its members. The member with that value is the first to reach a
+    /// limit or the last to catch up.
     /// </summary>
     private static IEnumerable<Figure> Figures(ClusterReport report) =>
         report
@@ -111,7 +112,7 @@ internal sealed class FigureHistory
 
         public void Set(int point, float value) => (_points[point % MaxPoints], _values[point % MaxPoints]) = (point, value);
 
-        /// <summary>The oldest first, from the first that is known; null where nothing was measured.</summary>
+        /// <summary>Returns the samples in chronological order, starting at the first recorded sample. Missing samples are null.</summary>
         public ImmutableArray<float?> Read(int count) =>
             [
                 .. Enumerable
@@ -122,8 +123,8 @@ internal sealed class FigureHistory
     }
 }
 
-/// <summary>One figure of a cluster over time.</summary>
-/// <param name="Values">One each <see cref="FigureHistory.Interval"/>, the newest last; null where nothing was measured.</param>
-/// <param name="Limit">What it must not reach, or is to be; null where there is no such thing.</param>
-/// <param name="Text">The newest with its unit, for people.</param>
+/// <summary>A time series of one cluster measurement.</summary>
+/// <param name="Values">One sample per <see cref="FigureHistory.Interval"/>, oldest first. Missing samples are null.</param>
+/// <param name="Limit">The upper limit or target value, or null if the measurement has neither.</param>
+/// <param name="Text">The latest value with its unit, formatted for display.</param>
 public sealed record FigureSeries(string Name, ImmutableArray<float?> Values, double? Limit, string Text);
