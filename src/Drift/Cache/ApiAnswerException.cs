@@ -2,7 +2,7 @@ using System.Net;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>The API server has answered with an error.</summary>
+/// <summary>Thrown when the API server returns an error response.</summary>
 public sealed class ApiAnswerException(HttpStatusCode code, string message) : Exception(message)
 {
     public HttpStatusCode Code { get; } = code;

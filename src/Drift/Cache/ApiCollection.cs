@@ -8,7 +8,9 @@ namespace GitOpsOperator.Drift.Cache;
 /// <param name="Namespace">The namespace. Null for all namespaces.</param>
 public sealed record ApiCollection(ApiResource Resource, string? Namespace = null)
 {
-    /// <summary>Number of objects in one page of a list. One page is in memory at a time, and etcd limits an object to 1.5 MB.</summary>
+    /// <summary>
+    /// The number of objects per list page. Only one page is held in memory at a time, and etcd limits each object to 1.5 MB.
+    /// </summary>
     public const int PageSize = 40;
 
     public string? LabelSelector { get; init; }
@@ -18,7 +20,7 @@ public sealed record ApiCollection(ApiResource Resource, string? Namespace = nul
     /// <summary>Whether only metadata is requested, as PartialObjectMetadata.</summary>
     public bool MetadataOnly { get; init; }
 
-    /// <summary>Returns the part of the collection with an owner's label.</summary>
+    /// <summary>Restricts the collection to the objects that have the given owner's label.</summary>
     internal ApiCollection OwnedBy(OwnerId owner) => this with { LabelSelector = $"{ObjectLabels.Owner}={owner.Label}" };
 
     internal string ListPath(string? continueToken) => Path(("limit", Number(PageSize)), ("continue", continueToken));

@@ -4,8 +4,8 @@ using k8s;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// The connection to the API server that the whole process shares. Over HTTP/2, pings detect a dead connection without any call. <see
-/// cref="ApiLiveness"/> tells whether the server behind it answers.
+/// The API server connection that the whole process shares. With HTTP/2, pings detect a dead connection without any API request.
+/// <see cref="ApiLiveness"/> tracks whether the API server itself is responding.
 /// </summary>
 public sealed class ApiConnection : IDisposable
 {
@@ -20,8 +20,8 @@ public sealed class ApiConnection : IDisposable
 
     public ApiReader Reader { get; }
 
-    /// <param name="maxAge">How long the server may be silent before it is noticed.</param>
-    /// <param name="handlers">Handlers that see each call as the caller made it.</param>
+    /// <param name="maxAge">The time within which an unresponsive server must be detected.</param>
+    /// <param name="handlers">Handlers that see each request as the caller made it.</param>
     public static ApiConnection Open(
         KubernetesClientConfiguration configuration,
         TimeSpan maxAge,
@@ -29,7 +29,9 @@ public sealed class ApiConnection : IDisposable
         params DelegatingHandler[] handlers
     ) => Open(configuration, maxAge, time, handlers, []);
 
-    /// <param name="beneath">Handlers that see each call as it is sent, without its limits.</param>
+    /// <param name="beneath">
+    /// Inner handlers that see each request as it is sent. They run after the handler that enforces time and size limits.
+    /// </param>
     internal static ApiConnection Open(
         KubernetesClientConfiguration configuration,
         TimeSpan maxAge,
@@ -53,14 +55,14 @@ public sealed class ApiConnection : IDisposable
                 sockets.SslOptions.CertificateChainPolicy = Trust(authorities);
             }
 
-            // A server allows about a hundred streams for each connection, and each watch occupies one.
+            // A server allows about 100 streams per connection, and each watch uses one stream.
             sockets.EnableMultipleHttp2Connections = true;
         }
 
         return new(client, liveness);
     }
 
-    /// <summary>Trusts only the authorities that the configuration names, as kubectl does, and not those of the machine.</summary>
+    /// <summary>Trusts only the CAs from the client configuration and ignores the system trust store, as kubectl does.</summary>
     private static X509ChainPolicy Trust(X509Certificate2Collection authorities)
     {
         var policy = new X509ChainPolicy

@@ -4,11 +4,11 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Classifies errors of networks, servers and broken answers.</summary>
+/// <summary>Classifies network errors, server errors and malformed responses.</summary>
 public static class ApiErrors
 {
     /// <summary>
-    /// Returns whether an error may pass by itself. A defect of the operator is not among them and ends the program with its message.
+    /// Returns whether an error may be temporary. Any other error indicates a bug in the operator and terminates the process.
     /// </summary>
     public static bool IsTransient(Exception error) =>
         error
@@ -20,6 +20,6 @@ public static class ApiErrors
                 or SocketException
                 or TimeoutException;
 
-    /// <summary>Returns whether the version or the token of the next page is too old.</summary>
+    /// <summary>Returns whether a resource version or continue token has expired (410 Gone).</summary>
     public static bool IsExpired(Exception error) => error is ApiAnswerException { Code: HttpStatusCode.Gone };
 }

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Records when the API server last answered any call, such as the renewal of a Lease. Uses monotonic time.</summary>
+/// <summary>Records the monotonic time at which the API server last responded to any request, such as a Lease renewal.</summary>
 public sealed class ApiLiveness(TimeProvider time)
 {
     private long _heardAt = time.GetTimestamp();
@@ -10,7 +10,8 @@ public sealed class ApiLiveness(TimeProvider time)
     public TimeSpan Silence => time.GetElapsedTime(Interlocked.Read(ref _heardAt));
 
     /// <summary>
-    /// Notes an answer. A server error does not count, since something behind the server, such as its database, does not work.
+    /// Records a response. Server errors (5xx) do not count, because they indicate that a dependency of the API server, such as its
+    /// database, has failed.
     /// </summary>
     public void Heard(HttpStatusCode code)
     {

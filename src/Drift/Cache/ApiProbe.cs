@@ -3,8 +3,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Probes the API server if no other call was answered for half of the greatest age of a view. A replica that renews or requests a Lease
-/// calls often enough, so it never probes.
+/// Probes the API server if it has not responded to any request for half of the maximum cache age. A replica that takes part in leader
+/// election sends requests often enough that it does not need to probe.
 /// </summary>
 public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan maxAge, TimeProvider time, ILogger logger)
 {
@@ -38,7 +38,7 @@ public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan ma
         }
         catch (ApiAnswerException refused) when ((int)refused.Code < 500)
         {
-            // A server that refuses the call is alive.
+            // A client error (4xx) still proves that the server is alive.
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(error))
         {

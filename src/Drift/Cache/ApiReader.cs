@@ -7,21 +7,21 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>One page of a list.</summary>
-/// <param name="Version">Version of the whole list. Null if the server did not send it.</param>
-/// <param name="Continue">Token of the next page. Null after the last one.</param>
+/// <param name="Version">The resource version of the whole list, or null if the server did not send it.</param>
+/// <param name="Continue">The token for the next page, or null on the last page.</param>
 public sealed record ApiPage<T>(IReadOnlyList<T> Items, string? Version, string? Continue);
 
 /// <summary>
-/// Lists, watches and reads objects of any kind by path. The generated client has a method for each kind and scope, and none that requests
-/// metadata only, reports when a watch has begun, or fails on an unreadable line.
+/// Lists, watches and reads objects of any kind by path. The generated client is unsuitable because it has separate methods for each kind
+/// and scope. It also cannot request only metadata, report when a watch has opened, or fail on an unreadable watch event.
 /// </summary>
 public sealed class ApiReader(Kubernetes client, ApiLiveness liveness)
 {
     private const string Json = "application/json";
 
     /// <summary>
-    /// Returns the Accept header for metadata only (https://kubernetes.io/docs/reference/using-api/api-concepts/). A server that does not
-    /// support it sends whole objects.
+    /// Returns the Accept header that requests only metadata (https://kubernetes.io/docs/reference/using-api/api-concepts/). A server that
+    /// does not support this format returns full objects.
     /// </summary>
     private static string MetadataOf(string kind) => $"{Json};as={kind};g=meta.k8s.io;v=v1,{Json}";
 
@@ -53,8 +53,8 @@ public sealed class ApiReader(Kubernetes client, ApiLiveness liveness)
     }
 
     /// <param name="timeout">How long the server keeps the watch open.</param>
-    /// <param name="opened">Called when the server has begun to answer.</param>
-    /// <exception cref="ApiAnswerException">The server has refused the watch, or reports an error in the middle of it.</exception>
+    /// <param name="opened">Called when the response headers arrive.</param>
+    /// <exception cref="ApiAnswerException">The server rejected the watch or sent an error event.</exception>
     public async IAsyncEnumerable<WatchLine<T>> WatchAsync<T>(
         ApiCollection collection,
         string version,
@@ -113,7 +113,7 @@ public sealed class ApiReader(Kubernetes client, ApiLiveness liveness)
 
     private static async Task<Stream> ReadBodyAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {
-        // The client reads synchronously, and would block a thread while the network is slow.
+        // Buffer the body first, because the deserializer reads synchronously and would block a thread on a slow network.
         await answer.Content.LoadIntoBufferAsync(cancellationToken);
         return await answer.Content.ReadAsStreamAsync(cancellationToken);
     }
@@ -128,7 +128,7 @@ public sealed class ApiReader(Kubernetes client, ApiLiveness liveness)
         }
         catch (JsonException)
         {
-            // The answer may come from a proxy that does not send JSON. Its text is all that is known.
+            // The response may be from a proxy that does not send JSON, so use its raw text.
         }
 
         return (text.Length > MaxLength ? text[..MaxLength] : text).Trim();

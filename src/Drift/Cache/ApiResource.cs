@@ -1,20 +1,21 @@
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>A kind of object and its path on the API server.</summary>
-/// <param name="Group">Empty for the core group.</param>
-/// <param name="Plural">Plural name of the kind in URLs.</param>
+/// <summary>A Kubernetes kind and its path on the API server.</summary>
+/// <param name="Group">The API group, which is empty for the core group.</param>
+/// <param name="Plural">The plural name of the kind, as used in URLs.</param>
 public sealed record ApiResource(string Kind, string Group, string Version, string Plural)
 {
     /// <summary>
-    /// Whether the operator works without this kind. If not, a 404 is an error: the address may not belong to an API server at all.
+    /// Whether the operator can work without this kind. For a required kind, a 404 is an error, because the address may not be an API
+    /// server at all.
     /// </summary>
     public bool MayBeMissing { get; init; }
 
-    /// <summary>Whether the objects belong to no namespace.</summary>
+    /// <summary>Whether the kind is cluster-scoped rather than namespaced.</summary>
     public bool IsClusterScoped { get; init; }
 
-    /// <param name="namespace">The namespace. Null for all of them, or for a cluster-scoped kind.</param>
-    /// <param name="name">Name of the object. Null for the collection.</param>
+    /// <param name="namespace">The namespace, or null for all namespaces or a cluster-scoped kind.</param>
+    /// <param name="name">The name of the object, or null for the collection.</param>
     internal string PathOf(string? @namespace, string? name = null)
     {
         var root = Group.Length == 0 ? $"api/{Version}" : $"apis/{Group}/{Version}";
@@ -36,13 +37,15 @@ public static class ApiResources
     public static readonly ApiResource NetworkPolicies = new("NetworkPolicy", "networking.k8s.io", "v1", "networkpolicies");
     public static readonly ApiResource Namespaces = new("Namespace", "", "v1", "namespaces") { IsClusterScoped = true };
 
-    /// <summary>policy/v1 exists since Kubernetes 1.21. Without it, clusters have no disruption budget.</summary>
+    /// <summary>
+    /// The PodDisruptionBudget kind. policy/v1 requires Kubernetes 1.21 or later. On older versions, clusters have no disruption budget.
+    /// </summary>
     public static readonly ApiResource DisruptionBudgets = new("PodDisruptionBudget", "policy", "v1", "poddisruptionbudgets")
     {
         MayBeMissing = true,
     };
 
-    /// <summary>Describes the kind of a CustomResourceDefinition. It may be missing, since the definition may not be installed.</summary>
+    /// <summary>Describes a custom resource kind. The kind is optional, because its CRD may not be installed.</summary>
     public static ApiResource Custom(string kind, string group, string version, string plural) =>
         new(kind, group, version, plural) { MayBeMissing = true };
 }

@@ -6,10 +6,10 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Reads objects by name, one at a time, of which the watch contains only metadata. These are few: objects whose owner label somebody has
-/// removed.
+/// Fetches full objects one at a time when the watch provides only their metadata. This case is rare and mainly affects objects whose owner
+/// label was removed.
 /// </summary>
-/// <param name="arrived">Called with each object that was read.</param>
+/// <param name="arrived">Called with each fetched object.</param>
 public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResource resource, Action<ObjectKey, T> arrived)
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
@@ -20,11 +20,11 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
     private readonly ChangeSignal _changed = new();
     private readonly Dictionary<ObjectKey, Body> _read = [];
 
-    /// <summary>Objects to read, with the oldest version that will do.</summary>
+    /// <summary>The objects to fetch, each with its minimum acceptable resource version.</summary>
     private readonly Dictionary<ObjectKey, string> _desired = [];
     private (long Since, string Reason)? _error;
 
-    /// <summary>How long reading has failed. Null while it works.</summary>
+    /// <summary>How long reads have been failing, or null if they succeed.</summary>
     public ViewAge? Age
     {
         get
@@ -36,7 +36,7 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
         }
     }
 
-    /// <summary>Returns the object, or requests it and returns null.</summary>
+    /// <summary>Returns the object if it has been fetched. Otherwise, schedules a fetch and returns null.</summary>
     public T? FindOrRead(ObjectKey key, string version)
     {
         lock (_lock)
@@ -94,7 +94,7 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
             var isAllRead = true;
             foreach (var (key, version) in desired)
             {
-                // One that cannot be read does not keep the others waiting.
+                // Continue after a failure, so that one unreadable object does not delay the rest.
                 isAllRead &= await TryReadAsync(key, version, cancellationToken);
             }
 
@@ -144,7 +144,7 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
         }
     }
 
-    /// <param name="item">The object. Null if it is gone, which the watch reports.</param>
+    /// <param name="item">The object, or null if it was deleted. The watch reports the deletion.</param>
     private void Take(ObjectKey key, string version, T? item)
     {
         lock (_lock)
@@ -160,7 +160,7 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
             arrived(key, item);
         }
 
-        // The object counts as read only after it was shown.
+        // Mark the object as fetched only after the callback has published it.
         lock (_lock)
         {
             if (
@@ -175,7 +175,7 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
         _changed.Notify();
     }
 
-    /// <param name="Version">Version that the watch had reported. The object has this version or a newer one.</param>
+    /// <param name="Version">The resource version that the watch reported. The fetched object has this version or a newer one.</param>
     private sealed record Body(T Item, string Version)
     {
         public bool IsFor(string version) => Version == version || ObjectVersion.IsAtLeast(Item.Metadata.ResourceVersion, version);

@@ -1,21 +1,23 @@
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Limits the time and the size of every call to the API server, except watches. The client reads a body without a deadline and ignores
-/// cancellation, so a server or proxy that falls silent in the middle of an answer would block its caller and a thread for ever. Here the
-/// body is read first. <see cref="Reflector{T}"/> supervises watches.
+/// Limits the duration and response size of every API server request except watches, which <see cref="Reflector{T}"/> supervises. The
+/// Kubernetes client reads a response body without a deadline and ignores cancellation. A server or proxy that stalls during a response
+/// would therefore block the caller and a thread forever. This handler prevents that by buffering the body first.
 /// </summary>
 public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : DelegatingHandler
 {
-    /// <summary>Limit from the request to the last byte of the answer. The API server gives up after a minute itself.</summary>
+    /// <summary>
+    /// The time limit from sending the request to receiving the last byte. The API server's own timeout is also one minute.
+    /// </summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
     /// <summary>
-    /// Greatest size of an answer: a page of <see cref="ApiCollection.PageSize"/> objects of 1.5 MB, which is etcd's limit for one.
+    /// The maximum response size. It fits a page of <see cref="ApiCollection.PageSize"/> objects at etcd's limit of 1.5 MB each.
     /// </summary>
     private const long MaxBytes = 64 * 1024 * 1024;
 
-    /// <exception cref="HttpRequestException">The answer was not complete within <see cref="Limit"/>, or is too large.</exception>
+    /// <exception cref="HttpRequestException">The response is too large or did not complete within <see cref="Limit"/>.</exception>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         if (IsWatch(request.RequestUri))

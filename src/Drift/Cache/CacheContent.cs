@@ -2,15 +2,15 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>The part of a kind that the cache contains. Requests for the same kind are combined.</summary>
+/// <summary>Specifies which objects of a kind are cached, and in how much detail. Requests for the same kind are merged.</summary>
 public sealed record CacheContent
 {
-    /// <summary>Complete objects with this operator's owner label.</summary>
+    /// <summary>Caches the full objects that have this operator's owner label.</summary>
     public static readonly CacheContent Owned = new() { OwnedObjects = true };
 
     /// <summary>
-    /// Names and owners of all objects, since a foreign object may have the name that one of ours needs. An object of ours without its
-    /// owner label is read completely, by name.
+    /// Caches the name and owner of every object, to detect name conflicts with objects that the operator does not own. If one of the
+    /// operator's objects has lost its owner label, it is fetched in full.
     /// </summary>
     public static readonly CacheContent Names = new() { AllNames = true };
 
@@ -20,10 +20,10 @@ public sealed record CacheContent
 
     public bool AllNames { get; private init; }
 
-    /// <summary>Selects objects without our label that are read completely, by name, nevertheless.</summary>
+    /// <summary>Selects additional objects to fetch in full even though they lack the owner label.</summary>
     public Predicate<V1ObjectMeta>? Desired { get; private init; }
 
-    /// <summary>Returns names and owners of all objects, and complete objects that are ours or that the predicate selects.</summary>
+    /// <summary>Caches the name and owner of every object, and fetches the objects that match the predicate in full.</summary>
     public static CacheContent NamesAnd(Predicate<V1ObjectMeta> desired) => Names with { Desired = desired };
 
     internal CacheContent And(CacheContent other) =>

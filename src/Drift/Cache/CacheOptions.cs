@@ -2,17 +2,17 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>The scope of the cache and the greatest age of its content.</summary>
+/// <summary>The scope and maximum age of the cache.</summary>
 public sealed record CacheOptions
 {
     /// <summary>
-    /// The namespaces to watch, each with its own requests. If empty, all namespaces are watched by cluster-wide requests.
+    /// The namespaces to watch, each with separate requests. If the list is empty, cluster-wide requests watch all namespaces.
     /// </summary>
     public ImmutableArray<string> Namespaces { get; init; } = [];
 
-    /// <summary>Greatest age of a view that decisions may be based on. Default: 10 s.</summary>
+    /// <summary>The maximum age of cached data that the operator may use for decisions. The default is 10 seconds.</summary>
     public TimeSpan MaxAge { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Whether cluster-wide requests are not allowed.</summary>
+    /// <summary>Whether the cache is restricted to namespaces and must not make cluster-wide requests.</summary>
     public bool IsNamespaced => !Namespaces.IsEmpty;
 }

@@ -5,21 +5,21 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// The cached objects of one kind, in all namespaces that the operator may see. The kind is watched while somebody uses it, and dropped
-/// some time afterwards.
+/// The cached objects of one kind, across all namespaces that the operator can access. The kind is watched while it is in use. Its objects
+/// are evicted after it has been unused for a while.
 /// </summary>
 public sealed class CachedKind<T> : ICachedKind
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
-    /// <summary>How long a kind stays watched after its last use, so that occasional plans do not list it each time.</summary>
+    /// <summary>How long the watch continues after the last use, so that occasional plans do not have to list the kind each time.</summary>
     private static readonly TimeSpan Linger = TimeSpan.FromMinutes(10);
 
     private readonly Lock _lock = new();
     private readonly ChangeSignal _usesChanged = new();
 
     /// <summary>
-    /// Signals by the hash of an object's key. After a commit to thousands of clusters, each waits for one object and should not be woken
-    /// by all the others.
+    /// The change signals, partitioned by a hash of the object key. When a commit changes thousands of clusters, partitioning prevents each
+    /// change from waking every waiting cluster.
     /// </summary>
     private readonly ImmutableArray<ChangeSignal> _changed = [.. Enumerable.Range(0, 256).Select(_ => new ChangeSignal())];
 
@@ -33,7 +33,7 @@ public sealed class CachedKind<T> : ICachedKind
     private int _generation;
 
     /// <param name="open">
-    /// Begins to watch. Its argument is called with the key, the object (null if it was deleted), and the object before.
+    /// Starts the watches. Its callback receives the key, the current object (null if deleted) and the last known object.
     /// </param>
     internal CachedKind(string kind, Func<Action<ObjectKey, T?, T>, IEnumerable<IObjectSource>> open, TimeProvider time) =>
         (Kind, _open, _time) = (kind, open, time);
@@ -42,7 +42,7 @@ public sealed class CachedKind<T> : ICachedKind
 
     public Task Synced => _synced.Task;
 
-    /// <summary>Whether the API server has this kind.</summary>
+    /// <summary>Whether the API server serves this kind.</summary>
     public bool Served => _sources?.All(source => source.Served) ?? true;
 
     public ViewAge? Age => _sources?.Select(source => source.Age).MaxBy(age => age.Age);
@@ -52,7 +52,7 @@ public sealed class CachedKind<T> : ICachedKind
 
     public T? Find(string @namespace, string name) => _objects.GetValueOrDefault(new(@namespace, name));
 
-    /// <summary>Keeps the kind watched until the result is disposed of.</summary>
+    /// <summary>Keeps the watch running until the returned handle is disposed of.</summary>
     public IDisposable Watch()
     {
         Count(1);
@@ -60,7 +60,7 @@ public sealed class CachedKind<T> : ICachedKind
     }
 
     /// <param name="changed">
-    /// Called from any thread for each object that was added, changed or deleted, after <see cref="Objects"/> shows it.
+    /// Called on any thread for each added, changed or deleted object, after <see cref="Objects"/> has been updated.
     /// </param>
     internal void Subscribe(Action<T> changed) => ImmutableInterlocked.Update(ref _subscribers, subscribers => subscribers.Add(changed));
 
@@ -114,7 +114,7 @@ public sealed class CachedKind<T> : ICachedKind
         }
     }
 
-    /// <summary>Completes when nobody has used the kind for a while. The objects are dropped by then.</summary>
+    /// <summary>Waits until the kind has been unused for the linger period, and then evicts its objects.</summary>
     private async Task CloseWhenReleasedAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -141,7 +141,7 @@ public sealed class CachedKind<T> : ICachedKind
         return sources;
     }
 
-    /// <summary>Drops the objects. Whoever uses the kind afterwards waits for a new list.</summary>
+    /// <summary>Evicts the objects unless the kind is in use. The next consumer must wait for a new list.</summary>
     private bool TryClose()
     {
         ObjectsByName<T> forgotten;

@@ -1,16 +1,16 @@
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Kinds that decisions are based on together.</summary>
-/// <param name="maxAge">Greatest age of each kind.</param>
+/// <summary>A group of cached kinds that must all be fresh before the operator makes a decision.</summary>
+/// <param name="maxAge">The maximum age of each kind's cache.</param>
 public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAge, TimeProvider time)
 {
-    /// <summary>The age of the oldest kind. Null while none is watched.</summary>
+    /// <summary>The age of the most outdated kind, or null if no kind is being watched.</summary>
     public ViewAge? Oldest => kinds.Select(kind => kind.Age).OfType<ViewAge>().MaxBy(age => age.Age);
 
-    /// <summary>The kind that is too old to decide on. Null if all are fresh.</summary>
+    /// <summary>The kind that exceeds the maximum age, or null if all kinds are fresh.</summary>
     public ViewAge? Stale => Oldest is { } oldest && oldest.Age >= maxAge ? oldest : null;
 
-    /// <exception cref="StaleViewException">A kind is too old to decide on.</exception>
+    /// <exception cref="StaleViewException">The cache of at least one kind is stale.</exception>
     public void EnsureFresh()
     {
         if (Stale is { } stale)
@@ -22,8 +22,8 @@ public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAg
     public Task WaitSyncedAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(kinds.Select(kind => kind.Synced)).WaitAsync(cancellationToken);
 
-    /// <summary>As <see cref="WaitSyncedAsync"/>, but at most for the greatest age of a view.</summary>
-    /// <exception cref="StaleViewException">A kind is too old to decide on.</exception>
+    /// <summary>Waits like <see cref="WaitSyncedAsync"/>, but for no longer than the maximum cache age.</summary>
+    /// <exception cref="StaleViewException">The cache of at least one kind is stale.</exception>
     public async Task WaitFreshAsync(CancellationToken cancellationToken)
     {
         try

@@ -1,8 +1,9 @@
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Counts changes and wakes those who wait for the next one. A change between reading the count and waiting is not missed. Waiters continue
-/// in their own synchronization context without a detour over the thread pool, so that code on one thread runs in a fixed order.
+/// Counts changes and wakes the tasks that are waiting for the next change. A change that occurs between reading the count and waiting is
+/// not lost. Waiters resume directly in their own synchronization context rather than through the thread pool, so single-threaded code runs
+/// in a deterministic order.
 /// </summary>
 public sealed class ChangeSignal
 {

@@ -3,19 +3,19 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Reads what a volume claim or its template requests, and what became of it.</summary>
+/// <summary>Reads the requested size and the resize status of a PVC or PVC template.</summary>
 public static class ClaimRequest
 {
     private const string Storage = "storage";
 
-    /// <summary>Returns the requested size. Null if there is none.</summary>
+    /// <summary>Returns the requested size, or null if the PVC does not specify a size.</summary>
     public static Quantity? SizeOf(V1PersistentVolumeClaim? claim) => Read(claim?.Spec?.Resources?.Requests);
 
-    /// <summary>Returns the size of the volume. Null if Kubernetes does not report it.</summary>
+    /// <summary>Returns the actual capacity of the volume, or null if Kubernetes does not report it.</summary>
     public static Quantity? CapacityOf(V1PersistentVolumeClaim claim) => Read(claim.Status?.Capacity);
 
     /// <summary>
-    /// Returns why the volume cannot become as large as requested. Null if Kubernetes reports no reason. See
+    /// Returns the reason why the volume cannot be expanded to the requested size, or null if Kubernetes reports no error. See
     /// https://kubernetes.io/docs/concepts/storage/persistent-volumes/#recovering-from-failure-when-expanding-volumes.
     /// </summary>
     public static string? GrowthFaultOf(V1PersistentVolumeClaim claim)

@@ -5,7 +5,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>An object of a kind that a CustomResourceDefinition defines.</summary>
+/// <summary>A custom resource of any kind, with an untyped spec and status.</summary>
 public sealed class CustomObject : IKubernetesObject<V1ObjectMeta>
 {
     [JsonPropertyName("apiVersion")]

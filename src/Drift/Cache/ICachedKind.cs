@@ -5,12 +5,12 @@ public interface ICachedKind
 {
     string Kind { get; }
 
-    /// <summary>Completes when all requested objects are known.</summary>
+    /// <summary>Completes when all requested objects have been loaded.</summary>
     Task Synced { get; }
 
-    /// <summary>Age of the oldest part. Null while nobody uses the kind.</summary>
+    /// <summary>The age of the kind's most outdated watch, or null if the kind is not in use.</summary>
     ViewAge? Age { get; }
 
-    /// <summary>Runs until cancelled. Watches while somebody uses the kind.</summary>
+    /// <summary>Watches the kind whenever it is in use, until canceled.</summary>
     internal Task RunAsync(CancellationToken cancellationToken);
 }

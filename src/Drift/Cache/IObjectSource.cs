@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Provides objects of one kind, in one namespace or in all.</summary>
+/// <summary>Provides the objects of one kind, from one namespace or from all namespaces.</summary>
 public interface IObjectSource
 {
     Task Synced { get; }
@@ -9,6 +9,6 @@ public interface IObjectSource
 
     ViewAge Age { get; }
 
-    /// <summary>Watches until cancelled.</summary>
+    /// <summary>Watches the objects until canceled.</summary>
     Task RunAsync(CancellationToken cancellationToken);
 }

@@ -5,9 +5,9 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Combines two watches of one kind: the metadata of all objects, and the complete objects that are ours. Objects of which only metadata is
-/// known are read if needed. The watches are not synchronized, so the newer state of an object counts, or the last one that both could
-/// explain. An object that exists all the time is never missing.
+/// Combines two watches of one kind: a metadata-only watch of all objects, and a full watch of this operator's objects. Other objects are
+/// fetched in full when needed. The watches are not synchronized, so this class uses the newer state of an object, or keeps the previous
+/// state until the lagging watch catches up. An object that exists continuously never appears to be missing.
 /// </summary>
 public sealed class JoinedSource<T> : IObjectSource
     where T : class, IKubernetesObject<V1ObjectMeta>, new()
@@ -94,7 +94,8 @@ public sealed class JoinedSource<T> : IObjectSource
         var whole = owned?.Objects.GetValueOrDefault(key);
         if (name is null)
         {
-            // The object was created or deleted just now: the metadata is complete up to its version.
+            // The metadata watch is complete up to its resource version. A newer full object was just created, and an older one has been
+            // deleted.
             _bodies.Forget(key);
             return whole is not null && ObjectVersion.IsNewer(whole.Metadata.ResourceVersion, names.Version) ? whole : null;
         }
@@ -108,7 +109,7 @@ public sealed class JoinedSource<T> : IObjectSource
 
         if (isOurs && owned is not null)
         {
-            // The other watch will deliver it next, or this one its deletion.
+            // Keep the previous state until the full watch delivers the object or the metadata watch reports its deletion.
             return before;
         }
 

@@ -7,9 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// The objects of Kubernetes that this process knows, kept up to date by watches, so that observing needs no call. Kinds are requested
-/// before the cache runs; requests for the same kind share its watches. The cache contains complete objects only if they belong to this
-/// operator or were requested, and otherwise at most their names.
+/// The process's cache of Kubernetes objects. Watches keep it up to date, so that observing a cluster needs no API request. Kinds must be
+/// registered before the cache starts, and registrations for the same kind share their watches. The cache holds full objects only if this
+/// operator owns them or explicitly requested them. For other objects, it holds at most basic metadata.
 /// </summary>
 public sealed class KubernetesCache
 {
@@ -31,18 +31,16 @@ public sealed class KubernetesCache
 
     public OwnerId Owner { get; }
 
-    /// <summary>Whether cluster-wide requests are not allowed.</summary>
+    /// <summary>Whether the cache is restricted to namespaces and must not make cluster-wide requests.</summary>
     public bool IsNamespaced => _options.IsNamespaced;
 
-    /// <summary>Greatest age of a view that decisions may be based on.</summary>
+    /// <summary>The maximum age of cached data that the operator may use for decisions.</summary>
     public TimeSpan MaxAge => _options.MaxAge;
 
     public IEnumerable<ICachedKind> Kinds => _kinds.Values;
 
-    /// <summary>
-    /// Requests the complete objects of this operator and the names of all others. They are watched as long as the cache runs.
-    /// </summary>
-    /// <param name="changed">Called from any thread for each object that was added, changed or deleted.</param>
+    /// <summary>Registers a kind with the specified content. The kind is watched for as long as the cache runs.</summary>
+    /// <param name="changed">Called on any thread for each added, changed or deleted object.</param>
     public CachedKind<T> Request<T>(ApiResource resource, CacheContent content, Action<T> changed)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
@@ -59,8 +57,8 @@ public sealed class KubernetesCache
     }
 
     /// <summary>
-    /// Requests the objects with a label, complete if they belong to this operator or have no owner. They are watched as long as the cache
-    /// runs.
+    /// Registers the objects that have a label, and watches them for as long as the cache runs. An object is cached in full if this
+    /// operator owns it or its owner label was removed.
     /// </summary>
     public CachedKind<T> RequestLabelled<T>(ApiResource resource, string label, Action<T> changed)
         where T : class, IKubernetesObject<V1ObjectMeta>, new() =>
@@ -72,7 +70,7 @@ public sealed class KubernetesCache
                 new CollectionSource<T>(_reflectors, all with { LabelSelector = label }, item => Pruning.OfOwner(item, Owner), show)
         );
 
-    /// <summary>Requests all objects of a kind. They are watched while somebody uses the kind.</summary>
+    /// <summary>Registers all objects of a kind. The kind is watched only while it is in use.</summary>
     /// <param name="keep">Returns the part of an object to keep.</param>
     public CachedKind<T> RequestOnDemand<T>(ApiResource resource, Func<T, T> keep, Action<T> changed, bool metadataOnly = false)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
@@ -83,13 +81,15 @@ public sealed class KubernetesCache
             (all, show) => new CollectionSource<T>(_reflectors, all with { MetadataOnly = metadataOnly }, keep, show)
         );
 
-    /// <summary>Combines kinds that decisions are based on together.</summary>
+    /// <summary>Groups kinds that must all be fresh before the operator makes a decision.</summary>
     public CachedKinds Together(IReadOnlyList<ICachedKind> kinds) => new(kinds, MaxAge, _reflectors.Time);
 
-    /// <summary>Watches one ConfigMap of any owner.</summary>
+    /// <summary>Watches one ConfigMap, regardless of its owner.</summary>
     public WatchedConfigMap Watch(string @namespace, string name, Action changed) => new(_reflectors, @namespace, name, changed);
 
-    /// <summary>Watches until cancelled. If a defect ends one watch, all end, and its exception is thrown.</summary>
+    /// <summary>
+    /// Runs the watches until canceled. If one watch throws an unexpected exception, all watches stop and the exception is rethrown.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         _running = true;
@@ -123,7 +123,7 @@ public sealed class KubernetesCache
             );
             if (isAlwaysWatched)
             {
-                // This is never disposed of: the kind is watched as long as the cache runs.
+                // The handle is never disposed of, so the kind is watched for as long as the cache runs.
                 added.Watch();
             }
 

@@ -6,8 +6,8 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// The objects that a domain's clusters consist of. Foreign objects are included, since they may have the name that one of ours needs. Pods
-/// are the exception: there are many, and only StatefulSets and this operator create pods with our names.
+/// The cached Kubernetes objects that make up a domain's clusters. Objects of other owners are included to detect name conflicts. Unrelated
+/// pods are not watched, because they are numerous and only StatefulSets and this operator create pods with member names.
 /// </summary>
 public sealed class KubernetesView
 {
@@ -16,13 +16,15 @@ public sealed class KubernetesView
     private readonly CachedKinds _kinds;
     private readonly OwnerId _owner;
 
-    /// <param name="secrets">Whether Secrets are watched. This needs a right that not every operator has.</param>
-    /// <param name="networkPolicies">Whether NetworkPolicies are watched, as <paramref name="secrets"/>.</param>
-    /// <param name="claims">
-    /// Selects foreign claims that are read completely. Claims of ours may lack our label, since it comes from the template of their
-    /// StatefulSet.
+    /// <param name="secrets">Whether to watch Secrets. This requires a permission that not every installation grants.</param>
+    /// <param name="networkPolicies">
+    /// Whether to watch NetworkPolicies. Like <paramref name="secrets"/>, this requires an extra permission.
     /// </param>
-    /// <param name="daemonSets">Whether DaemonSets are watched, as <paramref name="secrets"/>.</param>
+    /// <param name="claims">
+    /// Selects PVCs to fetch in full although they lack the owner label. A member's PVC can lack the label, because it gets its labels from
+    /// the StatefulSet's template.
+    /// </param>
+    /// <param name="daemonSets">Whether to watch DaemonSets. Like <paramref name="secrets"/>, this requires an extra permission.</param>
     public KubernetesView(
         KubernetesCache cache,
         bool secrets = false,
@@ -48,7 +50,7 @@ public sealed class KubernetesView
         _kinds = cache.Together([.. kinds.OfType<ICachedKind>()]);
     }
 
-    /// <summary>Creates a view of objects that do not come from a cache.</summary>
+    /// <summary>Creates a view from the given kinds instead of a cache.</summary>
     internal KubernetesView(
         OwnerId owner,
         CachedKinds kinds,
@@ -82,25 +84,25 @@ public sealed class KubernetesView
 
     public CachedKind<V1Service> Services { get; }
 
-    /// <summary>Null unless asked for.</summary>
+    /// <summary>The cached Secrets, or null if they were not requested.</summary>
     public CachedKind<V1Secret>? Secrets { get; }
 
     public CachedKind<V1PodDisruptionBudget> DisruptionBudgets { get; }
 
-    /// <summary>Null unless asked for.</summary>
+    /// <summary>The cached NetworkPolicies, or null if they were not requested.</summary>
     public CachedKind<V1NetworkPolicy>? NetworkPolicies { get; }
 
-    /// <summary>Null unless asked for.</summary>
+    /// <summary>The cached DaemonSets, or null if they were not requested.</summary>
     public CachedKind<V1DaemonSet>? DaemonSets { get; }
 
-    /// <summary>The kind that is too old to decide on. Null if all are fresh.</summary>
+    /// <summary>The kind that exceeds the maximum age, or null if all kinds are fresh.</summary>
     public ViewAge? Stale => _kinds.Stale;
 
-    /// <exception cref="StaleViewException">A kind is too old to decide on.</exception>
+    /// <exception cref="StaleViewException">The cache of at least one kind is stale.</exception>
     public void EnsureFresh() => _kinds.EnsureFresh();
 
-    /// <param name="application">Value of the label <c>app.kubernetes.io/name</c> on the cluster's objects.</param>
-    /// <exception cref="UnreadableObjectException">An object of the cluster has content that cannot be read.</exception>
+    /// <param name="application">The value of the <c>app.kubernetes.io/name</c> label on the cluster's objects.</param>
+    /// <exception cref="UnreadableObjectException">One of the cluster's objects cannot be deserialized.</exception>
     public void EnsureReadable(string @namespace, string cluster, string application)
     {
         foreach (var ((kind, key), item) in _unreadable)
@@ -117,7 +119,7 @@ public sealed class KubernetesView
     /// <summary>Returns the signal that is notified when an object of the cluster has changed.</summary>
     public ChangeSignal ChangesOf(string @namespace, string cluster) => _changes.GetOrAdd(new(@namespace, cluster), _ => new());
 
-    /// <summary>How many clusters have a signal.</summary>
+    /// <summary>The number of clusters that have a change signal.</summary>
     internal int Signals => _changes.Count;
 
     /// <summary>The StatefulSets and DaemonSets of this operator.</summary>
@@ -127,14 +129,16 @@ public sealed class KubernetesView
             .Concat(DaemonSets?.Objects.Values ?? [])
             .Where(set => Ownership.IsOurs(set.Metadata, _owner));
 
-    /// <summary>The Services and ConfigMaps of this operator, which remain when a cluster's sets are gone.</summary>
+    /// <summary>
+    /// The Services and ConfigMaps of this operator, which remain after a cluster's StatefulSets and DaemonSets are deleted.
+    /// </summary>
     public IEnumerable<IKubernetesObject<V1ObjectMeta>> Lasting =>
         Services
             .Objects.Values.Cast<IKubernetesObject<V1ObjectMeta>>()
             .Concat(ConfigMaps.Objects.Values)
             .Where(item => Ownership.IsOurs(item.Metadata, _owner));
 
-    /// <summary>Notifies all clusters of a change that may concern any of them.</summary>
+    /// <summary>Notifies all clusters of a change that may affect any of them.</summary>
     public void NotifyAll()
     {
         foreach (var signal in _changes.Values)
@@ -147,14 +151,17 @@ public sealed class KubernetesView
     {
         NoteUnreadable(item);
 
-        // Anybody's objects have these labels: only a cluster that somebody waits for has a signal.
+        // Do not create a signal here, because unrelated objects can have these labels too. Only clusters with a waiter have a signal.
         if (ClusterOf(item) is { } cluster && _changes.TryGetValue(new(item.Metadata.NamespaceProperty, cluster), out var signal))
         {
             signal.Notify();
         }
     }
 
-    /// <summary>The second label is a spare: an object without the first one still has to wake its cluster's loop.</summary>
+    /// <summary>
+    /// Returns an object's cluster. The instance label is a fallback, so that an object without the cluster label still wakes the reconcile
+    /// loop.
+    /// </summary>
     private static string? ClusterOf(IKubernetesObject<V1ObjectMeta> item) =>
         item.GetLabel(ObjectLabels.Cluster) ?? item.GetLabel(ObjectLabels.Instance);
 
@@ -171,7 +178,7 @@ public sealed class KubernetesView
         }
     }
 
-    /// <summary>Whether the object exists. One that was deleted is announced as it was last.</summary>
+    /// <summary>Returns whether the object still exists. A deletion is announced with the object's last known state.</summary>
     private bool IsThere(IKubernetesObject<V1ObjectMeta> item)
     {
         var @namespace = item.Metadata.NamespaceProperty;

@@ -4,15 +4,15 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Logs which kinds the API server does not have. Each watch finds this out by itself and repeatedly; it is logged once, and again when it
-/// has changed.
+/// Logs the kinds that the API server does not serve. Several watches can detect a missing kind repeatedly, so this class logs only when
+/// the kind's availability changes.
 /// </summary>
 public sealed partial class MissingKinds(ILogger logger)
 {
     private readonly ILogger _logger = logger;
     private readonly ConcurrentDictionary<ApiResource, bool> _missing = [];
 
-    /// <param name="pause">How long until the kind is requested again.</param>
+    /// <param name="pause">The delay before the kind is requested again.</param>
     internal void Report(ApiResource resource, TimeSpan pause)
     {
         if (_missing.TryAdd(resource, true))

@@ -7,20 +7,20 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Reads single nodes, and only if a pod is silent. Nodes report their status all the time, so a watch of them would cost more than
-/// everything else that the operator watches.
+/// Reads individual nodes on demand, when a pod is unresponsive. Nodes update their status constantly, so watching them would cost more
+/// than all of the operator's other watches combined.
 /// </summary>
-/// <param name="mayAsk">Whether nodes may be read. An operator that is restricted to namespaces may not.</param>
+/// <param name="mayAsk">Whether the operator may read nodes. A namespace-scoped operator may not.</param>
 public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
 {
     /// <summary>
-    /// Label with a node's zone (https://kubernetes.io/docs/reference/labels-annotations-taints/#topologykubernetesiozone).
+    /// The label that holds a node's zone (https://kubernetes.io/docs/reference/labels-annotations-taints/#topologykubernetesiozone).
     /// </summary>
     public const string ZoneLabel = "topology.kubernetes.io/zone";
 
     /// <summary>
-    /// Reads whether a node can run its pods and end them. A node that could not be read does not count as ready. Conditions:
-    /// https://kubernetes.io/docs/reference/node/node-status/.
+    /// Reads whether a node is ready to run and terminate its pods. A node that cannot be read does not count as ready. See
+    /// https://kubernetes.io/docs/reference/node/node-status/ for the conditions.
     /// </summary>
     public async Task<NodeState> ReadAsync(string name, CancellationToken cancellationToken)
     {
@@ -49,7 +49,7 @@ public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
         }
     }
 
-    /// <summary>Reads the zone of a node. Returns null if it has none or could not be read.</summary>
+    /// <summary>Reads the zone of a node. Returns null if the node has no zone label or cannot be read.</summary>
     public async Task<string?> ReadZoneAsync(string name, CancellationToken cancellationToken)
     {
         if (!mayAsk)
@@ -86,16 +86,19 @@ public sealed class NodeStates(IKubernetes client, bool mayAsk = true)
         };
 }
 
-/// <param name="NotReadyReason">Why the node cannot be relied on, as a sentence without a full stop. Null if it is ready.</param>
+/// <param name="NotReadyReason">
+/// The reason why the node is not known to be ready, as a sentence without a final period. Null if the node is ready.
+/// </param>
 /// <param name="Since">
-/// When the node's readiness last changed, by its own clock. It only distinguishes outages, and is never used to measure time.
+/// The time when the node's readiness last changed, according to the node's clock. It is used only to distinguish outages, never to measure
+/// durations.
 /// </param>
 public readonly record struct NodeState(string? NotReadyReason, DateTime? Since = null)
 {
-    /// <summary>Uid of the node. Null if it could not be read.</summary>
+    /// <summary>The UID of the node, or null if the node could not be read.</summary>
     public string? Uid { get; init; }
 
-    /// <summary>Identifies this outage of this node. Null if the node is ready or could not be read.</summary>
+    /// <summary>An identifier for the node's current outage, or null if the node is ready or could not be read.</summary>
     public string? Outage =>
         this is { NotReadyReason: not null, Uid: { } uid, Since: { } since }
             ? string.Create(CultureInfo.InvariantCulture, $"{uid} {since:O}")

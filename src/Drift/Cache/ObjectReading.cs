@@ -6,18 +6,20 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Reads objects one by one. Of an object that this program cannot read only the metadata is known, with the reason: it concerns its own
-/// cluster, and must not stop all others.
+/// Deserializes objects individually, so that a malformed object affects only its own cluster. If an object cannot be deserialized, only
+/// its metadata and the error are kept.
 /// </summary>
 public static class ObjectReading
 {
-    /// <summary>Added to such an object when it is read. No server sends it.</summary>
+    /// <summary>
+    /// The annotation that holds the deserialization error. It exists only in memory and is never sent by the API server.
+    /// </summary>
     private const string FaultAnnotation = "gitops-operator.dev/unreadable";
 
-    /// <summary>Returns why all but the metadata of an object is unknown. Null if the object was read.</summary>
+    /// <summary>Returns the error that prevented deserializing an object, or null if the object was read completely.</summary>
     public static string? FaultOf(IKubernetesObject<V1ObjectMeta> item) => item.GetAnnotation(FaultAnnotation);
 
-    /// <exception cref="JsonException">It is no object with metadata.</exception>
+    /// <exception cref="JsonException">The JSON is not an object with metadata.</exception>
     internal static T Read<T>(JsonElement item)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
@@ -37,7 +39,7 @@ public static class ObjectReading
         }
     }
 
-    /// <param name="body">A page of a list. It can be read twice.</param>
+    /// <param name="body">A page of a list. The stream must be seekable, because it may be read twice.</param>
     internal static ApiPage<T> ReadPage<T>(Stream body)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
@@ -67,7 +69,10 @@ public static class ObjectReading
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         item is { Metadata: not null } ? item : throw new JsonException("An object has no metadata");
 
-    /// <summary>The client's converters of quantities, times and numbers throw what the text makes them throw.</summary>
+    /// <summary>
+    /// Returns whether an exception indicates malformed content. The client's converters for quantities, times and numbers throw several
+    /// exception types.
+    /// </summary>
     private static bool IsUnreadable(Exception error) =>
         error
             is JsonException

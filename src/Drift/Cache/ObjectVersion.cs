@@ -3,8 +3,8 @@ using System.Globalization;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Compares resourceVersions of one kind. They are increasing numbers on every known API server. If they are no numbers, neither counts as
-/// newer.
+/// Compares the resource versions of one kind. Every known API server uses increasing integers. If a version is not an integer, neither
+/// version counts as newer.
 /// </summary>
 public static class ObjectVersion
 {

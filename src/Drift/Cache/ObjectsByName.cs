@@ -4,8 +4,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// An immutable snapshot of the objects of one kind, ordered by name, so that the objects of one cluster are found without looking at all
-/// others.
+/// An immutable snapshot of the objects of one kind. The objects are sorted by namespace and name, so that one cluster's objects can be
+/// found without a full scan.
 /// </summary>
 public sealed class ObjectsByName<T>
     where T : class
@@ -54,7 +54,7 @@ public sealed class ObjectsByName<T>
 
     internal ObjectsByName<T> Without(ObjectKey key) => new(_entries.Remove(new(key, null)));
 
-    /// <param name="Item">The object. Null in a key that is searched for.</param>
+    /// <param name="Item">The object, or null if the entry is only used as a search key.</param>
     private readonly record struct Entry(ObjectKey Key, T? Item);
 
     private sealed class ByKey : IComparer<Entry>

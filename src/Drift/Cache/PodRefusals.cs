@@ -7,8 +7,9 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Finds out why the controller of a StatefulSet creates no pod. Only Events say so. They are read if a pod is missing, and never watched
-/// (https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/).
+/// Determines why the StatefulSet controller cannot create a pod. The controller reports the reason only in Events
+/// (https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/). This class lists Events when a pod is missing and
+/// never watches them.
 /// </summary>
 public sealed class PodRefusals(IKubernetes client, TimeProvider time)
 {
@@ -17,15 +18,15 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
     private const int MaxKept = 10_000;
 
     /// <summary>
-    /// Pause between two reads for one StatefulSet while the answer stays the same. A quota may prevent the pods of many clusters for days.
+    /// The backoff between reads for one StatefulSet while the result is unchanged. A quota can block the pods of many clusters for days.
     /// </summary>
     private static readonly Backoff Pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10));
 
     private readonly ConcurrentDictionary<string, (string? Text, long At, int Same)> _said = [];
 
     /// <returns>
-    /// The controller's last error as a sentence without a full stop. Null if there is none, or if Events cannot be read. It may be up to
-    /// ten minutes old if it has not changed for long.
+    /// The controller's last error as a sentence without a final period, or null if no error exists or Events cannot be read. A result that
+    /// has been stable for a long time can be up to ten minutes old.
     /// </returns>
     public async Task<string?> ReadAsync(string @namespace, string statefulSetUid, CancellationToken cancellationToken)
     {
@@ -63,7 +64,9 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
         }
     }
 
-    /// <summary>Returns when an error last occurred. Repetitions are counted in one Event, whose first time stays.</summary>
+    /// <summary>
+    /// Returns when an error last occurred. Kubernetes aggregates repeated errors into one Event, which keeps its original creation time.
+    /// </summary>
     private static DateTime? Last(Corev1Event said) =>
         said.Series?.LastObservedTime ?? said.LastTimestamp ?? said.EventTime ?? said.Metadata.CreationTimestamp;
 

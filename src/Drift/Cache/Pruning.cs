@@ -4,12 +4,17 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Removes the parts of objects that nobody needs, since there may be many foreign objects.</summary>
+/// <summary>
+/// Removes unused parts of cached objects to save memory, because a Kubernetes cluster can contain many objects of other owners.
+/// </summary>
 public static class Pruning
 {
     private const string OwnPrefix = "gitops-operator.dev/";
 
-    /// <summary>Keeps the object without the managedFields of its status. The others show who has set a field.</summary>
+    /// <summary>
+    /// Keeps the full object except for the <c>managedFields</c> entries of its status. The remaining entries show which manager set each
+    /// field.
+    /// </summary>
     public static T Whole<T>(T item)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
@@ -22,11 +27,11 @@ public static class Pruning
         return item;
     }
 
-    /// <summary>Keeps a complete object of this owner, and only the name and owner of any other.</summary>
+    /// <summary>Keeps the full object if it belongs to the given owner. Otherwise, keeps only its name and owner.</summary>
     public static T OfOwner<T>(T item, OwnerId owner)
         where T : class, IKubernetesObject<V1ObjectMeta>, new() => Ownership.IsOurs(item.Metadata, owner) ? Whole(item) : Name(item);
 
-    /// <summary>Keeps only name and owner, to tell whether the object has the name that one of ours needs.</summary>
+    /// <summary>Keeps only an object's name and owner, which are enough to detect a name conflict.</summary>
     public static T Name<T>(T item)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
@@ -43,7 +48,7 @@ public static class Pruning
                 Labels = OwnLabels(metadata.Labels),
                 OwnerReferences = metadata.OwnerReferences is { Count: > 0 } references ? references : null,
 
-                // They identify an object of ours whose label was removed.
+                // This entry identifies one of the operator's objects after its owner label has been removed.
                 ManagedFields = Ownership.IsStripped(metadata)
                     ? metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Take(1).ToList()
                     : null,

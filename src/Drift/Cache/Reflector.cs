@@ -8,13 +8,13 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Keeps a copy of one collection: lists it page by page, then watches it. A watch that ends is resumed. If its version has expired (410),
-/// or it could not be resumed for the greatest age of a view, the collection is listed again. A kind that may be missing counts as empty,
-/// and is requested again from time to time.
+/// Maintains a local copy of one collection by listing it in pages and then watching it. A watch that ends is resumed. The collection is
+/// listed again if the resource version has expired (410) or the watch was interrupted for the maximum cache age. If an optional kind is
+/// missing, the collection counts as empty and is requested again periodically.
 /// </summary>
-/// <param name="keep">Returns the part of an object to keep. Called as soon as the object has arrived.</param>
-/// <param name="changed">Called for each object that was added, changed or deleted, after the copy shows it.</param>
-/// <param name="maxAge">Greatest age of a view.</param>
+/// <param name="keep">Returns the part of an object to keep. Called as soon as the object is received.</param>
+/// <param name="changed">Called for each added, changed or deleted object, after the copy has been updated.</param>
+/// <param name="maxAge">The maximum cache age.</param>
 public sealed partial class Reflector<T>(
     ApiReader reader,
     ApiLiveness liveness,
@@ -38,20 +38,20 @@ public sealed partial class Reflector<T>(
     private volatile Copy _copy = new(ImmutableDictionary<ObjectKey, T>.Empty, null);
     private volatile bool _served = true;
 
-    /// <summary>Version to resume the watch from. Null if the collection has to be listed first.</summary>
+    /// <summary>The resource version from which to resume the watch, or null if the collection must be listed first.</summary>
     private string? _resumeAt;
     private bool _heard;
 
-    /// <summary>Completes when the collection was listed for the first time, or the server has said that it lacks the kind.</summary>
+    /// <summary>Completes after the first list, or when the API server reports that it does not serve the kind.</summary>
     public Task Synced => _synced.Task;
 
-    /// <summary>Whether the API server has this kind.</summary>
+    /// <summary>Whether the API server serves this kind.</summary>
     public bool Served => _served;
 
     /// <summary>An immutable snapshot of all objects.</summary>
     public Copy Now => _copy;
 
-    /// <summary>Age of the copy. A missing kind counts as known.</summary>
+    /// <summary>The age of the copy. A kind that the API server does not serve always counts as fresh.</summary>
     public ViewAge Age
     {
         get
@@ -61,7 +61,7 @@ public sealed partial class Reflector<T>(
         }
     }
 
-    /// <summary>Watches until cancelled.</summary>
+    /// <summary>Watches the collection until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var failures = 0;
@@ -69,7 +69,7 @@ public sealed partial class Reflector<T>(
         {
             _heard = false;
 
-            // After a long outage the watch would deliver the changes one by one, and nobody would know when they are complete.
+            // List again after a long outage. A resumed watch would replay the missed changes without signaling when it has caught up.
             _resumeAt = _freshness.Now.Age < maxAge ? _resumeAt : null;
             try
             {
@@ -83,20 +83,21 @@ public sealed partial class Reflector<T>(
                 _freshness.Closed(null);
                 failures = _heard ? 0 : failures;
 
-                // A server that ends every watch at once must not be asked in a tight loop.
+                // Avoid a tight loop if the server closes every watch immediately.
                 await PauseAsync(_heard ? 0 : 1, cancellationToken);
             }
             catch (ApiAnswerException absent)
                 when (absent.Code == HttpStatusCode.NotFound && collection.Resource.MayBeMissing && _resumeAt is null)
             {
-                // A collection answers 404 only if the kind is missing. An empty one, also in an unknown namespace, is an empty list.
+                // A list returns 404 only if the kind is not served. An empty collection returns an empty list, even in a namespace that
+                // does not exist.
                 TakeAsMissing();
                 failures = 0;
                 await Task.Delay(MissingPause, time, cancellationToken);
             }
             catch (Exception e) when (cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(e))
             {
-                // An error while the program stops is expected.
+                // Errors are expected during shutdown.
                 throw new OperationCanceledException(e.Message, e, cancellationToken);
             }
             catch (Exception e) when (ApiErrors.IsExpired(e))
@@ -128,10 +129,9 @@ public sealed partial class Reflector<T>(
     {
         missing.Report(collection.Resource, MissingPause);
 
-        // An API server that starts answers so for a moment, before it has read its definitions: what is known is given up when it says
-        // so again.
+        // A starting API server briefly returns 404 until it has loaded its CRDs. Discard the cached objects only after a second 404.
         var again = !_served;
-        // Call this before the collection counts as known: those who wait for that read this next.
+        // Set this flag before the collection is marked as synced, because waiters read it immediately afterward.
         _served = false;
         if (again || _copy.Objects.IsEmpty)
         {
@@ -143,8 +143,8 @@ public sealed partial class Reflector<T>(
         failures <= 0 ? Task.CompletedTask : Task.Delay(Pause.After(failures), time, cancellationToken);
 
     /// <summary>
-    /// Lists the collection. If the list expires between two pages (410), it begins again, since pages of different versions do not fit
-    /// together.
+    /// Lists the collection. If the list expires between two pages (410), it restarts from the first page, because pages from different
+    /// resource versions are inconsistent.
     /// </summary>
     private async Task ListAsync(CancellationToken cancellationToken)
     {
@@ -242,8 +242,8 @@ public sealed partial class Reflector<T>(
         changed(kept);
     }
 
-    /// <summary>The content of a collection at one moment.</summary>
-    /// <param name="Version">Version of the last event. Null if the collection was never listed.</param>
+    /// <summary>The content of a collection at one point in time.</summary>
+    /// <param name="Version">The resource version of the last event, or null if the collection has never been listed.</param>
     public sealed record Copy(ImmutableDictionary<ObjectKey, T> Objects, string? Version);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Collection}: watch has expired at version {Version}; listing again")]

@@ -4,8 +4,8 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Creates reflectors that share the process's connection.</summary>
-/// <param name="MaxAge">Greatest age of a view.</param>
+/// <summary>Creates reflectors that share the process's API server connection.</summary>
+/// <param name="MaxAge">The maximum cache age.</param>
 public sealed record ReflectorFactory(ApiReader Reader, ApiLiveness Liveness, TimeSpan MaxAge, TimeProvider Time, ILogger Logger)
 {
     private readonly MissingKinds _missing = new(Logger);

@@ -4,16 +4,20 @@ using System.Text.Json;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Shares equal <c>managedFields</c> among objects. They are the same for all objects of one form, and larger than the objects.
+/// Deduplicates <c>managedFields</c> across cached objects. Objects with the same structure have identical field sets, which are larger
+/// than the rest of the object.
 /// </summary>
 internal static class SharedFieldSets
 {
-    /// <summary>Greatest number of shared values, since others may write objects of ever new forms.</summary>
+    /// <summary>
+    /// The maximum number of shared values. A limit is needed because other clients can write objects with any number of different
+    /// structures.
+    /// </summary>
     private const int Most = 1_000;
 
     private static readonly ConcurrentDictionary<string, object> Known = new(StringComparer.Ordinal);
 
-    /// <param name="fields">The <c>fieldsV1</c> of an entry.</param>
+    /// <param name="fields">The <c>fieldsV1</c> value of a <c>managedFields</c> entry.</param>
     public static object? Share(object? fields)
     {
         if (fields is not JsonElement element)
@@ -27,7 +31,7 @@ internal static class SharedFieldSets
             return shared;
         }
 
-        // Counting locks the whole dictionary, so only new values are counted.
+        // Reading the count locks the whole dictionary, so check it only when adding a value.
         if (Known.Count >= Most)
         {
             Known.Clear();

@@ -5,16 +5,23 @@ using k8s;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Shares equal strings among objects, such as names of labels, arguments and images.</summary>
+/// <summary>Deduplicates strings across cached objects, such as label names, arguments and images.</summary>
 public sealed class SharedTexts : JsonConverter<string>
 {
-    /// <summary>Greatest length of a shared string. Longer ones are unique: records, certificates, configurations.</summary>
+    /// <summary>
+    /// The maximum length of a shared string. Longer strings, such as records, certificates and configuration files, are usually unique.
+    /// </summary>
     private const int Longest = 128;
 
-    /// <summary>Forgets strings that have not occurred for long, so that names and versions do not fill it.</summary>
+    /// <summary>
+    /// The string pool. It evicts strings that have not been used recently, so that unique names and versions do not fill it.
+    /// </summary>
     private readonly StringPool _known = new();
 
-    /// <summary>Enables sharing for everything that this process reads from Kubernetes. It has no effect after the first read.</summary>
+    /// <summary>
+    /// Enables deduplication for all objects that this process reads from Kubernetes. It must be called before the first read to have an
+    /// effect.
+    /// </summary>
     public static void Share() =>
         KubernetesJson.AddJsonOptions(options =>
         {

@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// Determines how old the copy of one watch may be. Over HTTP/2, pings check the connection, so the copy of an open watch is as fresh as
-/// the server's last answer to any call. Over HTTP/1.1, an idle watch and a dead one look the same, so only its own events count. While the
-/// watch is closed, the copy ages. Uses monotonic time.
+/// Determines the maximum possible age of a watch's data, using the monotonic clock. With HTTP/2, pings verify the connection, so an open
+/// watch is as fresh as the server's last response to any request. With HTTP/1.1, an idle watch is indistinguishable from a dead watch, so
+/// only the watch's own events count. The age increases while the watch is closed.
 /// </summary>
 public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
 {
@@ -13,7 +13,7 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
     private bool _pinged;
     private string? _reason = "it has not been listed yet";
 
-    /// <summary>Whether the last answer came over a connection with pings.</summary>
+    /// <summary>Whether the watch was last opened over HTTP/2, which supports pings.</summary>
     public bool IsPinged => Volatile.Read(ref _pinged);
 
     public (TimeSpan Age, string? Reason) Now
@@ -27,7 +27,7 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
         }
     }
 
-    /// <summary>Notes that the whole collection was listed.</summary>
+    /// <summary>Records that the whole collection was listed.</summary>
     public void Listed()
     {
         lock (_lock)
@@ -56,12 +56,12 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
         }
     }
 
-    /// <param name="reason">Why the watch was closed. Null if it ended in order and is opened again at once.</param>
+    /// <param name="reason">The reason why the watch closed, or null if it ended normally and will be reopened immediately.</param>
     public void Closed(string? reason)
     {
         lock (_lock)
         {
-            // The copy ages from now on.
+            // Preserve the current age. From now on, responses to other requests no longer reset it.
             _heardAt = time.GetTimestamp() - (long)(Age().TotalSeconds * time.TimestampFrequency);
             _open = false;
             _reason = reason ?? _reason;

@@ -9,8 +9,10 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed record WatchLine<T>(WatchEventType Type, T Item)
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
-    /// <exception cref="JsonException">The line cannot be read. It must not be skipped.</exception>
-    /// <exception cref="ApiAnswerException">The server reports an error. 410 means that the version is too old to resume from.</exception>
+    /// <exception cref="JsonException">The line is malformed. The caller must not skip it.</exception>
+    /// <exception cref="ApiAnswerException">
+    /// The line is an error event. Status 410 means that the resource version is too old to resume from.
+    /// </exception>
     internal static WatchLine<T> Parse(string line)
     {
         using var document = JsonDocument.Parse(line);

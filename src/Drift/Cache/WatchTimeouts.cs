@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>
-/// The time limits of a watch. Over HTTP/2, pings check the connection, so a watch may be idle for long; the bookmarks that a server sends
-/// each minute show that the watch itself works. Over HTTP/1.1 there is no other sign, so the server is asked to end the watch before its
-/// silence would make the view too old.
+/// The timeouts of a watch. With HTTP/2, pings verify the connection, so a watch can remain idle for a long time. The bookmark that the
+/// server sends every minute shows that the watch itself still works. HTTP/1.1 has no pings, so the operator requests a short watch that
+/// ends before the cache would become stale.
 /// </summary>
 public readonly record struct WatchTimeouts(TimeSpan MaxAge)
 {
@@ -11,7 +11,7 @@ public readonly record struct WatchTimeouts(TimeSpan MaxAge)
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(150);
     private static readonly TimeSpan MinLength = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long the server may take to begin its answer.</summary>
+    /// <summary>How long to wait for the response headers.</summary>
     public TimeSpan Opening => MaxAge > MinLength ? MaxAge : MinLength;
 
     /// <summary>How long the server keeps the watch open.</summary>
@@ -26,6 +26,6 @@ public readonly record struct WatchTimeouts(TimeSpan MaxAge)
         return half > MinLength ? half : MinLength;
     }
 
-    /// <summary>How long the watch may be silent before it is given up.</summary>
+    /// <summary>How long the watch may be idle before the operator aborts it.</summary>
     public TimeSpan Silence(bool pinged) => pinged ? MaxSilence : Length(pinged) + (MaxAge / 4);
 }

@@ -3,13 +3,13 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Watches one ConfigMap by name. It need not exist.</summary>
+/// <summary>Watches one ConfigMap by name. The ConfigMap does not have to exist.</summary>
 public sealed class WatchedConfigMap
 {
     private readonly ChangeSignal _changes = new();
     private readonly Reflector<V1ConfigMap> _reflector;
 
-    /// <param name="changed">Called from any thread when it was added, changed or deleted.</param>
+    /// <param name="changed">Called on any thread when the ConfigMap is added, changed or deleted.</param>
     internal WatchedConfigMap(ReflectorFactory reflectors, string @namespace, string name, Action changed)
     {
         Namespace = @namespace;

@@ -5,14 +5,15 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Corrects what an apply would not replace. A port whose number or protocol somebody has changed is another item of the list to
-/// server-side apply: an apply would add ours beside it with the same name, which the API server refuses. Pure.
+/// Builds patches for drift that server-side apply cannot correct. For example, if a user changes a port's number or protocol, server-side
+/// apply treats the port as a different list item. It would then add a second port with the same name, which the API server rejects. This
+/// class has no side effects.
 /// </summary>
 public static class ApplyPreparation
 {
     private static readonly string[] ContainerLists = ["containers", "initContainers"];
 
-    /// <summary>Returns the JSON patch that has to come before an apply. Null if there is nothing to correct.</summary>
+    /// <summary>Returns the JSON patch to send before applying the object, or null if no patch is needed.</summary>
     public static JsonArray? PatchOf<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
@@ -42,7 +43,7 @@ public static class ApplyPreparation
         }
     }
 
-    /// <summary>Puts our port in the place of the one that has its name and another key.</summary>
+    /// <summary>Replaces each live port that has the same name as a rendered port but a different number or protocol.</summary>
     private static IEnumerable<JsonNode> Ports(string pointer, JsonNode? git, JsonNode? live)
     {
         foreach (var (index, port) in (live as JsonArray ?? []).Index())
@@ -59,7 +60,10 @@ public static class ApplyPreparation
         }
     }
 
-    /// <summary>Removes the labels that somebody has added to a Service's selector, which older API servers merge label by label.</summary>
+    /// <summary>
+    /// Removes labels that a user added to a Service's selector. An apply would keep them on older API servers, which merge the selector by
+    /// label.
+    /// </summary>
     private static IEnumerable<JsonNode> AddedLabels(JsonNode? git, JsonNode? live) =>
         (live as JsonObject ?? [])
             .Where(label => git?[label.Key] is null)

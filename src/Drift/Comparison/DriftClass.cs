@@ -1,20 +1,22 @@
 namespace GitOpsOperator.Drift.Comparison;
 
-/// <summary>The reason why the live state differs from git.</summary>
+/// <summary>The reason why the live state differs from Git.</summary>
 public enum DriftClass
 {
-    /// <summary>Git has changed, and the live state is being changed accordingly.</summary>
+    /// <summary>Git has changed, and the operator is applying the change.</summary>
     Intent,
 
-    /// <summary>Somebody has changed the live object.</summary>
+    /// <summary>A user or another controller has changed the live object.</summary>
     Drift,
 
-    /// <summary>Another manager has set a field that git does not declare. It is left alone.</summary>
+    /// <summary>Another field manager has set a field that Git does not declare. The operator does not modify the field.</summary>
     Foreign,
 
     /// <summary>Kubernetes does not allow the field to be changed.</summary>
     Immutable,
 
-    /// <summary>The difference is in the system itself, not in a Kubernetes object: membership, versions, data.</summary>
+    /// <summary>
+    /// The difference is in the managed system, such as its membership, versions or data, rather than in a Kubernetes object.
+    /// </summary>
     Domain,
 }

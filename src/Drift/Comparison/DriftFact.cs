@@ -1,14 +1,16 @@
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// One difference between git and the live state at one moment. It contains no time of observation, so that decisions on it stay pure.
+/// One difference between Git and the live state. It has no observation time, so that decisions based on it do not depend on the clock.
 /// </summary>
-/// <param name="Target">The object or system that differs: <c>StatefulSet/orders-0</c>, or <c>etcd/members</c>.</param>
-/// <param name="Path">Dotted path of the field, with items of lists by their keys. Empty for the whole object.</param>
-/// <param name="Git">The value in git. Null if git declares none.</param>
-/// <param name="Live">The live value. Null if there is none.</param>
-/// <param name="Actor">Who changed the field. Null if the API server does not record it.</param>
-/// <param name="Reverts">Whether a revert step restores it. If not, other rules do, or nothing is done.</param>
+/// <param name="Target">The object or system that differs, such as <c>StatefulSet/orders-0</c> or <c>etcd/members</c>.</param>
+/// <param name="Path">The dotted path of the field, with list items identified by their keys. Empty for the whole object.</param>
+/// <param name="Git">The value in Git, or null if Git does not declare the field.</param>
+/// <param name="Live">The live value, or null if the field is absent.</param>
+/// <param name="Actor">The field manager that changed the field, or null if the API server did not record it.</param>
+/// <param name="Reverts">
+/// Whether a revert step restores the value. If false, the difference is either handled by other rules or left unchanged.
+/// </param>
 public sealed record DriftFact(
     string Target,
     string Path,
@@ -20,13 +22,13 @@ public sealed record DriftFact(
     string Action
 )
 {
-    /// <summary>Identifies the field, whatever its values are.</summary>
+    /// <summary>The identity of the field, independent of its values.</summary>
     public (string Target, string Path) Where => (Target, Path);
 
-    /// <summary>Greatest length of a shown value, since a list or the key of a ConfigMap may be very long.</summary>
+    /// <summary>The maximum length of a displayed value. Lists and ConfigMap entries can be very long.</summary>
     public const int MaxValueLength = 200;
 
-    /// <summary>Describes who changed the field, or that the API server does not record it.</summary>
+    /// <summary>A description of the field manager that made the change, or a note that the API server did not record it.</summary>
     public string ChangedBy =>
         Actor switch
         {
@@ -35,12 +37,14 @@ public sealed record DriftFact(
             null => "unknown (not recorded by the API)",
         };
 
-    /// <summary>Whether the difference follows from a change in git that is being applied. It is no drift.</summary>
+    /// <summary>Whether the difference results from a Git change that is being applied, and is therefore not drift.</summary>
     public bool IsUnderWay => Class == DriftClass.Intent && !IsOlderRendering;
 
-    /// <summary>Whether git asks for the same as before, and only this version of the operator renders it differently.</summary>
+    /// <summary>
+    /// Whether the manifest is unchanged and the difference exists only because this operator version renders it differently.
+    /// </summary>
     public bool IsOlderRendering => Class == DriftClass.Intent && Action == ObjectDrift.NextTimeAction;
 
-    /// <summary>Whether the live state differs from the desired one. Fields that others have added do not count.</summary>
+    /// <summary>Whether the live state differs from the desired state. Fields that other managers added do not count.</summary>
     public bool Differs => Class != DriftClass.Foreign;
 }

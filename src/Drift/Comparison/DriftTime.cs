@@ -9,7 +9,7 @@ public static class DriftTime
 
     public static string Shown(DateTimeOffset time) => time.ToUniversalTime().ToString(Format, CultureInfo.InvariantCulture);
 
-    /// <summary>Formats a time. Returns null if there is none.</summary>
+    /// <summary>Formats a time. Returns null if the time is null.</summary>
     public static string? Shown(DateTimeOffset? time) => time is { } at ? Shown(at) : null;
 
     /// <summary>Parses a time that <see cref="Shown(DateTimeOffset)"/> has formatted. Returns null for any other text.</summary>

@@ -7,8 +7,8 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Who owns which fields of one object, read from <c>metadata.managedFields</c>: paths of <c>f:field</c>, <c>k:{"name":"x"}</c> for an item
-/// of a list by its keys, <c>v:value</c> for an item of a set, and <c>{}</c> where a field is owned as a whole.
+/// Determines which managers own the fields of an object, based on <c>metadata.managedFields</c>. In that format, <c>f:field</c> is a
+/// field, <c>k:{"name":"x"}</c> is a keyed list item, and <c>v:value</c> is a set item. <c>{}</c> marks a field that is owned as a whole.
 /// See https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management.
 /// </summary>
 public sealed class FieldOwners
@@ -38,7 +38,7 @@ public sealed class FieldOwners
     public bool IsOurs(FieldPath path) =>
         _entries.Any(entry => entry.Actor.Manager == ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0));
 
-    /// <summary>Returns the other manager that owns a field, the latest if there are several. Null if none is recorded.</summary>
+    /// <summary>Returns the most recent other manager that owns a field, or null if no other manager owns it.</summary>
     public FieldActor? Other(FieldPath path) =>
         _entries
             .Where(entry => entry.Actor.Manager != ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0))
@@ -46,14 +46,14 @@ public sealed class FieldOwners
             .MaxBy(actor => actor.Time ?? DateTimeOffset.MinValue);
 
     /// <summary>
-    /// Returns whether another manager owns a field as a whole, as all lists without keys and some maps are. What it has added there is not
-    /// recorded as a field of its own.
+    /// Returns whether another manager owns a field atomically, which applies to all lists without keys and to some maps. Additions to an
+    /// atomic field are not recorded as separate fields.
     /// </summary>
     public bool IsOthersAsWhole(FieldPath path) =>
         _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0, asWhole: true));
 
     /// <summary>
-    /// Returns the fields that other managers have set and git does not declare, without labels, annotations and finalizers.
+    /// Returns the fields that other managers have set and that Git does not declare. Labels, annotations and finalizers are excluded.
     /// </summary>
     public ImmutableArray<(FieldPath Path, JsonNode Live, FieldActor Actor)> Foreign(JsonObject git, JsonObject live)
     {
@@ -66,7 +66,7 @@ public sealed class FieldOwners
         return found.ToImmutable();
     }
 
-    /// <param name="asWhole">Whether the field, or one that contains it, has to be owned without a word of what is in it.</param>
+    /// <param name="asWhole">Whether the field or one of its ancestors must be owned atomically, with no child fields listed.</param>
     private static bool Owns(JsonElement node, ImmutableArray<FieldPath.Segment> path, int depth, bool asWhole = false)
     {
         if (node.ValueKind != JsonValueKind.Object || (depth > 0 && !node.EnumerateObject().MoveNext()))
@@ -134,8 +134,7 @@ public sealed class FieldOwners
     }
 
     /// <summary>
-    /// Returns whether a <c>k:</c> entry matches an item: the item has to contain all of its keys. The API server records defaulted keys,
-    /// too.
+    /// Returns whether a list item contains all keys of a <c>k:</c> entry. The API server also records keys that have default values.
     /// </summary>
     internal static bool Names(string property, JsonNode? item)
     {
@@ -151,7 +150,7 @@ public sealed class FieldOwners
         }
         catch (JsonException)
         {
-            // A path of an unknown form names no known field, so nobody is reported for it.
+            // A malformed key cannot match any item, so no manager is reported for it.
             return false;
         }
     }

@@ -3,19 +3,19 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Drift.Comparison;
 
-/// <summary>The path of a field. Items of lists are identified by their keys, as Kubernetes merges them, and not by position.</summary>
+/// <summary>The path of a field. List items are identified by their Kubernetes merge keys rather than by position.</summary>
 public sealed record FieldPath(ImmutableArray<FieldPath.Segment> Segments)
 {
     public static readonly FieldPath Root = new([]);
 
-    /// <summary>One segment: the name of a field, or an item of a list.</summary>
-    /// <param name="Item">The item, to compare it with the <c>k:{…}</c> of a manager. Null for a field.</param>
+    /// <summary>A path segment, which is either a field name or a list item.</summary>
+    /// <param name="Item">The list item to match against a manager's <c>k:{…}</c> entries, or null for a field.</param>
     public sealed record Segment(string Name, JsonNode? Item);
 
-    /// <summary>Name of the last field. Empty at the root.</summary>
+    /// <summary>The name of the last field in the path. Empty for the root.</summary>
     public string Field => Segments.LastOrDefault(segment => segment.Item is null)?.Name ?? "";
 
-    /// <summary>Name of the field that contains <see cref="Field"/>.</summary>
+    /// <summary>The name of the field that contains <see cref="Field"/>.</summary>
     public string Parent => Segments.Where(segment => segment.Item is null).Reverse().Skip(1).FirstOrDefault()?.Name ?? "";
 
     public FieldPath Below(string field) => new(Segments.Add(new(field, null)));

@@ -7,8 +7,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Compares values by their meaning to Kubernetes: quantities, durations, ports, numbers, and defaults. The name of a field determines its
-/// type, as in the OpenAPI descriptions of the kinds.
+/// Compares values semantically, taking into account quantities, durations, ports, numbers and defaults. A field's type is inferred from
+/// its name, following the Kubernetes OpenAPI schemas.
 /// </summary>
 public static class FieldValues
 {
@@ -34,7 +34,7 @@ public static class FieldValues
     private static readonly FrozenSet<string> NumbersOrNames = FrozenSet.Create("port", "targetPort", "minAvailable", "maxUnavailable");
 
     /// <summary>
-    /// The defaults that the API server adds (the SetDefaults functions of the types). A missing field equals its default.
+    /// The defaults that the API server adds, taken from the Kubernetes SetDefaults functions. A missing field equals its default.
     /// </summary>
     private static readonly FrozenDictionary<string, string> Defaults = new Dictionary<string, string>
     {
@@ -70,7 +70,7 @@ public static class FieldValues
         ["expirationSeconds"] = "3600",
     }.ToFrozenDictionary();
 
-    /// <summary>Numbers of probes that the API server replaces by their defaults if they are 0.</summary>
+    /// <summary>The probe settings for which the API server replaces 0 with the default.</summary>
     private static readonly FrozenSet<string> DefaultedZeros = FrozenSet.Create(
         "successThreshold",
         "failureThreshold",
@@ -111,7 +111,7 @@ public static class FieldValues
     private static decimal? Number(string text) =>
         decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    /// <summary>Returns whether a value is what the API server makes of a missing field.</summary>
+    /// <summary>Returns whether a value equals the default that the API server uses for a missing field.</summary>
     public static bool IsDefault(string field, JsonNode? value) =>
         value switch
         {

@@ -4,11 +4,11 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Comparison;
 
-/// <summary>Applies a change to an object without reverting what somebody has changed of it. Pure.</summary>
+/// <summary>Prepares an update to an object that preserves manual edits. This class has no side effects.</summary>
 public static class KeptChanges
 {
-    /// <summary>Returns the rendered object with the fields of its spec that somebody has changed since it was made.</summary>
-    /// <param name="made">What the live object was made from.</param>
+    /// <summary>Returns the rendered object with the manual edits to the live spec merged in.</summary>
+    /// <param name="made">The rendered object that was last applied.</param>
     public static T Keep<T>(T rendered, T made, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
@@ -31,7 +31,9 @@ public static class KeptChanges
         return KubernetesJson.Deserialize<T>(kept.ToJsonString());
     }
 
-    /// <summary>Returns the outermost field on the way to a removed one that is missing: somebody has removed all of it.</summary>
+    /// <summary>
+    /// Returns the path of the outermost missing field, because a user may have removed a whole parent rather than a single field.
+    /// </summary>
     private static FieldPath Removed(FieldPath path, JsonNode live)
     {
         var node = (JsonNode?)live;
@@ -50,7 +52,10 @@ public static class KeptChanges
         return path;
     }
 
-    /// <summary>Annotations say what the object was made from, so that they change with it.</summary>
+    /// <summary>
+    /// Returns whether a field is part of the spec. Pod template annotations are excluded, because they identify the rendering and must
+    /// change with it.
+    /// </summary>
     private static bool IsOfSpec(FieldPath path) =>
         path.Segments is [{ Name: "spec" }, ..]
         && path.Segments is not [_, { Name: "template" }, { Name: "metadata" }, { Name: "annotations" }, ..];

@@ -3,10 +3,10 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Drift.Comparison;
 
-/// <summary>Parses durations of Go and Prometheus: <c>500ms</c>, <c>60s</c>, <c>1h30m</c>, <c>15d</c>.</summary>
+/// <summary>Parses Go and Prometheus durations, such as <c>500ms</c>, <c>60s</c>, <c>1h30m</c> and <c>15d</c>.</summary>
 public static partial class KubernetesDuration
 {
-    /// <summary>Returns the duration in milliseconds. Null if the text is no duration.</summary>
+    /// <summary>Returns the duration in milliseconds, or null if the text is not a valid duration.</summary>
     public static decimal? Parse(string text)
     {
         if (text.Length is 0 or > 32 || Whole().Match(text) is not { Success: true } match)

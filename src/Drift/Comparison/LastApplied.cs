@@ -7,14 +7,12 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Reverts drift of an object that an earlier version of this operator has rendered. What this version renders differently stays as it was
-/// applied, since pods would be restarted for it.
+/// Reverts drift in an object that an earlier operator version rendered. Fields that the current version renders differently keep their
+/// applied values, because changing them would restart pods.
 /// </summary>
 public static class LastApplied
 {
-    /// <summary>
-    /// Returns the object as this operator last applied it, with the fields that somebody else has changed as they are rendered now.
-    /// </summary>
+    /// <summary>Returns the object as this operator last applied it, with each drifted field set to its currently rendered value.</summary>
     public static T Revert<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
@@ -44,10 +42,10 @@ public static class LastApplied
         return reverted;
     }
 
-    /// <summary>Returns the part of a value that a field set of <c>managedFields</c> names. Null if it names none of it.</summary>
+    /// <summary>Returns the part of a value that a <c>managedFields</c> field set covers, or null if the value is absent.</summary>
     private static JsonNode? Owned(JsonElement fields, JsonNode? value)
     {
-        // Without any entry the value is owned as a whole.
+        // An empty field set means that the whole value is owned.
         if (value is null or JsonValue || !fields.EnumerateObject().MoveNext())
         {
             return value?.DeepClone();
@@ -79,9 +77,9 @@ public static class LastApplied
             ? JsonNode.DeepEquals(JsonNode.Parse(field[2..]), item)
             : FieldOwners.Names(field, item);
 
-    /// <summary>Sets a field or an item of a list, or removes it.</summary>
-    /// <param name="value">Null to remove it.</param>
-    /// <returns>False if the field is in an item that the object does not have.</returns>
+    /// <summary>Sets or removes a field or list item.</summary>
+    /// <param name="value">The new value, or null to remove the field or item.</param>
+    /// <returns>False if the path leads through a list item that the object does not have.</returns>
     internal static bool TrySet(JsonObject root, FieldPath path, JsonNode? value)
     {
         JsonNode node = root;

@@ -4,12 +4,14 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// The keys that identify items of lists, from <c>x-kubernetes-list-map-keys</c> in the OpenAPI descriptions of the kinds. Ports are
-/// identified by name first, so that a changed number is one difference and not a removed port and an added one.
+/// The keys that identify list items, based on <c>x-kubernetes-list-map-keys</c> in the Kubernetes OpenAPI schemas. Ports are matched by
+/// name first, so that a changed port number is reported as one difference rather than as a removal and an addition.
 /// </summary>
 public static class ListKeys
 {
-    /// <summary>The keys of each list, of which the first that an item has is used. A comma joins fields that are a key together.</summary>
+    /// <summary>
+    /// The candidate keys of each list. An item is identified by the first key that it has. Commas separate the fields of a composite key.
+    /// </summary>
     private static readonly FrozenDictionary<string, string[]> Keyed = new Dictionary<string, string[]>
     {
         ["containers"] = ["name"],
@@ -35,16 +37,16 @@ public static class ListKeys
         "supplementalGroups"
     );
 
-    /// <summary>Returns whether a list is a set of values, whose order means nothing.</summary>
+    /// <summary>Returns whether a list is an unordered set of values.</summary>
     public static bool IsSet(string field) => Sets.Contains(field);
 
     public static bool IsKeyed(string field) => Keyed.ContainsKey(field);
 
-    /// <summary>Returns the key of an item. Null if it has none.</summary>
+    /// <summary>Returns the key of an item, or null if the item has no key.</summary>
     public static string? KeyOf(string field, JsonNode? item) =>
         (Keyed.GetValueOrDefault(field) ?? []).Select(key => Value(item, key)).FirstOrDefault(value => value is not null);
 
-    /// <summary>Finds the item with the same key in another list, or the one with the same number if names are missing.</summary>
+    /// <summary>Finds the item with the same key in another list. A port that has no match by name is matched by number.</summary>
     public static JsonNode? Find(string field, JsonArray list, JsonNode desired)
     {
         foreach (var key in Keyed.GetValueOrDefault(field) ?? [])

@@ -5,8 +5,8 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Compares the declared fields of a rendered object with the live one. Fields that the API server or others have added are no difference,
-/// except within what is owned as a whole: an apply replaces it. Pure.
+/// Compares the declared fields of a rendered object with the live object. Fields that the API server or other managers added are ignored,
+/// unless they are inside an atomic field that an apply would replace. The comparison has no side effects.
 /// </summary>
 public sealed class ObjectComparison
 {
@@ -19,16 +19,21 @@ public sealed class ObjectComparison
 
     private ObjectComparison(Func<FieldPath, bool> isOthersAsWhole) => _isOthersAsWhole = isOthersAsWhole;
 
-    /// <summary>Returns whether a field is a selector. It is compared as a whole, since an additional label selects other pods.</summary>
+    /// <summary>
+    /// Returns whether a field is a selector. Selectors are compared as a whole, because an additional label changes which pods they
+    /// select.
+    /// </summary>
     public static bool IsSelector(string field) => SelectorNames.Contains(field);
 
-    /// <summary>An empty volume is one, and an empty selector selects everything. That of nodes is a mere map.</summary>
+    /// <summary>
+    /// Returns whether an empty value differs from an absent field. An empty <c>emptyDir</c> defines a volume, and an empty selector
+    /// matches all objects. <c>nodeSelector</c> is an exception, because it is a plain map.
+    /// </summary>
     private static bool SaysMoreThanNothing(string field) =>
         field == "emptyDir" || (field.EndsWith("selector", StringComparison.OrdinalIgnoreCase) && field != "nodeSelector");
 
     /// <param name="isOthersAsWhole">
-    /// Returns whether somebody else has changed a list or map that Kubernetes merges as a whole
-    /// (<see cref="FieldOwners.IsOthersAsWhole"/>).
+    /// Returns whether another manager has changed an atomic list or map (<see cref="FieldOwners.IsOthersAsWhole"/>).
     /// </param>
     public static ImmutableArray<FieldDifference> Compare(JsonObject git, JsonObject live, Func<FieldPath, bool>? isOthersAsWhole = null)
     {
@@ -124,7 +129,7 @@ public sealed class ObjectComparison
         }
     }
 
-    /// <summary>Returns whether two values mean the same. Sets are compared without their order.</summary>
+    /// <summary>Returns whether two values are semantically equal. The order of items in a set is ignored.</summary>
     private static bool Same(FieldPath path, JsonNode? git, JsonNode? live)
     {
         if (git is not JsonArray items || live is not JsonArray others)
@@ -146,7 +151,8 @@ public sealed class ObjectComparison
     }
 
     /// <summary>
-    /// Returns whether the items of a list, which are equal in what git declares, have fields that nobody but a person adds.
+    /// Returns whether a live value has extra items or non-default fields that Git does not declare. The API server does not add these, so
+    /// they indicate a manual edit.
     /// </summary>
     private static bool HasMore(JsonNode? git, JsonNode? live) =>
         (git, live) switch

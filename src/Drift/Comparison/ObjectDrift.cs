@@ -9,7 +9,8 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Finds the differences between a rendered object and the live one, who has caused them, and what is done about them. Pure, for any kind.
+/// Finds the differences between a rendered object and the live object, and determines the cause and the action for each. It works for any
+/// kind and has no side effects.
 /// </summary>
 public static class ObjectDrift
 {
@@ -18,12 +19,14 @@ public static class ObjectDrift
     internal const string NextTimeAction =
         "this version of the operator renders it so; applied with the next change of git, or at once where its rollout policy is Always";
 
-    /// <summary>What <c>kubectl rollout restart</c> writes into a template.</summary>
+    /// <summary>The annotation that <c>kubectl rollout restart</c> adds to a pod template.</summary>
     private const string KubectlRestart = "kubectl.kubernetes.io/restartedAt";
     private const string RestartAction =
         "nothing: pods are restarted one after the other by `gitops-operator restart KIND/NAME`, not by `kubectl rollout restart`";
 
-    /// <summary>Fields that the API server refuses to change (ValidateStatefulSetUpdate, ValidateServiceUpdate of Kubernetes).</summary>
+    /// <summary>
+    /// The fields that the API server does not allow to change. See ValidateStatefulSetUpdate and ValidateServiceUpdate in Kubernetes.
+    /// </summary>
     private static readonly FrozenSet<string> Immutable = FrozenSet.Create(
         "StatefulSet spec.volumeClaimTemplates",
         "StatefulSet spec.selector",
@@ -37,7 +40,9 @@ public static class ObjectDrift
     private static readonly FieldPath HashPath = Annotation(ObjectLabels.SpecHashAnnotation);
     private static readonly FieldPath TemplateHashPath = Annotation(ObjectLabels.SpecHashAnnotation, Template);
 
-    /// <summary>Annotations that are updated with the next change of the object. Until then they are no difference.</summary>
+    /// <summary>
+    /// The annotations that are updated only with the object's next change. Until then, outdated values are not reported as differences.
+    /// </summary>
     private static readonly FrozenSet<string> Following = new[]
     {
         Annotation(ObjectLabels.RepositoryAnnotation),
@@ -48,7 +53,7 @@ public static class ObjectDrift
         .Select(path => path.ToString())
         .ToFrozenSet(StringComparer.Ordinal);
 
-    /// <summary>Hashes that change with every change of the object, so that a difference in them adds nothing.</summary>
+    /// <summary>The hashes that change with every update of the object. Reporting them during an update would be redundant.</summary>
     private static readonly FrozenSet<string> OwnHashes = new[]
     {
         Annotation(ObjectLabels.SpecHashAnnotation),
@@ -61,13 +66,13 @@ public static class ObjectDrift
         new(target, "", DriftClass.Drift, "present", null, null, Reverts: false, action);
 
     /// <summary>
-    /// Returns whether this operator wrote the hash of the last applied rendering, since anybody can write an annotation.
+    /// Returns whether this operator's field manager owns the spec hash. The check is needed because any client can write the annotation.
     /// </summary>
     public static bool HashIsOurs(V1ObjectMeta live) => new FieldOwners(live).IsOurs(HashPath);
 
     /// <param name="sameDesired">
-    /// Whether git asks for the same as when the object was applied. What this version of the operator renders differently then waits for
-    /// the next change in git, also when drift is reverted (<see cref="LastApplied"/>).
+    /// Whether the manifest is unchanged since the object was applied. If so, rendering changes in this operator version are deferred until
+    /// the next Git change, even when drift is reverted (<see cref="LastApplied"/>).
     /// </param>
     public static ImmutableArray<DriftFact> Compare<T>(T rendered, T live, bool sameDesired = false)
         where T : IKubernetesObject<V1ObjectMeta>
@@ -87,7 +92,7 @@ public static class ObjectDrift
             )
             .ToList();
 
-        // Applying the whole object would include the pending change of git, or be refused because of the immutable field.
+        // The whole object cannot be applied if that would include a pending Git change or modify an immutable field.
         var whole = differences.TrueForAll(pair => pair.Fact.Class == DriftClass.Drift || pair.Fact.IsOlderRendering);
         return
         [
@@ -111,9 +116,7 @@ public static class ObjectDrift
         ];
     }
 
-    /// <summary>
-    /// Returns the merge patch that reverts single fields of an object, and nothing else. Null if the whole object can be applied.
-    /// </summary>
+    /// <summary>Returns a merge patch that reverts only individual fields, or null if no field has to be reverted individually.</summary>
     /// <param name="facts">The observed differences of the object.</param>
     public static JsonObject? PatchOf<T>(T rendered, T live, IReadOnlyCollection<DriftFact> facts)
         where T : IKubernetesObject<V1ObjectMeta>
@@ -148,7 +151,7 @@ public static class ObjectDrift
         node[path.Segments[^1].Name] = value?.DeepClone();
     }
 
-    /// <summary>Returns the differences of declared fields, each as it was found and as it is reported.</summary>
+    /// <summary>Returns each difference in the declared fields, in both its raw and its reported form.</summary>
     internal static IEnumerable<(FieldDifference Difference, DriftFact Fact)> Differences<T>(
         T rendered,
         T live,
@@ -170,8 +173,8 @@ public static class ObjectDrift
             );
     }
 
-    /// <summary>Compares a rendered object with the watched one.</summary>
-    /// <param name="whenMissing">What is done if the object does not exist.</param>
+    /// <summary>Compares a rendered object with the cached live object.</summary>
+    /// <param name="whenMissing">The action to report if the object does not exist.</param>
     public static ImmutableArray<DriftFact> DetectDrift<T>(
         T rendered,
         CachedKind<T> copy,
@@ -183,7 +186,9 @@ public static class ObjectDrift
             ? Compare(rendered, live, sameDesired?.Invoke(live) == true)
             : [Missing($"{rendered.Kind}/{rendered.Metadata.Name}", whenMissing)];
 
-    /// <summary>Renders the labels of a StatefulSet's pod. Its spec is a copy of the template, which is compared itself.</summary>
+    /// <summary>
+    /// Renders a StatefulSet's pod with labels only. The pod's spec is a copy of the template, which is compared separately.
+    /// </summary>
     public static V1Pod PodOf(V1StatefulSet set, string name) =>
         new()
         {
@@ -198,13 +203,13 @@ public static class ObjectDrift
         };
 
     /// <param name="behind">
-    /// Whether git has changed since the object was applied. Null if somebody has changed the annotation that tells.
+    /// Whether Git has changed since the object was applied. Null if this is unknown because another manager changed the hash annotation.
     /// </param>
     private static DriftFact Fact(string target, string kind, FieldDifference difference, FieldOwners owners, bool? behind)
     {
         var path = difference.Path.ToString();
 
-        // A removed field has no owner, whoever owns the fields around it.
+        // A removed field has no owner, even if a manager owns its parent or siblings.
         var actor = difference.Live is null ? null : owners.Other(difference.Path);
         var isImmutable = Immutable.Any(field => $"{kind} {path}".StartsWith(field, StringComparison.Ordinal));
         var isOfGit = actor is null && (behind ?? (difference.Live is not null && owners.IsOurs(difference.Path)));
@@ -247,7 +252,8 @@ public static class ObjectDrift
     }
 
     /// <summary>
-    /// A field of the pod's template comes into force with the rest of it, and an item of a list may have been applied under another key.
+    /// Returns whether a field can be patched individually. Pod template fields cannot, because the template takes effect as a whole. List
+    /// items cannot, because they may have been applied under a different key.
     /// </summary>
     private static bool CanRevertAlone(FieldPath path) =>
         path.Segments.All(segment => segment.Item is null) && path.Segments is not [{ Name: "spec" }, { Name: "template" }, ..];
@@ -255,7 +261,7 @@ public static class ObjectDrift
     private static bool FollowsLater(FieldDifference difference, FieldOwners owners) =>
         Following.Contains(difference.Path.ToString()) && owners.IsOurs(difference.Path);
 
-    /// <summary>The annotations of pods may be in the hash of their template alone.</summary>
+    /// <summary>Returns the pod template's hash. A change to pod annotations may be reflected only in this hash.</summary>
     private static string? TemplateHashOf(JsonObject item) =>
         item["spec"]?["template"]?["metadata"]?["annotations"]?[ObjectLabels.SpecHashAnnotation]?.ToString();
 

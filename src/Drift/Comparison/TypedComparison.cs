@@ -8,8 +8,8 @@ using k8s.Models;
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>
-/// Compares typed objects without converting them to JSON, which is enough for most. If it finds a difference, <see
-/// cref="ObjectComparison"/> decides.
+/// A fast comparison of typed objects that avoids JSON conversion. It is sufficient for most objects. If it finds a difference,
+/// <see cref="ObjectComparison"/> makes the final decision.
 /// </summary>
 internal static class TypedComparison
 {
@@ -23,7 +23,7 @@ internal static class TypedComparison
 
     private static readonly ConcurrentDictionary<Type, PropertyInfo[]> Properties = new();
 
-    /// <returns>False if anything differs, even if the difference may mean nothing.</returns>
+    /// <returns>False if any declared value differs, even if the values are semantically equal.</returns>
     public static bool IsSame<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta> =>
         IsSame("labels", rendered.Metadata.Labels, live.Metadata.Labels)
@@ -33,7 +33,9 @@ internal static class TypedComparison
             property => NotDeclared.Contains(property.Name) || HasProperty(property, rendered, live)
         );
 
-    /// <summary>Compares a property if it is declared. Most are not, and the live value need not be read.</summary>
+    /// <summary>
+    /// Compares a property only if the rendered object sets it. Most properties are unset, so their live values do not have to be read.
+    /// </summary>
     private static bool HasProperty(PropertyInfo property, object git, object live) =>
         property.GetValue(git) is not { } value || IsSame(property.Name, value, property.GetValue(live));
 

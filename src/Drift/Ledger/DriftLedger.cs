@@ -4,22 +4,28 @@ using GitOpsOperator.Drift.Comparison;
 namespace GitOpsOperator.Drift.Ledger;
 
 /// <summary>
-/// Remembers the drift of one cluster between observations: since when each difference exists, and how often it was reverted. It is in
-/// memory, so both begin anew when the operator restarts. Only <see cref="Entries"/> may be read by other threads than the caller's.
+/// Tracks one cluster's drift across observations, including when each difference was first seen and how often it was reverted. The data is
+/// held in memory and resets when the operator restarts. Only <see cref="Entries"/> is thread-safe.
 /// </summary>
 public sealed class DriftLedger(DriftOptions options, TimeProvider time)
 {
     private readonly Dictionary<(string Target, string Path), DateTimeOffset> _firstSeen = [];
 
-    /// <summary>Monotonic times at which differences were found to be gone. A clock that is set back keeps none in the report.</summary>
+    /// <summary>
+    /// The time when each difference was resolved. The times are monotonic, so that setting the clock back cannot keep an entry in the
+    /// report.
+    /// </summary>
     private readonly Dictionary<(string Target, string Path), long> _curedSince = [];
     private readonly RevertAttempts _attempts = new(options, time);
     private volatile EntryList _entries = new([]);
 
-    /// <summary>The entries to report: what differs now, and what was reverted a short while ago.</summary>
+    /// <summary>The entries to report, which are the current differences and the recently resolved differences.</summary>
     public ImmutableArray<DriftEntry> Entries => _entries.Value;
 
-    /// <summary>Takes over the differences of a new observation. Returns them, those that must not be reverted now marked so.</summary>
+    /// <summary>
+    /// Records the differences from a new observation. Returns the same differences, with <c>Reverts</c> cleared if the revert is
+    /// postponed.
+    /// </summary>
     public ImmutableArray<DriftFact> Take(ImmutableArray<DriftFact> facts)
     {
         var now = time.GetUtcNow();
@@ -45,7 +51,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
         return [.. open.Select(entry => entry.Fact)];
     }
 
-    /// <summary>Notes that an object was reverted.</summary>
+    /// <summary>Records that an object was reverted.</summary>
     public void NoteRevert(string target) =>
         _attempts.NoteRevert(
             target,
@@ -54,8 +60,8 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
                 .Select(entry => entry.Fact.Where)
         );
 
-    /// <summary>Notes that an object could not be reverted. Other steps come first for a while.</summary>
-    /// <param name="reason">A sentence without a full stop.</param>
+    /// <summary>Records a failed revert. The next attempt is delayed, so that other steps can run first.</summary>
+    /// <param name="reason">The cause of the failure, as a sentence without a final period.</param>
     public void NoteFailure(string target, string reason) => _attempts.NoteFailure(target, reason);
 
     private DriftEntry Judge(DriftFact fact)
@@ -65,7 +71,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
             return Entry(fact, when: null);
         }
 
-        // An object is applied as a whole, so all of its differences wait together.
+        // An object is applied as a whole, so all of its differences are postponed together.
         return _attempts.Postponed(fact) is { } postponed
             ? Entry(fact with { Reverts = false, Action = postponed.Action }, postponed.When)
             : Entry(fact, "at the next pass");
@@ -73,8 +79,10 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
 
     private DriftEntry Entry(DriftFact fact, string? when) => new(fact, _firstSeen[fact.Where], CuredAt: null, fact.Action, when);
 
-    /// <summary>Returns the entries of drift that is gone. A change of the desired state is no drift and leaves the report when it is
-    /// done.</summary>
+    /// <summary>
+    /// Returns the entries for recently resolved drift. A change to the desired state is not drift, so it is removed from the report as
+    /// soon as it is applied.
+    /// </summary>
     private IEnumerable<DriftEntry> Cured(HashSet<(string Target, string Path)> seen, DateTimeOffset now) =>
         Entries
             .Where(entry => !seen.Contains(entry.Fact.Where) && entry.Fact.Differs && entry.Fact.Class != DriftClass.Intent)
@@ -104,6 +112,6 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
         return false;
     }
 
-    /// <summary>Lets an immutable array be replaced atomically.</summary>
+    /// <summary>Wraps an immutable array in a reference type, so that it can be stored in a volatile field.</summary>
     private sealed record EntryList(ImmutableArray<DriftEntry> Value);
 }

@@ -2,30 +2,33 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Drift.Ledger;
 
-/// <summary>How often drift is reverted, and how long it stays in the report afterwards.</summary>
+/// <summary>The options that limit how often drift is reverted and how long resolved drift is reported.</summary>
 public sealed record DriftOptions
 {
     /// <summary>
-    /// How often a field is reverted within <see cref="FightWindow"/>. If it differs once more, another owner is taken to insist on it.
-    /// Default: 5.
+    /// The maximum number of reverts of one field within <see cref="FightWindow"/>. If the field drifts again, the operator assumes a
+    /// conflict with another manager and backs off. The default is 5.
     /// </summary>
     public int FightLimit { get; init; } = 5;
 
-    /// <summary>Default: 10 min.</summary>
+    /// <summary>The period in which reverts count toward <c>FightLimit</c>. The default is 10 minutes.</summary>
     public TimeSpan FightWindow { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>Pause before a field that another owner insists on is reverted again. Default: 1 min, doubling to 1 h.</summary>
+    /// <summary>
+    /// The backoff before reverting a field that another manager keeps changing. By default, it starts at 1 minute and doubles up to 1
+    /// hour.
+    /// </summary>
     public Backoff FightRetry { get; init; } = new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1));
 
     /// <summary>
-    /// Pause before an object that could not be reverted is tried again; other steps come first meanwhile. Default: 10 s, doubling to 10
-    /// min.
+    /// The backoff after a failed revert, during which other steps can run. By default, it starts at 10 seconds and doubles up to 10
+    /// minutes.
     /// </summary>
     public Backoff RevertRetry { get; init; } = new(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(10));
 
     /// <summary>
-    /// How long a difference stays in the report after it is gone. Without this, one that is reverted between two status commits would
-    /// never reach git's history. Default: 1 min.
+    /// How long a resolved difference remains in the report. Without this delay, drift that is reverted between two status commits would
+    /// never appear in the Git history. The default is 1 minute.
     /// </summary>
     public TimeSpan CuredStays { get; init; } = TimeSpan.FromMinutes(1);
 }

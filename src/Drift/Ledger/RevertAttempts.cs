@@ -3,17 +3,17 @@ using GitOpsOperator.Drift.Comparison;
 namespace GitOpsOperator.Drift.Ledger;
 
 /// <summary>
-/// Decides from earlier attempts whether an object may be reverted now. An object that could not be reverted, or that another owner changes
-/// back again and again, is tried again after growing pauses.
+/// Decides whether an object may be reverted now, based on earlier attempts. Reverts back off if they fail or if another manager keeps
+/// changing the object.
 /// </summary>
 internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 {
-    /// <summary>Monotonic times of the reverts of each field within <see cref="DriftOptions.FightWindow"/>.</summary>
+    /// <summary>The monotonic time of each revert of a field within <see cref="DriftOptions.FightWindow"/>.</summary>
     private readonly Dictionary<(string Target, string Path), List<long>> _reverts = [];
     private readonly Dictionary<string, Failure> _failures = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Fight> _fights = new(StringComparer.Ordinal);
 
-    /// <summary>Updates what is known of each object from the differences of a new observation.</summary>
+    /// <summary>Updates the state of each object from a new observation.</summary>
     public void Observe(IReadOnlyCollection<DriftFact> facts)
     {
         ForgetOldReverts();
@@ -23,7 +23,8 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
             _failures.Remove(target);
         }
 
-        // A difference that is gone right after a revert may come back. One that is gone without a revert was given up by its owner.
+        // Drift can recur shortly after a revert. A conflict ends only if the drift disappears without a recent revert, which shows that
+        // the other manager has stopped.
         var reverted = _reverts.Keys.Select(where => where.Target).ToHashSet(StringComparer.Ordinal);
         foreach (var target in _fights.Keys.Where(target => !drifted.Contains(target) && !reverted.Contains(target)).ToList())
         {
@@ -36,7 +37,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
         }
     }
 
-    /// <summary>Returns why the object is not reverted now, and when it will be. Null if it may be reverted.</summary>
+    /// <summary>Returns the reason and retry time of a postponed revert, or null if the object may be reverted now.</summary>
     public PostponedRevert? Postponed(DriftFact fact)
     {
         if (_fights.TryGetValue(fact.Target, out var fight) && IsWithin(fight.Pause, fight.Since))
@@ -49,7 +50,7 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
             : null;
     }
 
-    /// <summary>Notes that an object was reverted.</summary>
+    /// <summary>Records that an object was reverted.</summary>
     /// <param name="fields">The fields of the object that differed.</param>
     public void NoteRevert(string target, IEnumerable<(string Target, string Path)> fields)
     {
@@ -71,8 +72,8 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
         }
     }
 
-    /// <summary>Notes that an object could not be reverted.</summary>
-    /// <param name="reason">A sentence without a full stop.</param>
+    /// <summary>Records a failed revert.</summary>
+    /// <param name="reason">The cause of the failure, as a sentence without a final period.</param>
     public void NoteFailure(string target, string reason)
     {
         var attempts = (_failures.GetValueOrDefault(target)?.Attempts ?? 0) + 1;
@@ -80,9 +81,9 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     }
 
     /// <summary>
-    /// Begins a pause when another owner has changed an object back too often, and a longer one after each further attempt.
+    /// Starts a backoff when another manager has changed an object too often, and increases the backoff after each further attempt.
     /// </summary>
-    /// <param name="mostReverts">How often the most contested of the fields that differ was reverted lately.</param>
+    /// <param name="mostReverts">The highest number of recent reverts among the fields that currently differ.</param>
     private void ObserveFight(string target, int mostReverts)
     {
         var fight = _fights.GetValueOrDefault(target);
@@ -120,12 +121,12 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 
     private sealed record Fight(int Attempts, TimeSpan Pause, long Since)
     {
-        /// <summary>Whether the object was reverted once more after the pause.</summary>
+        /// <summary>Whether the object was reverted again after the backoff.</summary>
         public bool WasTriedAgain { get; init; }
     }
 }
 
-/// <summary>A revert that has to wait.</summary>
-/// <param name="Action">Why, for the status.</param>
-/// <param name="When">When it is tried again, for the status.</param>
+/// <summary>A postponed revert.</summary>
+/// <param name="Action">The reason for the delay, as shown in the status.</param>
+/// <param name="When">The time of the next attempt, as shown in the status.</param>
 internal sealed record PostponedRevert(string Action, string When);

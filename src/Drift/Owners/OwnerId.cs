@@ -4,8 +4,8 @@ using System.Text;
 namespace GitOpsOperator.Drift.Owners;
 
 /// <summary>
-/// The id of the operator that manages an object (default <c>default</c>). Labels contain its hash, since an id may be longer than the
-/// value of a label.
+/// The ID of the operator that manages an object. The default ID is <c>default</c>. Labels contain a hash of the ID, because an ID can
+/// exceed the maximum length of a label value.
 /// </summary>
 public readonly record struct OwnerId(string Value)
 {
