@@ -3,7 +3,7 @@ using System.Text;
 
 namespace GitOpsOperator.Reconcile.Approvals;
 
-/// <summary>A short digest that a person copies into an annotation to approve just this content.</summary>
+/// <summary>Computes the short digest that a user copies into an annotation to approve specific content.</summary>
 public static class ContentDigest
 {
     private const int Length = 16;

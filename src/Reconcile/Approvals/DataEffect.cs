@@ -4,22 +4,23 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Approvals;
 
-/// <summary>An irreversible effect of a change on data.</summary>
-/// <param name="Name">The effect, such as <c>retention 5d</c>. It does not change while the change is under way.</param>
-/// <param name="Before">The current state.</param>
+/// <summary>An irreversible effect that a change has on data.</summary>
+/// <param name="Name">The name of the effect, such as <c>retention 5d</c>. The name must be stable while the change is in progress.</param>
+/// <param name="Before">The state before the change.</param>
 /// <param name="Loss">
-/// What is lost, as a sentence without a full stop. It may contain times and amounts that change; it is not part of the digest.
+/// A description of the lost data, as a sentence without a period. The digest excludes this text, so it may contain times and amounts that
+/// vary.
 /// </param>
 public sealed record DataEffect(string Name, string Before, string Loss);
 
 /// <summary>
-/// The digest that a person approves: these effects on this cluster. It does not depend on health, leaders or the time, so it is still
-/// valid after the merge.
+/// Computes the digest that approves specific effects on a specific cluster. The digest does not depend on health, leadership or time, so a
+/// digest from a pull request is still valid after the merge.
 /// </summary>
 public static class ApprovalDigest
 {
-    /// <param name="incarnation">Unique ids of the objects that hold the data.</param>
-    /// <param name="used">How many approvals were used before.</param>
+    /// <param name="incarnation">The UIDs of the objects that store the data.</param>
+    /// <param name="used">The number of approvals that the cluster has already used.</param>
     public static string Compute(ClusterKey cluster, IEnumerable<string> incarnation, IEnumerable<DataEffect> effects, int used) =>
         ContentDigest.Compute([
             cluster.ToString(),
@@ -32,7 +33,7 @@ public static class ApprovalDigest
 /// <summary>Blocks changes that need an approval.</summary>
 public static class ApprovalRules
 {
-    /// <summary>Returns the blocker that says what is lost and how to approve it.</summary>
+    /// <summary>Returns a blocker that describes the data loss and explains how to approve it.</summary>
     public static Blocker Needed(ClusterDocument document, ImmutableArray<DataEffect> effects, string digest)
     {
         var losses = string.Join("; ", effects.Select(effect => effect.Loss));

@@ -8,43 +8,51 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Reconcile.Checking;
 
 /// <summary>
-/// The limits for reading a configuration. A text that exceeds them is refused, since every reload would cost the server as much.
+/// The resource limits for parsing a configuration. The operator rejects a configuration that exceeds them, because the server would pay
+/// the same cost on every reload.
 /// </summary>
-/// <param name="Memory">In bytes.</param>
+/// <param name="Memory">The memory limit in bytes.</param>
 public sealed record ReadingCost(TimeSpan ProcessorTime, long Memory);
 
 /// <summary>
-/// Runs the program that checks a server's configuration, such as promtool or amtool. A run always ends, whatever the text is.
+/// Runs a tool that validates a server's configuration, such as promtool or amtool. Time and memory limits ensure that the tool terminates
+/// on any input.
 /// </summary>
 public static partial class ConfigurationTool
 {
     /// <summary>
-    /// Bytes of text that one run may read. They are files in <c>/tmp</c>, where deploy/ has room for several times as many.
+    /// The maximum input size of one run, in bytes. The input files are written to <c>/tmp</c>. The manifests in <c>deploy/</c> provide
+    /// several times this much space there.
     /// </summary>
     public const int MaxTextBytes = 64 << 20;
 
     private const int MaxAnswerLength = 1000;
 
-    /// <summary>Runs at the same time, for all clusters together: each has the room and memory of the operator's container.</summary>
+    /// <summary>
+    /// The maximum number of concurrent runs across all clusters. All runs share the disk space and memory of the operator's container.
+    /// </summary>
     private const int MaxRuns = 2;
 
     private static readonly SemaphoreSlim Runs = new(MaxRuns);
 
-    /// <summary>A team's runs queue behind each other first, so that another team waits for one run and not for all of them.</summary>
+    /// <summary>
+    /// One queue for each service account. A run waits in its account's queue before it enters the global queue, so other teams do not wait
+    /// for one team's entire backlog.
+    /// </summary>
     private static readonly ConcurrentDictionary<string, SemaphoreSlim> RunsByAccount = [];
 
-    /// <summary>If a run takes longer, the machine is too slow to judge the text.</summary>
+    /// <summary>The wall-clock timeout of a run. A timeout means that the machine is overloaded, so the result is inconclusive.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Lists the installed versions of a program, found as <c>VERSION/program</c> in a folder, the oldest first.</summary>
-    /// <param name="folder">A folder that does not exist has no versions.</param>
-    /// <param name="parse">Returns null for a name that is no version.</param>
+    /// <summary>Lists the installed versions of a program, oldest first. Each version is stored as <c>VERSION/program</c>.</summary>
+    /// <param name="folder">The folder to search. If it does not exist, the result is empty.</param>
+    /// <param name="parse">Parses a folder name. Returns null if the name is not a version.</param>
     public static TVersion[] VersionsIn<TVersion>(string folder, string program, Func<string, TVersion?> parse)
         where TVersion : struct, IComparable<TVersion> => [.. FoldersOf(folder, program).Select(parse).OfType<TVersion>().Order()];
 
-    /// <summary>From this exit code on a process was ended by a signal, and has judged nothing.</summary>
+    /// <summary>Exit codes of this value or higher mean that a signal terminated the process before it produced a result.</summary>
     private const int Signal = 128;
 
     /// <summary>Lists the folders that contain the program.</summary>
@@ -56,10 +64,12 @@ public static partial class ConfigurationTool
                 .Select(path => Path.GetFileName(path))
             : [];
 
-    /// <param name="program">Path of the program.</param>
-    /// <param name="texts">Texts to check. The program gets a file for each.</param>
-    /// <param name="command">Arguments before the paths of the files.</param>
-    /// <returns>Whether the check has ended, and the first fault as one line. The fault is null if all texts are valid.</returns>
+    /// <param name="program">The path of the program.</param>
+    /// <param name="texts">The configurations to validate. Each one is passed to the program as a file.</param>
+    /// <param name="command">The arguments that precede the file paths.</param>
+    /// <returns>
+    /// Whether the validation completed, and the first error as a single line. The error is null if all configurations are valid.
+    /// </returns>
     public static async Task<(bool IsDone, string? Fault)> ReadAsync(
         string program,
         IReadOnlyList<string> texts,
@@ -102,7 +112,7 @@ public static partial class ConfigurationTool
         CancellationToken cancellationToken
     )
     {
-        // Only the owner may read the folder: a configuration may contain passwords.
+        // The folder is readable only by its owner, because a configuration may contain passwords.
         var name = Path.GetFileName(program);
         var folder = Directory.CreateTempSubdirectory($"{name}-").FullName;
         try
@@ -176,14 +186,14 @@ public static partial class ConfigurationTool
         }
         catch (Exception e) when (e is InvalidOperationException or Win32Exception)
         {
-            // The process has ended in the meantime.
+            // The process has already exited.
             return null;
         }
     }
 
     private static string OneLine(string said, string[] files)
     {
-        // Its log lines begin with a time, so the same fault would give another text each time.
+        // Remove the tool's log lines. They start with a timestamp, so the same error would produce a different message on every run.
         var words = files
             .Aggregate(LogLine().Replace(said, ""), (words, file) => words.Replace(file, "the file", StringComparison.Ordinal))
             .Replace("FAILED:", "", StringComparison.Ordinal)

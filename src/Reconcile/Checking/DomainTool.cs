@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Reconcile.Checking;
 
-/// <summary>A program that checks configurations before a server loads them. A folder holds its versions.</summary>
-/// <param name="Program">File name of the program. The folder contains <c>VERSION/PROGRAM</c>.</param>
+/// <summary>A program that validates configurations before a server loads them. Several versions can be installed in one folder.</summary>
+/// <param name="Program">The file name of the program. Each version is stored as <c>VERSION/PROGRAM</c> in the folder.</param>
 public sealed record DomainTool(string Program, string Folder)
 {
     /// <summary>The installed versions. Empty if the folder does not exist.</summary>

@@ -5,23 +5,25 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Reconcile.Checking;
 
 /// <summary>
-/// Takes secrets out of what a program says about its configuration. Programs quote and escape what they refuse, and name only a piece of
-/// it.
+/// Redacts secrets from a program's messages about its configuration. Programs often quote, escape or truncate a value that they reject, so
+/// these forms are redacted too.
 /// </summary>
 public static partial class SecretMask
 {
     public const string Mark = "(secret)";
 
-    /// <summary>A shorter piece would blot out the whole text, and says nothing of the secret.</summary>
+    /// <summary>
+    /// The minimum length of a redacted string. Shorter strings would match throughout the message and reveal little about a secret.
+    /// </summary>
     private const int Shortest = 3;
 
-    /// <summary>The end of a text that was cut off.</summary>
+    /// <summary>The character that marks a truncated message.</summary>
     private const char CutOff = '…';
 
-    /// <param name="words">May have been cut off by <see cref="Shorten"/>.</param>
+    /// <param name="words">The message, which <see cref="Shorten"/> may have truncated.</param>
     public static string Hide(string words, IReadOnlyCollection<string> secrets)
     {
-        // A value of the wrong type may be a secret at a place where nobody looks for one.
+        // A value of the wrong type may be a secret that was put in the wrong field, so it may be missing from the known secrets.
         words = OfWrongType().Replace(words, Mark);
         var all = secrets.Where(secret => secret.Length >= Shortest).ToList();
         var forms = all.SelectMany(Forms).Where(form => form.Length >= Shortest).Distinct().OrderByDescending(form => form.Length).ToList();
@@ -35,8 +37,8 @@ public static partial class SecretMask
     }
 
     /// <summary>
-    /// Cuts a text off where it is too long, so that <see cref="Hide"/> still finds the secrets in it: between two words, as URLs are found
-    /// only as a whole.
+    /// Truncates a long message at a word boundary where possible. <see cref="Hide"/> recognizes only complete URLs, so cutting through a
+    /// URL could expose a secret.
     /// </summary>
     public static string Shorten(string words, int length)
     {
@@ -49,7 +51,9 @@ public static partial class SecretMask
         return words[..(space > length / 2 ? space : length)] + CutOff;
     }
 
-    /// <summary>A text that was cut off may end in the beginning of a secret, or in a piece of one whose closing quote is gone.</summary>
+    /// <summary>
+    /// Redacts the end of a truncated message, which may be a prefix of a secret or a fragment without its closing quote.
+    /// </summary>
     private static string HideAtEnd(string words, List<string> secrets, List<string> forms)
     {
         var quoted = words.LastIndexOfAny(['"', '\'', '`']) + 1;
@@ -62,7 +66,9 @@ public static partial class SecretMask
         return start < words.Length ? words[..start] + Mark : words;
     }
 
-    /// <summary>Returns where the beginning of a secret starts that the text ends in; the text's length if there is none.</summary>
+    /// <summary>
+    /// Returns the index of a prefix of the secret at the end of the message, or the message's length if there is no such prefix.
+    /// </summary>
     private static int BeginningAtEnd(string words, string secret)
     {
         var beginning = secret[..Shortest];
@@ -75,7 +81,9 @@ public static partial class SecretMask
         return start < 0 ? words.Length : start;
     }
 
-    /// <summary>As it is, and as logs, JSON and addresses write it, once or twice over.</summary>
+    /// <summary>
+    /// Returns the forms in which a secret can appear: plain, escaped once or twice for a log, JSON-encoded and URL-encoded.
+    /// </summary>
     private static IEnumerable<string> Forms(string secret)
     {
         foreach (var plain in new[] { secret, secret.Trim() })
@@ -89,14 +97,16 @@ public static partial class SecretMask
         }
     }
 
-    /// <summary>A long text is cut off, with dots at the end.</summary>
+    /// <summary>
+    /// Returns whether quoted text is a fragment of a secret. Ignores trailing dots, which programs add when they truncate a value.
+    /// </summary>
     private static bool IsPiece(string quoted, List<string> secrets)
     {
         var text = Unescaped(Unescaped(quoted.TrimEnd('.', CutOff)));
         return text.Length >= Shortest && secrets.Exists(secret => secret.Contains(text, StringComparison.Ordinal));
     }
 
-    /// <summary>As Go's <c>%q</c> writes it.</summary>
+    /// <summary>Escapes text like Go's <c>%q</c> format.</summary>
     private static string Escaped(string text)
     {
         var escaped = new StringBuilder(text.Length);
@@ -136,7 +146,7 @@ public static partial class SecretMask
     [GeneratedRegex("""\\?(?<quote>["'`])(?<text>(?:(?!\\?\k<quote>)(?:[^\\]|\\.))+)\\?\k<quote>""", RegexOptions.CultureInvariant)]
     private static partial Regex Quoted();
 
-    /// <summary>As Go's libraries for YAML name it.</summary>
+    /// <summary>Matches the value that Go's YAML libraries quote in a type mismatch error.</summary>
     [GeneratedRegex("(?<=cannot unmarshal !!\\w+ `)[^`]+", RegexOptions.CultureInvariant)]
     private static partial Regex OfWrongType();
 

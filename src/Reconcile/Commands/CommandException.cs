@@ -1,4 +1,4 @@
 namespace GitOpsOperator.Reconcile.Commands;
 
-/// <summary>A command has failed for a reason that a person can fix. The message says what to do.</summary>
+/// <summary>Thrown when a command fails for a reason that the user can fix. The message explains the fix.</summary>
 public class CommandException(string message) : Exception(message);

@@ -1,26 +1,26 @@
 namespace GitOpsOperator.Reconcile.Commands;
 
 /// <summary>
-/// What the program's exit says, the same for every command, and up to 2 the same as <c>kubectl diff</c> says. docs/cli.md is made of this,
-/// so that scripts can rely on it.
+/// The exit codes that all commands share. Codes 0 to 2 have the same meaning as in <c>kubectl diff</c>. The codes are part of the
+/// documented CLI, and scripts rely on them.
 /// </summary>
 public enum ExitCode
 {
-    /// <summary>Nothing to do, or all of it is done.</summary>
+    /// <summary>No changes are needed, or all work is complete.</summary>
     Success = 0,
 
     /// <summary>The clusters differ from the desired state, and the operator can change them.</summary>
     Changes = 1,
 
-    /// <summary>The command could not do its work, was called wrongly, or was interrupted; the message says which.</summary>
+    /// <summary>The command failed, had invalid arguments or was interrupted.</summary>
     Error = 2,
 
-    /// <summary>Nothing can be done now, since something else has to happen first.</summary>
+    /// <summary>The change is waiting for something else to happen first.</summary>
     Progressing = 3,
 
-    /// <summary>An error in a document or a rule blocks the change; the message says what to do.</summary>
+    /// <summary>A validation error or a rule blocks the change. The message explains the fix.</summary>
     Blocked = 4,
 
-    /// <summary>A document is removed: its cluster would keep running unmanaged.</summary>
+    /// <summary>A manifest was removed, so its cluster would keep running unmanaged.</summary>
     Unmanaged = 5,
 }

@@ -5,12 +5,12 @@ using k8s.Exceptions;
 
 namespace GitOpsOperator.Reconcile.Commands;
 
-/// <summary>A command of the program. It declares its exit codes, and its help lists them.</summary>
-#pragma warning disable CA1010 // The library's command enumerates for collection initializers alone.
+/// <summary>A CLI command that declares its exit codes and lists them in its help text.</summary>
+#pragma warning disable CA1010 // The base class implements IEnumerable only to support collection initializers.
 public sealed class OperatorCommand : Command
 #pragma warning restore CA1010
 {
-    /// <param name="exits">The meaning of each exit code in a few words. <see cref="ExitCode.Error"/> needs none.</param>
+    /// <param name="exits">A short description of each exit code. <see cref="ExitCode.Error"/> is added automatically.</param>
     public OperatorCommand(string name, string description, params IEnumerable<KeyValuePair<ExitCode, string>> exits)
         : base(name)
     {
@@ -36,7 +36,9 @@ public sealed class OperatorCommand : Command
             }
         );
 
-    /// <summary>Runs the command. Prints errors that a person can fix as a sentence, and all others with their stack trace.</summary>
+    /// <summary>
+    /// Runs the command. Prints only the message for an error that the user can fix, and the stack trace for any other error.
+    /// </summary>
     private static async Task<ExitCode> RunAsync(Func<Task<ExitCode>> run)
     {
         try
@@ -50,9 +52,9 @@ public sealed class OperatorCommand : Command
         }
         catch (OperationCanceledException)
         {
-            // The command was interrupted by its caller, who needs no message.
+            // The user interrupted the command, so no message is needed.
         }
-#pragma warning disable CA1031 // Left to the runtime it would end the program with a code that says something else.
+#pragma warning disable CA1031 // An unhandled exception would terminate the program with a misleading exit code.
         catch (Exception error)
 #pragma warning restore CA1031
         {

@@ -3,9 +3,9 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Commands;
 
-/// <summary>The services that the program provides to the commands of domains.</summary>
+/// <summary>The services that the program provides to domain-specific commands.</summary>
 /// <param name="Connect">
-/// Connects to the API server that <c>--kubeconfig</c> and <c>--context</c> select. Null stands for a flag that was not given. The caller
+/// Connects to the API server that <c>--kubeconfig</c> and <c>--context</c> select. Pass null for a flag that is not set. The caller
 /// disposes of the connection.
 /// </param>
 /// <param name="Loggers">

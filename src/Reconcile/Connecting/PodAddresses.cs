@@ -11,7 +11,7 @@ namespace GitOpsOperator.Reconcile.Connecting;
 /// <summary>A port of a pod.</summary>
 internal readonly record struct PodPort(ObjectKey Pod, int Port);
 
-/// <summary>Finds the pod behind an address of the cluster's network.</summary>
+/// <summary>Resolves an in-cluster network address to a pod.</summary>
 internal sealed class PodAddresses(IKubernetes client)
 {
     private readonly ConcurrentDictionary<string, ObjectKey> _byHost = new(StringComparer.Ordinal);
@@ -29,8 +29,11 @@ internal sealed class PodAddresses(IKubernetes client)
                 _ => null,
             };
 
-    /// <summary>Returns whether a pod's name resolves to its address here, as it does only in the network of its cluster.</summary>
-    /// <returns>Null if the pod gives no answer: only ready pods may have a name.</returns>
+    /// <summary>
+    /// Returns whether the pod's DNS name resolves locally to the pod's IP address. This is true only inside the network of the pod's
+    /// Kubernetes cluster.
+    /// </summary>
+    /// <returns>Null if the check is inconclusive. For example, a pod that is not ready may have no DNS record.</returns>
     public async Task<bool?> IsKnownHereAsync(ObjectKey key, TimeSpan within, TimeProvider time, CancellationToken cancellationToken)
     {
         V1Pod pod;

@@ -8,15 +8,19 @@ using k8s;
 namespace GitOpsOperator.Reconcile.Connecting;
 
 /// <summary>
-/// Connects to members from wherever the program runs: directly inside the cluster's network, otherwise through the API server. Names,
-/// certificates and protocols work the same on both ways. The way is chosen once.
+/// Opens connections to members. Connections are direct inside the Kubernetes network, and use port forwarding through the API server from
+/// outside. Host names, certificates and protocols work the same on both routes. The route is detected on first use and cached.
 /// </summary>
 public sealed class PodConnections : IDisposable
 {
-    /// <summary>How long a member may take to answer. From far away, the first request takes several round trips.</summary>
+    /// <summary>
+    /// The timeout for a member's response. It allows for the several round trips that a first request needs on a high-latency link.
+    /// </summary>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long a direct connection may take. Inside the network, connections and names take milliseconds.</summary>
+    /// <summary>
+    /// The timeout for a direct connection. Inside the Kubernetes network, connecting and resolving a name take milliseconds.
+    /// </summary>
     private static readonly TimeSpan DirectDeadline = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
@@ -27,22 +31,22 @@ public sealed class PodConnections : IDisposable
     private readonly bool _goesOn;
     private readonly TimeProvider _time;
 
-    /// <summary>Why the API server opened no connection to an address. Null for an address that it has connected to.</summary>
+    /// <summary>The port forwarding error for each address. The value is null if port forwarding to the address has succeeded.</summary>
     private readonly ConcurrentDictionary<string, PortForwardException?> _forwarded = new(StringComparer.Ordinal);
 
     private Task<bool?>? _isInside;
     private volatile bool _hasReachedDirectly;
 
-    /// <param name="serverName">The name in the API server's certificate. Null if it is the one in its address.</param>
-    /// <param name="isInPod">Whether the program runs in a pod of the cluster that it connects to.</param>
+    /// <param name="serverName">The name in the API server's certificate, or null if it matches the host in the server's URL.</param>
+    /// <param name="isInPod">Whether the program runs in a pod of the Kubernetes cluster that it connects to.</param>
     /// <param name="goesOn">
-    /// Whether the program observes the cluster repeatedly, so that it can wait for a pod that shows which way works. A command observes
-    /// once, even if all members are unready.
+    /// Whether the program observes the cluster repeatedly, and can therefore wait for a ready pod to detect the route. A CLI command
+    /// observes only once, even if no member is ready.
     /// </param>
     public PodConnections(Kubernetes client, string? serverName, bool isInPod, TimeProvider time, bool goesOn = false) =>
         (_addresses, _forwarding, _isInPod, _time, _goesOn) = (new(client), new(client, serverName), isInPod, time, goesOn);
 
-    /// <summary>Registers the pod of an address that does not contain the pod's name.</summary>
+    /// <summary>Registers the pod for a host name that does not contain the pod's name.</summary>
     public void Add(string host, ObjectKey pod) => _addresses.Add(host, pod);
 
     /// <summary>Opens a connection for <see cref="SocketsHttpHandler.ConnectCallback"/>.</summary>
@@ -60,7 +64,7 @@ public sealed class PodConnections : IDisposable
             return await ForwardAsync(address, found, cancellationToken);
         }
 
-        // A name that is looked up in another cluster's network may be that of its member.
+        // The route is still unknown. If the program runs in a different Kubernetes cluster, the name could resolve to a member there.
         if (isInside is null && !IPAddress.TryParse(address.Host, out _))
         {
             throw new IOException($"pod {found.Pod} is not there yet, or not ready");
@@ -74,7 +78,7 @@ public sealed class PodConnections : IDisposable
             _hasReachedDirectly = true;
             if (isInside == true)
             {
-                // These were tried before the way was known, and are not needed.
+                // Discard the port forwarding attempts that were made before the route was known.
                 _forwarded.Clear();
             }
 
@@ -82,16 +86,16 @@ public sealed class PodConnections : IDisposable
         }
         catch (OperationCanceledException) when (isInside == true && !_hasReachedDirectly && !cancellationToken.IsCancellationRequested)
         {
-            // No member has answered directly so far: a network policy may block this pod but not the kubelet.
+            // No direct connection has succeeded yet. A network policy may block this pod but allow the kubelet, so try port forwarding.
             return await _forwarding.OpenAsync(found.Pod, found.Port, cancellationToken);
         }
     }
 
     /// <summary>
-    /// As <see cref="EnsureReached"/>, for a program that observes repeatedly: it fails only if no member can be reached at all, such as
-    /// for a missing right.
+    /// A variant of <see cref="EnsureReached"/> for a program that observes repeatedly. Throws only if the route to all members is broken,
+    /// for example because a permission is missing.
     /// </summary>
-    /// <exception cref="CommandException">No member was ever reached, for a reason that concerns all of them.</exception>
+    /// <exception cref="CommandException">No member has been reached, and the cause is not specific to one pod.</exception>
     public void EnsureWay()
     {
         if (!_forwarded.IsEmpty && _forwarded.Values.All(failure => failure is { IsOfPod: false }))
@@ -100,7 +104,10 @@ public sealed class PodConnections : IDisposable
         }
     }
 
-    /// <summary>Call this after members were asked: their silence means something only if they could be reached.</summary>
+    /// <summary>
+    /// Throws if port forwarding to a member failed. Call this method after querying the members, so that a broken route is not mistaken
+    /// for an unresponsive member.
+    /// </summary>
     /// <exception cref="CommandException">Some members could not be reached.</exception>
     public void EnsureReached()
     {
@@ -116,7 +123,10 @@ public sealed class PodConnections : IDisposable
         }
     }
 
-    /// <summary>Returns a note about members that do not answer. Null if they were asked directly.</summary>
+    /// <summary>
+    /// Returns a note that members were unresponsive through port forwarding. Returns null if the list is empty or the connections were
+    /// direct.
+    /// </summary>
     public string? NoteOnSilent(IReadOnlyCollection<string> members) =>
         members.Count == 0 || _forwarded.IsEmpty
             ? null
@@ -128,7 +138,7 @@ public sealed class PodConnections : IDisposable
         _lifetime.Dispose();
     }
 
-    /// <returns>Null if it is not known yet.</returns>
+    /// <returns>Whether the program runs inside the pod's network, or null if this is not known yet.</returns>
     private async Task<bool?> IsInsideAsync(ObjectKey pod)
     {
         Task<bool?> asked;
@@ -151,14 +161,17 @@ public sealed class PodConnections : IDisposable
         }
         catch
         {
-            // An error says nothing about the way, so the next connection asks again.
+            // Do not cache an error. The next connection detects the route again.
             Forget(asked);
             throw;
         }
     }
 
-    /// <summary>Has the next connection choose the way again, since names appear and disappear with pods.</summary>
-    /// <param name="answer">The answer to forget. A newer one stays.</param>
+    /// <summary>
+    /// Clears the cached route so that the next connection detects it again. DNS records appear and disappear with their pods, so an
+    /// earlier result can be outdated.
+    /// </summary>
+    /// <param name="answer">The detection result to clear. A newer result is kept.</param>
     private void Forget(Task<bool?>? answer)
     {
         lock (_gate)
@@ -174,7 +187,7 @@ public sealed class PodConnections : IDisposable
     {
         var key = $"{address.Host}:{address.Port}";
 
-        // The caller may give up before there is an answer.
+        // Record a pending failure first, because the caller may cancel before the API server responds.
         _forwarded.TryAdd(key, PortForwardException.Pending(found.Pod));
         try
         {

@@ -5,9 +5,9 @@ using System.Text;
 namespace GitOpsOperator.Reconcile.Connecting;
 
 /// <summary>
-/// A connection to one port of a pod over a kubelet's WebSocket channels. Each message begins with the number of its channel, and the first
-/// two bytes of each channel repeat the port (kubernetes, <c>portforward/websocket.go</c>). The client library's streams let a write wait
-/// for a pending read, which HTTP/2 and TLS do not survive.
+/// A connection to one pod port over the kubelet's WebSocket channels. Each message starts with its channel number, and the first two bytes
+/// on each channel contain the port (see <c>portforward/websocket.go</c> in Kubernetes). The client library's own streams are unsuitable
+/// because they block writes during a pending read, which breaks HTTP/2 and TLS.
 /// </summary>
 internal sealed class PortForwardStream(WebSocket socket) : Stream
 {
@@ -17,7 +17,7 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
 
     private readonly byte[] _buffer = new byte[32 * 1024];
 
-    /// <summary>How many bytes of the port are still to be read, for each channel.</summary>
+    /// <summary>The number of bytes of the port prefix that remain to be skipped on each channel.</summary>
     private readonly int[] _port = [PortLength, PortLength];
 
     private ReadOnlyMemory<byte> _unread;
@@ -67,7 +67,7 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
 
     public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // Everything is sent in one frame, since a kubelet takes each frame for a message.
+        // Send the data in a single frame, because the kubelet treats each frame as a separate message.
         var message = ArrayPool<byte>.Shared.Rent(buffer.Length + 1);
         try
         {
@@ -93,7 +93,7 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
     public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
         WriteAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
 
-    /// <summary>Does nothing: writes are not buffered.</summary>
+    /// <summary>Has no effect, because writes are not buffered.</summary>
     public override void Flush() { }
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
@@ -126,7 +126,7 @@ internal sealed class PortForwardStream(WebSocket socket) : Stream
         }
     }
 
-    /// <summary>Returns the payload of a part of a message, without the channel's number and the port.</summary>
+    /// <summary>Returns the payload of a message fragment, without the channel number and the port prefix.</summary>
     private ReadOnlyMemory<byte> ContentOf(ReadOnlyMemory<byte> part, bool isLast)
     {
         if (!_isMessageBegun && !part.IsEmpty)

@@ -6,14 +6,13 @@ using k8s;
 namespace GitOpsOperator.Reconcile.Connecting;
 
 /// <summary>
-/// Opens connections to ports of pods through the API server and their kubelets (<c>pods/portforward</c>), as <c>kubectl port-forward</c>
-/// does.
+/// Opens connections to pod ports through the API server and the kubelet (<c>pods/portforward</c>), like <c>kubectl port-forward</c>.
 /// </summary>
 internal sealed class PortForwarding
 {
     private readonly Kubernetes _client;
 
-    /// <param name="serverName">The name in the API server's certificate. Null if it is the one in its address.</param>
+    /// <param name="serverName">The name in the API server's certificate, or null if it matches the host in the server's URL.</param>
     public PortForwarding(Kubernetes client, string? serverName)
     {
         _client = client;
@@ -21,7 +20,8 @@ internal sealed class PortForwarding
     }
 
     /// <exception cref="PortForwardException">
-    /// No connection was opened. Whether a process listens at the port shows only when the connection is used.
+    /// The connection could not be opened. A closed port does not cause this exception, because it is detected only when the stream is
+    /// used.
     /// </exception>
     public async Task<Stream> OpenAsync(ObjectKey pod, int port, CancellationToken cancellationToken)
     {
@@ -47,7 +47,7 @@ internal sealed class PortForwarding
         }
     }
 
-    /// <summary>Keeps the answer of a server that refuses the WebSocket, which is lost otherwise.</summary>
+    /// <summary>Captures the HTTP status of a rejected WebSocket handshake, which the client library would otherwise discard.</summary>
     private sealed class Handshake : WebSocketBuilder
     {
         public Handshake(string? serverName)
@@ -78,16 +78,16 @@ internal sealed class PortForwarding
     }
 }
 
-/// <summary>The API server opened no connection to a pod.</summary>
-/// <param name="remedy">What to do, as an imperative without a full stop.</param>
-/// <param name="isOfPod">Whether only this pod may be unreachable, such as on a lost node.</param>
+/// <summary>Thrown when the API server does not open a connection to a pod.</summary>
+/// <param name="remedy">The fix, as an imperative sentence without a period.</param>
+/// <param name="isOfPod">Whether the failure may affect only this pod, for example because its node is down.</param>
 internal sealed class PortForwardException(string reason, string remedy, bool isOfPod, Exception? inner = null) : IOException(reason, inner)
 {
     public string Remedy { get; } = remedy;
 
     public bool IsOfPod { get; } = isOfPod;
 
-    /// <param name="code">The API server's status code. Null if it did not answer.</param>
+    /// <param name="code">The API server's status code, or null if the server did not respond.</param>
     public static PortForwardException Create(ObjectKey pod, HttpStatusCode? code, Exception inner) =>
         code switch
         {
@@ -118,7 +118,7 @@ internal sealed class PortForwardException(string reason, string remedy, bool is
             ),
         };
 
-    /// <summary>The API server has not answered yet.</summary>
+    /// <summary>Creates the error for a request that the API server has not responded to yet.</summary>
     public static PortForwardException Pending(ObjectKey pod) =>
         new(
             $"the API server has opened no connection to pod {pod} in time",

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>
-/// A kind of reason why nothing is done. docs/operations.md is generated from the doc comments of these: the summary explains the reason,
-/// the remarks say what to do.
+/// A rule that can block a change. The manual's table of rules is generated from the doc comment of each instance. The summary explains the
+/// cause, and the remarks explain the fix.
 /// </summary>
-/// <param name="Id">Stable id in kebab-case, used in statuses, events and metrics.</param>
+/// <param name="Id">The stable ID in kebab-case, which appears in statuses, events and metrics.</param>
 public sealed record BlockerRule(string Id);

@@ -4,38 +4,37 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>
-/// Something that a remediation asks a person to do, in the form in which it is copied: an annotation or a command. A
-/// <see cref="Remedy"/> is written around it.
+/// An annotation or command that the user can copy to clear a blocker. A <see cref="Remedy"/> embeds it in the remediation text.
 /// </summary>
 public abstract record Cure
 {
-    /// <summary>The text that the person copies.</summary>
+    /// <summary>The text that the user copies.</summary>
     public abstract string Text { get; }
 
     /// <inheritdoc/>
     public sealed override string ToString() => Text;
 
-    /// <summary>Approves in the cluster's document what loses data.</summary>
-    /// <param name="Digest">One or more, separated by commas.</param>
+    /// <summary>A manifest annotation that approves a change that loses data.</summary>
+    /// <param name="Digest">One or more digests, separated by commas.</param>
     public sealed record Approve(string Digest) : Cure
     {
-        /// <summary>The members whose data is lost. Empty if it is that of all, or of none.</summary>
+        /// <summary>The members whose data is lost. Empty if the loss affects all members or no member.</summary>
         public ImmutableArray<string> Members { get; init; } = [];
 
         /// <inheritdoc/>
         public override string Text => $"{ClusterDocument.ApprovalAnnotation}: \"{Digest}\"";
     }
 
-    /// <summary>Deletes this very cluster, by an annotation of its document.</summary>
-    /// <param name="Uid">Its UID.</param>
+    /// <summary>A manifest annotation that deletes one specific incarnation of a cluster.</summary>
+    /// <param name="Uid">The UID of the cluster.</param>
     public sealed record DeleteCluster(string Uid) : Cure
     {
         /// <inheritdoc/>
         public override string Text => $"{ClusterDocument.TombstoneAnnotation}: \"{Uid}\"";
     }
 
-    /// <summary>Deletes a pod.</summary>
-    /// <param name="IsForced">Whether its node is not asked, since it is gone for good.</param>
+    /// <summary>A command that deletes a pod.</summary>
+    /// <param name="IsForced">Whether to delete the pod without waiting for the kubelet, because the node is permanently lost.</param>
     public sealed record DeletePod(string Namespace, string Name, bool IsForced = false) : Cure
     {
         /// <inheritdoc/>

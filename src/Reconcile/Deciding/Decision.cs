@@ -1,22 +1,22 @@
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>
-/// The decision of a planner about the next step. Execution, printed plans and proofs all use it. <c>ClusterDomain</c> documents what
-/// follows from each.
+/// A planner's decision about the next step. Reconcile passes, plans and model checks all use this type. <c>ClusterDomain</c> documents how
+/// the engine handles each kind of decision.
 /// </summary>
 public abstract record Decision<TStep>
 {
-    /// <summary>Why nothing is done. Null if there is a step, something to wait for, or nothing left to do.</summary>
+    /// <summary>The reason why the operator cannot proceed. Null unless the decision is <c>Blocked</c> or <c>Refused</c>.</summary>
     public virtual Blocker? Blocker => null;
 
     /// <summary>Execute this one step, then observe again.</summary>
     public sealed record Act(TStep Step) : Decision<TStep>;
 
-    /// <summary>Wait for something that is expected to happen by itself.</summary>
-    /// <param name="Expected">What is expected, as a sentence without a full stop.</param>
+    /// <summary>Wait for an event that is expected to occur without intervention.</summary>
+    /// <param name="Expected">The expected event, as text without a period.</param>
     public sealed record Progress(string Expected) : Decision<TStep>;
 
-    /// <summary>No step is safe until something outside changes.</summary>
+    /// <summary>No step is safe until an external condition changes.</summary>
     public sealed record Blocked(Blocker By) : Decision<TStep>
     {
         public Blocked(BlockerRule rule, string reason, string remediation)
@@ -28,10 +28,10 @@ public abstract record Decision<TStep>
         public override Blocker Blocker => By;
     }
 
-    /// <summary>The live state is as desired.</summary>
+    /// <summary>The live state matches the desired state.</summary>
     public sealed record Converged : Decision<TStep>;
 
-    /// <summary>A rule forbids the desired state, however long one waits.</summary>
+    /// <summary>A rule forbids the desired state. Waiting does not change this decision.</summary>
     public sealed record Refused(Blocker By) : Decision<TStep>
     {
         public Refused(BlockerRule rule, string reason, string remediation)

@@ -3,8 +3,8 @@ namespace GitOpsOperator.Reconcile.Deciding;
 /// <summary>Describes decisions as text.</summary>
 public static class DecisionText
 {
-    /// <summary>Describes a decision in one line, with the reason if nothing is done.</summary>
-    /// <param name="sentence">Returns the step as an imperative without a full stop.</param>
+    /// <summary>Formats a decision as one line, including the reason if the decision is not a step.</summary>
+    /// <param name="sentence">Returns the step as an imperative sentence without a period.</param>
     public static string Format<TStep>(Decision<TStep> decision, Func<TStep, string> sentence) =>
         decision switch
         {
@@ -15,7 +15,9 @@ public static class DecisionText
             _ => "nothing: live state matches the desired state",
         };
 
-    /// <summary>As <see cref="Format{TStep}(Decision{TStep}, Func{TStep, string})"/>, beginning with the id of the rule.</summary>
+    /// <summary>
+    /// Formats a decision like <see cref="Format{TStep}(Decision{TStep}, Func{TStep, string})"/>, prefixed with the rule ID.
+    /// </summary>
     public static string Format<TStep>(Decision<TStep> decision, string rule, Func<TStep, string> sentence) =>
         $"{rule}: {Format(decision, sentence)}";
 }

@@ -7,6 +7,6 @@ public interface IDesired
 {
     ClusterKey Cluster { get; }
 
-    /// <summary>The last commit that changed the document.</summary>
+    /// <summary>The last commit that changed the manifest.</summary>
     string Commit { get; }
 }

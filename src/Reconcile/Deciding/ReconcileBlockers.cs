@@ -2,103 +2,117 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Deciding;
 
-/// <summary>What keeps clusters of any kind from being changed.</summary>
+/// <summary>The rules that can block changes to any kind of cluster.</summary>
 public static class ReconcileBlockers
 {
-    /// <summary>The change loses data, and the document has no approval for exactly this change.</summary>
-    /// <remarks>Add the annotation from the message (<see href="approvals.md">approvals</see>), or revert the change.</remarks>
+    /// <summary>The change would lose data, and the manifest does not contain an approval for this exact change.</summary>
+    /// <remarks>Add the annotation shown in the message (see <see href="approvals.md">approvals</see>), or revert the change.</remarks>
     public static readonly BlockerRule NeedsApproval = new("needs-approval");
 
     /// <summary>
-    /// The newest document in git has an error or is ambiguous. The cluster stays as the last accepted document describes it, also after a
-    /// restart of the operator.
+    /// The newest manifest in Git is invalid or ambiguous. The operator continues to use the last accepted manifest, even after a restart.
     /// </summary>
-    /// <remarks>Correct the place that the message names.</remarks>
+    /// <remarks>Fix the error at the location shown in the message.</remarks>
     public static readonly BlockerRule DocumentUnusable = new("document-unusable");
 
     /// <summary>
-    /// The operator has not been able to read the cluster's repository since it started. It manages the cluster as last accepted, and
-    /// leaves it alone if it was suspended or no longer defined.
+    /// The operator has not been able to read the cluster's repository since startup, so it uses the last accepted manifest. It does not
+    /// change a cluster that was suspended or removed from Git.
     /// </summary>
-    /// <remarks>Let the operator read the repository; the message has the error.</remarks>
+    /// <remarks>Restore the operator's access to the repository. The message shows the error.</remarks>
     public static readonly BlockerRule DocumentUnread = new("document-unread");
 
     /// <summary>
-    /// The document in git has been unusable since the operator started, and <c>allow</c> forbids the next step for the last accepted one.
-    /// Members keep running, and certificates are renewed.
+    /// The manifest in Git has been unusable since the operator started, so the operator uses the last accepted manifest. The <c>allow</c>
+    /// setting forbids the next step for that manifest. Members keep running, and certificates are still renewed.
     /// </summary>
     /// <remarks>
-    /// Commit a document that the repository is allowed to have, or allow the former one in the operator's configuration.
+    /// Commit a manifest that <c>allow</c> permits, or change <c>allow</c> in the operator's configuration to permit the last accepted
+    /// manifest.
     /// </remarks>
     public static readonly BlockerRule AcceptedNotAllowed = new("accepted-not-allowed");
 
-    /// <summary>The cluster is in a worse state than when the pull request was reviewed.</summary>
+    /// <summary>The change is now riskier, or would stop earlier, than the plan that was reviewed in the pull request.</summary>
     /// <remarks>
-    /// It resumes automatically when the cluster recovers. Or read the comment, and commit another annotation in the document.
+    /// Wait for the cluster to recover, and the change resumes automatically. To proceed sooner, read the operator's comment on the pull
+    /// request, then commit another change to the manifest, such as a new annotation.
     /// </remarks>
     public static readonly BlockerRule WorseThanReviewed = new("worse-than-reviewed");
 
-    /// <summary>The mode is <c>report</c>, and the live cluster has been changed.</summary>
-    /// <remarks>Set the mode to <c>correct</c>, or change the live cluster back by hand.</remarks>
+    /// <summary>
+    /// The live cluster has drifted from its manifest. The operator does not correct the drift because the mode is <c>report</c>.
+    /// </summary>
+    /// <remarks>Set the mode to <c>correct</c>, or revert the change to the live cluster manually.</remarks>
     public static readonly BlockerRule ReportOnly = new("report-only");
 
-    /// <summary>Objects with the cluster's names belong to another operator or were created by hand.</summary>
+    /// <summary>
+    /// Objects with the names that this cluster needs already exist. They belong to another operator or were created manually.
+    /// </summary>
     /// <remarks>
-    /// Delete nothing that runs. Restore this operator's former <c>operatorId</c>, leave the cluster to the operator that manages it, or
-    /// choose another name.
+    /// Do not delete running workloads. If you changed <c>operatorId</c>, restore its previous value. Otherwise, leave the cluster to the
+    /// operator that manages it, or choose a different cluster name.
     /// </remarks>
     public static readonly BlockerRule ForeignObjects = new("foreign-objects");
 
-    /// <summary>What to do about objects of others, first of all where they are of this very operator under its former id.</summary>
+    /// <summary>
+    /// The remediation for foreign objects. It starts with the case in which this operator created them under a previous <c>operatorId</c>.
+    /// </summary>
     public const string ForeignObjectsRemediation =
         "Delete nothing that runs. If this operator had another operatorId before, give it back in its configuration; if another operator "
         + "manages them, leave them to it and take this document away; otherwise choose another metadata.name";
 
-    /// <summary>Another operator manages the StatefulSets of this name.</summary>
+    /// <summary>Another operator still manages StatefulSets with this cluster's name.</summary>
     /// <remarks>
-    /// <see href="migrating.md#prometheus">Migrate it</see>: pause the other operator's object as the message says. Do not delete that
-    /// object first.
+    /// To <see href="migrating.md#prometheus">migrate the cluster</see>, pause the other operator's custom resource with the command shown
+    /// in the message. Do not delete the custom resource before the migration.
     /// </remarks>
     public static readonly BlockerRule OtherOperatorActive = new("other-operator-active");
 
     /// <summary>
-    /// A replica is ready according to its kubelet, but it does not answer the operator, answers with more than 64 MiB, or has a
-    /// certificate that the operator cannot verify. Its state is unknown, so no other replica is restarted.
+    /// The kubelet reports a replica as ready, but the operator cannot query it. The replica does not respond, returns more than 64 MiB, or
+    /// presents a certificate that the operator cannot verify. The operator does not restart other replicas while this replica's state is
+    /// unknown.
     /// </summary>
     /// <remarks>
-    /// Let the operator reach its port; a NetworkPolicy may block it. For a certificate, the message says what is missing.
+    /// Make sure that the operator can reach the replica's port, and check whether a NetworkPolicy blocks it. For a certificate error,
+    /// follow the instructions in the message.
     /// </remarks>
     public static readonly BlockerRule ReplicaUnreachable = new("replica-unreachable");
 
     /// <summary>
-    /// The stored data cannot move to the volumes that the document asks for. Prometheus volumes can only grow. etcd volumes must fit the
-    /// data and outlive the pods.
+    /// The existing data cannot be moved to the storage that the manifest specifies. Prometheus volumes can only grow. etcd volumes must be
+    /// persistent and large enough for the data.
     /// </summary>
-    /// <remarks>Revert <c>spec.storage</c>, or create a second cluster with the other storage.</remarks>
+    /// <remarks>Revert <c>spec.storage</c>, or create a second cluster with the new storage settings.</remarks>
     public static readonly BlockerRule StorageChange = new("storage-change");
 
     /// <summary>The cluster's namespace does not exist.</summary>
-    /// <remarks>Create it, and the cluster begins automatically; or give another <c>metadata.namespace</c>.</remarks>
+    /// <remarks>Create the namespace, or change <c>metadata.namespace</c>. The operator then creates the cluster automatically.</remarks>
     public static readonly BlockerRule NamespaceMissing = new("namespace-missing");
 
-    /// <summary>The API server forbids a write: the operator lacks a permission, or a quota or policy denies it.</summary>
-    /// <remarks>Grant the permission, or change the quota or policy that the message names. The write is retried automatically.</remarks>
+    /// <summary>The API server denied a write because of a missing permission, a quota or a policy.</summary>
+    /// <remarks>Grant the permission, or change the quota or policy named in the message. The operator retries automatically.</remarks>
     public static readonly BlockerRule WriteForbidden = new("write-forbidden");
 
-    /// <summary>The API server, a policy or an admission webhook rejects an object that was rendered from the document.</summary>
-    /// <remarks>Do what the message asks for, or correct the document. The write is retried automatically.</remarks>
+    /// <summary>
+    /// The API server, a policy or an admission webhook rejected an object that the operator generated from the manifest.
+    /// </summary>
+    /// <remarks>Follow the instructions in the message, or fix the manifest. The operator retries automatically.</remarks>
     public static readonly BlockerRule WriteRefused = new("write-refused");
 
-    /// <summary>The plan stops at a point where the operator has to wait for something.</summary>
-    /// <remarks>It resumes automatically.</remarks>
+    /// <summary>The plan cannot continue until the event named in the message occurs.</summary>
+    /// <remarks>No action is needed. The operator resumes automatically.</remarks>
     public static readonly BlockerRule Waiting = new("waiting");
 
-    /// <summary>The operator failed to observe or change the cluster. The message is the error.</summary>
-    /// <remarks>It is retried automatically with back-off. The operator's log has the details.</remarks>
+    /// <summary>An error occurred while the operator was observing or changing the cluster. The message shows the error.</summary>
+    /// <remarks>The operator retries automatically with backoff. Check the operator's log for details.</remarks>
     public static readonly BlockerRule PassFailed = new("pass-failed");
 
-    /// <summary>Adds to a blocker which repairs the policy forbids for the recalled document, before one of them is needed.</summary>
-    /// <param name="held">Why the document in git is not in force.</param>
+    /// <summary>
+    /// Extends a blocker with the repairs that the policy forbids for the last accepted manifest. This warns the user before such a repair
+    /// is needed.
+    /// </summary>
+    /// <param name="held">The reason why the manifest in Git is not active.</param>
     public static Blocker WithForbiddenRepairs(Blocker held, PolicyViolations violations)
     {
         if ((violations.Cluster ?? violations.Pods) is not { } violation)
@@ -115,8 +129,8 @@ public static class ReconcileBlockers
         };
     }
 
-    /// <summary>Returns the blocker for something that the policy refuses of a recalled document.</summary>
-    /// <param name="what">The step or the object.</param>
+    /// <summary>Returns the blocker for a step or object that the policy forbids for the last accepted manifest.</summary>
+    /// <param name="what">A description of the step or object.</param>
     public static Blocker NotAllowed(string what, Finding violation) =>
         new(
             AcceptedNotAllowed,

@@ -6,13 +6,13 @@ using System.Text;
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>
-/// A remediation while it is written, as an interpolated string. It keeps each <see cref="Cure"/> in it as data beside the text, so that a
-/// test can do what the text asks for.
+/// Builds a remediation from an interpolated string. Each embedded <see cref="Cure"/> is also kept as structured data, so that tests can
+/// carry out the remediation.
 /// </summary>
 [InterpolatedStringHandler]
 public sealed class Remedy
 {
-    /// <summary>No text.</summary>
+    /// <summary>An empty remediation.</summary>
     public static readonly Remedy None = $"";
 
     private readonly StringBuilder _text;
@@ -21,7 +21,7 @@ public sealed class Remedy
     /// <summary>Called by the compiler for each interpolated string that becomes a remedy.</summary>
     public Remedy(int literalLength, int formattedCount) => _text = new(literalLength + (formattedCount * 16));
 
-    /// <summary>What the text asks for, in its order.</summary>
+    /// <summary>The embedded cures, in the order in which they appear in the text.</summary>
     public ImmutableArray<Cure> Cures => _cures.ToImmutable();
 
     public static Remedy operator +(Remedy first, Remedy second) => $"{first}{second}";
@@ -30,7 +30,7 @@ public sealed class Remedy
 
     public static Remedy operator +(Remedy first, string second) => $"{first}{second}";
 
-    /// <summary>Writes several with a text between them.</summary>
+    /// <summary>Concatenates remedies with a separator.</summary>
     public static Remedy Join(string separator, IEnumerable<Remedy> parts) =>
         parts.DefaultIfEmpty(None).Aggregate((before, next) => $"{before}{separator}{next}");
 

@@ -5,34 +5,36 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Loop;
 
 /// <summary>
-/// Decides whether a step may run now. The planner decides what one cluster needs next; admission knows the other clusters, the maintenance
+/// Decides whether a step may run now. A planner considers only one cluster, whereas admission also considers other clusters, maintenance
 /// windows and the stop switch.
 /// </summary>
 public interface IAdmission
 {
-    /// <summary>Notified when a postponed step may run.</summary>
+    /// <summary>Signaled when a postponed step may be able to run.</summary>
     ChangeSignal Changes { get; }
 
-    /// <returns>Why the step has to wait. Null if it may run.</returns>
+    /// <returns>The reason why the step must wait, or null if it may run.</returns>
     Denied? Ask(StepRequest step);
 
-    /// <summary>Lets the cluster keep its slot for longer: it has completed a step.</summary>
+    /// <summary>Extends the cluster's slot after a completed step.</summary>
     void Renew(ClusterKey cluster);
 
-    /// <summary>Frees the cluster's slot: it has nothing more to do, or cannot continue.</summary>
+    /// <summary>Releases the slot of a cluster that has finished or cannot continue.</summary>
     void Release(ClusterKey cluster);
 }
 
-/// <param name="Disruptive">Whether the step interrupts something that serves.</param>
-/// <param name="Urgent">Whether the cluster is degraded. Its steps do not wait for changes of others.</param>
+/// <param name="Disruptive">Whether the step interrupts a process that serves clients.</param>
+/// <param name="Urgent">Whether the cluster is degraded. Urgent steps do not wait for changes to other clusters.</param>
 public sealed record StepRequest(ClusterKey Cluster, bool Disruptive, bool Urgent)
 {
-    /// <summary>Whether the step belongs to a change that is half way, so that it waits for no maintenance window.</summary>
+    /// <summary>
+    /// Whether the step continues a change that is already in progress. Such a step does not wait for a maintenance window.
+    /// </summary>
     public bool HasBegun { get; init; }
 }
 
-/// <summary>The reason why a step has to wait.</summary>
-/// <param name="Remediation">What would let it run. Null if it resumes automatically.</param>
+/// <summary>The reason why a step must wait.</summary>
+/// <param name="Remediation">The action that would unblock the step, or null if the step resumes automatically.</param>
 public sealed record Denied(BlockerRule Rule, string Reason, string? Remediation);
 
 /// <summary>Admits every step.</summary>

@@ -2,10 +2,10 @@ using GitOpsOperator.Drift.Cache;
 
 namespace GitOpsOperator.Reconcile.Loop;
 
-/// <summary>Determines when the next pass over a cluster runs: after a pause, or earlier if something has changed.</summary>
-/// <param name="requests">Notified of a new document and of a request to observe the cluster now.</param>
-/// <param name="cluster">Notified when Kubernetes has changed an object of the cluster.</param>
-/// <param name="admission">Notified when a postponed step may run.</param>
+/// <summary>Schedules a cluster's next reconcile pass. The pass starts after a delay, or earlier if a change is signaled.</summary>
+/// <param name="requests">Signaled when a new manifest arrives or an immediate pass is requested.</param>
+/// <param name="cluster">Signaled when one of the cluster's Kubernetes objects changes.</param>
+/// <param name="admission">Signaled when a postponed step may be able to run.</param>
 internal sealed class PassSchedule(
     ReconcileTiming timing,
     TimeProvider time,
@@ -18,27 +18,29 @@ internal sealed class PassSchedule(
     private bool _isPostponed;
     private (long Requests, long Cluster, long Admission) _seen;
 
-    /// <summary>How many passes in a row have failed.</summary>
+    /// <summary>The number of consecutive failed passes.</summary>
     public int Failures { get; private set; }
 
-    /// <summary>Whether so many passes in a row have failed that the pauses between them do not grow any more.</summary>
+    /// <summary>Whether consecutive failures have increased the backoff to its maximum.</summary>
     public bool HasFailedForLong => Failures > 0 && Pause >= timing.Failure.Max;
 
-    /// <summary>The longest time until the next pass.</summary>
+    /// <summary>The maximum delay before the next pass.</summary>
     public TimeSpan Pause { get; private set; }
 
-    /// <summary>Call this before a pass reads anything: changes from now on start the next one.</summary>
+    /// <summary>
+    /// Marks the start of a pass. Call this method before reading any state, so that every later change triggers another pass.
+    /// </summary>
     public void Begin() => _seen = (requests.Count, cluster.Count, admission.Count);
 
-    /// <summary>Waits until a document or a request has arrived since <see cref="Begin"/>.</summary>
+    /// <summary>Waits for a manifest or request that arrives after the last call to <see cref="Begin"/>.</summary>
     public Task WaitForRequestAsync(CancellationToken cancellationToken) => requests.WaitAsync(_seen.Requests, cancellationToken);
 
-    /// <summary>A step was done: the cluster is observed again at once.</summary>
+    /// <summary>Schedules the next pass immediately after a completed step.</summary>
     public void AfterStep() => Set(TimeSpan.Zero, waits: 0, isPostponed: false);
 
-    /// <summary>Something is expected to happen by itself.</summary>
-    /// <param name="due">When time alone changes the observation. Null if it does not.</param>
-    /// <param name="isPostponed">Whether the step waits for admission.</param>
+    /// <summary>Schedules the next pass with backoff while the cluster waits for an expected event.</summary>
+    /// <param name="due">The time until a timeout changes the observation, or null if no timeout is pending.</param>
+    /// <param name="isPostponed">Whether the step is waiting for admission.</param>
     public void AfterWaiting(TimeSpan? due, bool isPostponed)
     {
         var waits = _waits + 1;
@@ -51,11 +53,11 @@ internal sealed class PassSchedule(
         Set(pause, waits, isPostponed);
     }
 
-    /// <summary>There is nothing to do, or nothing that can be done.</summary>
-    /// <param name="isPostponed">Whether the step waits for admission.</param>
+    /// <summary>Schedules the next pass at the resync interval for a cluster that is converged, blocked or refused.</summary>
+    /// <param name="isPostponed">Whether the step is waiting for admission.</param>
     public void AfterRest(bool isPostponed) => Set(timing.Resync, waits: 0, isPostponed);
 
-    /// <summary>The pass has failed: it is repeated with growing pauses.</summary>
+    /// <summary>Schedules a retry of a failed pass with backoff.</summary>
     public void AfterFailure()
     {
         Failures++;
@@ -75,13 +77,13 @@ internal sealed class PassSchedule(
         var pause = Task.Delay(Pause, time, stop.Token);
         List<Task> wakers = [pause, requests.WaitAsync(_seen.Requests, stop.Token)];
 
-        // While passes fail, a change does not end the pause: a change that each failed pass brings about would have it spin.
+        // Ignore object changes after a failure. If each failed pass changed an object, the loop would otherwise bypass the backoff.
         if (Failures == 0)
         {
             wakers.Add(cluster.WaitAsync(_seen.Cluster, stop.Token));
         }
 
-        // A step that may run is news only for clusters that wait for admission: there may be many others.
+        // Only clusters with a postponed step listen for admission changes. This avoids waking every cluster.
         if (_isPostponed)
         {
             wakers.Add(admission.WaitAsync(_seen.Admission, stop.Token));
@@ -89,7 +91,7 @@ internal sealed class PassSchedule(
 
         var woken = await Task.WhenAny(wakers);
 
-        // Only timers and signals are told of it, so no other thread has to do that.
+        // Cancel synchronously. Only timers and signals are registered on the token, so the callbacks do not need another thread.
         stop.Cancel();
         cancellationToken.ThrowIfCancellationRequested();
         if (woken != pause)

@@ -2,7 +2,9 @@ using System.Diagnostics.Metrics;
 
 namespace GitOpsOperator.Reconcile.Loop;
 
-/// <summary>Counts the passes and measures the steps of all clusters. Names and tags are public; see docs/metrics.md.</summary>
+/// <summary>
+/// Counts reconcile passes and measures step durations for all clusters. The metric names and tags are a public interface.
+/// </summary>
 public static class ReconcileMetrics
 {
     public const string MeterName = "GitOpsOperator.Reconcile";

@@ -1,21 +1,23 @@
 namespace GitOpsOperator.Reconcile.Loop;
 
 /// <summary>
-/// Limits how many clusters execute a step at the same time. If thousands took their next step together, the API server could not report
-/// changes in time, and every step would be decided on an outdated observation.
+/// Limits how many clusters execute a step at the same time. If thousands of steps ran concurrently, the API server's watch events would
+/// lag, and every decision would use an outdated observation.
 /// </summary>
-/// <param name="most">Greatest number of steps at the same time.</param>
-/// <param name="time">Measures how long a step takes. Null: it keeps its turn until it ends.</param>
-#pragma warning disable CA1001 // A semaphore whose wait handle is never taken holds nothing that would have to be disposed of.
+/// <param name="most">The maximum number of concurrent steps.</param>
+/// <param name="time">The clock that expires the turns of slow steps. If null, a step keeps its turn until it finishes.</param>
+#pragma warning disable CA1001 // SemaphoreSlim needs disposal only if its wait handle is used.
 public sealed class StepConcurrencyLimiter(int most, TimeProvider? time = null)
 #pragma warning restore CA1001
 {
-    /// <summary>Default limit: more than an API server answers at once, and few enough for each step to end in time.</summary>
+    /// <summary>
+    /// The default limit. It is high enough to keep the API server busy and low enough for each step to finish within its timeout.
+    /// </summary>
     public const int Usual = 64;
 
     /// <summary>
-    /// After this time a step waits for a server, such as one that loads a large configuration, and not for the API server. It gives its
-    /// turn to others.
+    /// The time after which a running step releases its turn. A slower step is usually waiting for a managed server, for example to load a
+    /// large configuration. Such a step puts no load on the API server.
     /// </summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
 
@@ -47,7 +49,7 @@ public sealed class StepConcurrencyLimiter(int most, TimeProvider? time = null)
         return new(_free, hasWaited: true, time);
     }
 
-    /// <summary>The right to execute a step.</summary>
+    /// <summary>Permission to execute one step.</summary>
     public sealed class Turn : IDisposable
     {
         private readonly ITimer? _end;
@@ -60,7 +62,7 @@ public sealed class StepConcurrencyLimiter(int most, TimeProvider? time = null)
             _end = time?.CreateTimer(_ => End(), state: null, Longest, Timeout.InfiniteTimeSpan);
         }
 
-        /// <summary>Whether the caller had to wait, so that its observation is outdated.</summary>
+        /// <summary>Whether the caller had to wait for this turn. If so, the caller's observation is outdated.</summary>
         public bool HasWaited { get; }
 
         public void Dispose()

@@ -12,63 +12,65 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>
-/// The contract between the engine and a domain, such as a database or a monitoring system. A domain says how its clusters are observed,
-/// what they need next and how a step is executed; the engine provides loops, plans, reviews, statuses, drift reports and metrics.
+/// The contract between the engine and a domain, such as a database or a monitoring system. A domain defines how to observe its clusters,
+/// choose the next step and execute that step. The engine provides reconcile loops, plans, reviews, statuses, drift reports and metrics.
 /// </summary>
 /// <remarks>
 /// <para>
-/// Each cluster has a loop of its own. A pass of it calls <see cref="ObserveAsync"/>, <see cref="Decide"/>, <see cref="ExecuteAsync"/> if
-/// the decision is a step, and <see cref="Report"/>. Every pass decides on a new observation, never on what the one before has sent. So a
-/// step may be interrupted at any point, and a step that was done already is no error.
+/// Each cluster has its own reconcile loop. A pass calls <see cref="ObserveAsync"/>, <see cref="Decide"/>, <see cref="ExecuteAsync"/> if
+/// the decision is a step, and <see cref="Report"/>. Every decision is based on a new observation, never on the requests that the previous
+/// pass sent. A step must therefore tolerate being interrupted at any point and being repeated after it has completed.
 /// </para>
 /// <list type="table">
-/// <listheader><term>Outcome of a pass</term><description>What happens next</description></listheader>
+/// <listheader><term>Outcome of a pass</term><description>Next action</description></listheader>
 /// <item>
 /// <term><see cref="Decision{TStep}.Act"/>, and the step is <see cref="StepOutcome.Done"/></term>
-/// <description>The cluster is observed again at once.</description>
+/// <description>The next pass starts immediately.</description>
 /// </item>
 /// <item>
 /// <term><see cref="Decision{TStep}.Act"/>, and the step is <see cref="StepOutcome.NotYet"/></term>
-/// <description>As after <see cref="Decision{TStep}.Progress"/>; the status says why the step is not done.</description>
+/// <description>
+/// The loop waits as it does for <see cref="Decision{TStep}.Progress"/>. The status reports why the step is incomplete.
+/// </description>
 /// </item>
 /// <item>
 /// <term><see cref="Decision{TStep}.Act"/>, and <see cref="IAdmission"/> postpones the step</term>
 /// <description>
-/// If <see cref="DecideMeanwhile"/> has another step, that is executed instead. Otherwise the cluster waits or is blocked, as below, and a
-/// change of admission starts the next pass, too. That pass decides anew.
+/// If <see cref="DecideMeanwhile"/> returns another step, the loop executes that step instead. Otherwise, the cluster waits or is blocked
+/// as described below. A change in admission also triggers the next pass, which makes a new decision.
 /// </description>
 /// </item>
 /// <item>
 /// <term><see cref="Decision{TStep}.Progress"/></term>
 /// <description>
-/// Something is expected to happen by itself. The cluster is observed again when Kubernetes reports a change, when <see cref="DueIn"/> has
-/// passed, or after a pause that grows from 0.5 s to 4 s.
+/// The loop waits for an expected event. The next pass starts when Kubernetes reports a change, when <see cref="DueIn"/> has elapsed, or
+/// after a delay that grows from 0.5 s to 4 s.
 /// </description>
 /// </item>
 /// <item>
 /// <term><see cref="Decision{TStep}.Blocked"/>, <see cref="Decision{TStep}.Refused"/>, <see cref="Decision{TStep}.Converged"/></term>
 /// <description>
-/// There is nothing to do now. The cluster is observed again when Kubernetes reports a change or a document arrives, and every 15 s.
+/// The loop is idle. The next pass starts when Kubernetes reports a change, when a new manifest arrives, or after 15 s.
 /// </description>
 /// </item>
 /// <item>
 /// <term>An exception</term>
 /// <description>
-/// The pass has failed, and the status says so with the exception's message. It is repeated after a pause that grows from 1 s to 1 min;
-/// only a new document or a request ends the pause early. If the API server refuses a write for a lasting reason, such as a missing right,
-/// the cluster is blocked instead.
+/// The pass fails, and the status shows the exception's message. The loop retries after a delay that grows from 1 s to 1 min. Only a new
+/// manifest or an explicit request shortens the delay. If the API server rejects a write for a persistent reason, such as a missing
+/// permission, the cluster is blocked instead.
 /// </description>
 /// </item>
 /// </list>
 /// <para>
-/// Example: a document asks for three nodes, and the cluster has two. The first pass observes two nodes, decides on the step "add node 2"
-/// and executes it. The second pass follows at once, observes that node 2 is starting, and decides to wait for it. Kubernetes reports that
-/// the pod is ready; the third pass observes three nodes, and the cluster has converged. If the operator is restarted in between, the new
-/// process observes the same nodes and makes the same decisions.
+/// Example: a manifest specifies three nodes, and the cluster has two. The first pass observes two nodes, decides on the step "add node 2"
+/// and executes it. The second pass starts immediately, observes that node 2 is starting, and decides to wait for it. When Kubernetes
+/// reports that the pod is ready, the third pass observes three nodes, and the cluster has converged. If the operator restarts in between,
+/// the new process observes the same nodes and makes the same decisions.
 /// </para>
 /// </remarks>
-/// <typeparam name="TDesired">The desired state of a cluster, made from its document.</typeparam>
-/// <typeparam name="TLive">The live state of a cluster, as observed.</typeparam>
+/// <typeparam name="TDesired">The desired state of a cluster, built from its manifest.</typeparam>
+/// <typeparam name="TLive">The observed state of a cluster.</typeparam>
 /// <typeparam name="TStep">The steps that the domain can execute.</typeparam>
 public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices services, KubernetesView view) : IClusterDomain, IAsyncDisposable
     where TDesired : class, IDesired
@@ -87,37 +89,45 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <inheritdoc/>
     public virtual ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [];
 
-    /// <summary>The watches of what the domain's clusters consist of.</summary>
+    /// <summary>The cached view of the Kubernetes objects that belong to the domain's clusters.</summary>
     protected internal KubernetesView View { get; } = view;
 
     protected internal DomainServices Services { get; } = services;
 
-    /// <param name="before">What was desired before, in this life of the operator; null where nothing was.</param>
+    /// <param name="before">The previous desired state in this operator process, or null if this is the first.</param>
     protected internal abstract TDesired DesiredOf(ClusterDocument document, DocumentSource source, TDesired? before);
 
     /// <summary>
-    /// What was last accepted, as it stands beside the live cluster, for one whose document cannot be used since the operator was started.
-    /// Whatever git had stopped stays so. Null where the domain keeps no such thing there.
+    /// Rebuilds the last accepted desired state from the copy stored in Kubernetes. The engine calls this method if the manifest has been
+    /// unusable since the operator started. A cluster that was suspended in Git remains suspended. Returns null if the domain has no stored
+    /// copy.
     /// </summary>
-    /// <param name="source">What is known beside the document.</param>
+    /// <param name="source">The information about the cluster that is available without the manifest.</param>
     protected internal virtual TDesired? Accepted(ClusterKey cluster, DocumentSource source) => null;
 
     /// <summary>
-    /// Returns why the repository's policy forbids a step towards what <see cref="Accepted"/> has returned. Null if the step may run.
+    /// Checks a step against the repository's policy when the desired state comes from <see cref="Accepted"/>. Returns the violation, or
+    /// null if the step may run.
     /// </summary>
     protected internal virtual Finding? FindViolation(DocumentPolicy policy, TDesired recalled, TLive live, TStep step) => null;
 
-    /// <summary>Returns all that the policy refuses of a recalled document. Null if the domain recalls none.</summary>
+    /// <summary>Returns all policy violations of the last accepted manifest, or null if the domain does not store that manifest.</summary>
     protected internal virtual PolicyViolations? JudgeRecalled(DocumentPolicy policy, TDesired recalled, TLive live) => null;
 
-    /// <summary>Returns the live state with what the policy refuses of a recalled document, so that no step is planned for it.</summary>
+    /// <summary>
+    /// Adds the policy violations of the last accepted manifest to the live state, so that the planner avoids forbidden steps.
+    /// </summary>
     protected internal virtual TLive MarkRefused(DocumentPolicy policy, TDesired recalled, TLive live) => live;
 
-    /// <summary>Looks at the cluster; changes nothing. The times of what differs are not known yet.</summary>
+    /// <summary>
+    /// Observes the cluster without changing it. The drift in the result has no timestamps yet, because the engine adds them later.
+    /// </summary>
     protected internal abstract Task<TLive> ObserveAsync(TDesired desired, CancellationToken cancellationToken);
 
-    /// <summary>As <see cref="ObserveAsync"/>, for a plan.</summary>
-    /// <param name="seen">What the cluster's own loop saw last, at most one resync ago; null where it has not looked.</param>
+    /// <summary>Observes the cluster for a plan. The default implementation calls <see cref="ObserveAsync"/>.</summary>
+    /// <param name="seen">
+    /// The last observation of the cluster's reconcile loop, which is at most one resync interval old. Null if the loop has no observation.
+    /// </param>
     protected virtual Task<TLive> ObserveForPlanAsync(TDesired desired, TLive? seen, CancellationToken cancellationToken) =>
         ObserveAsync(desired, cancellationToken);
 
@@ -125,22 +135,22 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     protected internal abstract TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts);
 
-    /// <summary>The decision, with the id of the rule that made it. Pure.</summary>
+    /// <summary>Returns the decision and the ID of the rule that made it. This method must be pure.</summary>
     protected internal abstract (Decision<TStep> Decision, string Rule) Decide(TDesired desired, TLive live);
 
     /// <summary>
-    /// Decides what comes after a disruptive step that has to wait, such as for a maintenance window: another step that may run and does
-    /// not depend on it, or what is in the way. Null if there is nothing.
+    /// Makes an alternative decision while a disruptive step is postponed, for example until a maintenance window. Returns an independent
+    /// step that may run now, a further blocker, or null if neither exists.
     /// </summary>
-    /// <param name="mayRun">Asks admission whether a step may run now.</param>
+    /// <param name="mayRun">Returns whether admission allows a step to run now.</param>
     protected internal virtual (Decision<TStep> Decision, string Rule)? DecideMeanwhile(
         TDesired desired,
         TLive live,
         Func<TStep, bool> mayRun
     ) => null;
 
-    /// <summary>Carries out one step on what was seen. It may be stopped anywhere and asked for again.</summary>
-    /// <param name="observedAt">Monotonic time (<see cref="TimeProvider.GetTimestamp"/>) just before the cluster was observed.</param>
+    /// <summary>Executes one step based on an observation. The step may be interrupted at any point and executed again.</summary>
+    /// <param name="observedAt">The monotonic time (<see cref="TimeProvider.GetTimestamp"/>) just before the cluster was observed.</param>
     protected internal abstract Task<StepOutcome> ExecuteAsync(
         TDesired desired,
         TLive live,
@@ -149,50 +159,53 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         CancellationToken cancellationToken
     );
 
-    /// <summary>The cluster is worse off than it should be: others' turn comes after it.</summary>
+    /// <summary>Returns whether the cluster is degraded and therefore takes priority over other clusters.</summary>
     protected internal abstract bool IsUrgent(TLive live);
 
-    /// <summary>Whether a step helps a cluster that is worse off. What has nothing to do with that waits for its time.</summary>
+    /// <summary>Returns whether a step repairs a degraded cluster. Steps that are unrelated to the repair do not get priority.</summary>
     protected internal virtual bool IsUrgent(TLive live, TStep step) => IsUrgent(live);
 
     /// <summary>
-    /// Whether the step continues a change that is half way, as the cluster itself tells. Such a change is finished outside of maintenance
-    /// windows, too, whatever became of the operator that began it.
+    /// Returns whether the live state shows that the step continues a change in progress. The operator completes such a change even outside
+    /// maintenance windows, and even if a different operator process started it.
     /// </summary>
     protected internal virtual bool HasBegun(TLive live, TStep step) => false;
 
-    /// <summary>How soon time alone will make another observation of this one; null where it will not.</summary>
+    /// <summary>Returns the time until a timeout changes this observation, or null if no timeout is pending.</summary>
     protected internal virtual TimeSpan? DueIn(TLive live) => null;
 
-    /// <param name="note">Why the step that was decided is not done yet; null where it is.</param>
+    /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>
     protected internal abstract ClusterReport Report(TDesired desired, TLive live, Decision<TStep> decision, string? note);
 
-    /// <summary>Entries of drift, with what becomes of them in the mode that the cluster is in.</summary>
+    /// <summary>Annotates each drift entry with the action that the operator takes in the cluster's drift mode.</summary>
     protected internal abstract ImmutableArray<DriftEntry> ExplainDrift(TDesired desired, ImmutableArray<DriftEntry> entries);
 
     protected abstract PlanForecast Plan(TDesired desired, TLive live);
 
-    /// <summary>Names of members that run and do not answer.</summary>
+    /// <summary>Returns the names of members that are running but unresponsive.</summary>
     protected virtual IEnumerable<string> Silent(TLive live) => [];
 
-    /// <summary>What a pass was decided on, as it is recorded. It must hold no secret.</summary>
+    /// <summary>Returns the inputs of a decision for the pass recording. The result must not contain secrets.</summary>
     protected internal abstract object Facts(TDesired desired, TLive live, Decision<TStep> decision);
 
-    /// <summary>Keeps what is needed to notice changes of the cluster, until it is disposed of; null where nothing is.</summary>
+    /// <summary>
+    /// Watches the additional objects that the desired state references, until the result is disposed of. Returns null if no watch is
+    /// needed.
+    /// </summary>
     protected internal virtual IDisposable? WatchReferences(TDesired desired) => null;
 
     /// <inheritdoc/>
     public virtual Task WaitSyncedAsync(CancellationToken cancellationToken) => View.WaitSyncedAsync(cancellationToken);
 
-    /// <summary>How long its steps take.</summary>
+    /// <summary>The measured durations of this domain's steps.</summary>
     internal StepTimes Times { get; } = new(services.Time);
 
-    /// <exception cref="UnreadableObjectException">An object of the cluster has content that cannot be read.</exception>
+    /// <exception cref="UnreadableObjectException">One of the cluster's objects cannot be deserialized.</exception>
     internal void EnsureReadable(ClusterKey cluster) => View.EnsureReadable(cluster.Namespace, cluster.Name, Application);
 
     private ClusterOrigins Origins => field ??= new(Services, View, Domain, Application);
 
-    /// <summary>The label <c>app.kubernetes.io/name</c> of the domain's objects.</summary>
+    /// <summary>The value of the <c>app.kubernetes.io/name</c> label on the domain's objects.</summary>
     protected virtual string Application => Domain;
 
     /// <inheritdoc/>
@@ -247,7 +260,9 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         return [.. (await PlanAfterAsync(loss, desired, live, cancellationToken)).Select(plan => PlanView.Create(plan, source))];
     }
 
-    /// <summary>A plan for each part that could be lost; none where the domain cannot tell.</summary>
+    /// <summary>
+    /// Returns one plan for each member, node or zone that could be lost. The result is empty if the domain does not support these plans.
+    /// </summary>
     protected virtual Task<ImmutableArray<PlanForecast>> PlanAfterAsync(
         Loss loss,
         TDesired desired,
@@ -281,14 +296,20 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <inheritdoc/>
     public PlanView? Plan(ClusterKey cluster) => FindControl(cluster)?.Plan();
 
-    /// <summary>Why the cluster is where it is, of what was seen; its plan, where the domain has no more to say.</summary>
+    /// <summary>Explains the cluster's observed state. The default implementation returns the plan as text.</summary>
     protected internal virtual string Explain(TDesired desired, TLive live) => PlanText.Write(PlanWithNote(desired, live));
 
-    /// <summary>As one look has it, which cannot tell how long all has been steady: that it has is assumed.</summary>
+    /// <summary>
+    /// Marks the live state as stable. A single observation cannot measure how long the cluster has been unchanged, so commands assume that
+    /// it has settled.
+    /// </summary>
     protected virtual TLive Steady(TLive live) => live;
 
-    /// <summary>As <see cref="ObserveAsync"/>, for a command: a member that cannot be reached from where that runs is not silent.</summary>
-    /// <exception cref="Commands.CommandException">Some cannot be reached.</exception>
+    /// <summary>
+    /// Calls <see cref="ObserveAsync"/> for a CLI command. Throws if the command cannot reach a member, instead of reporting that member as
+    /// unresponsive.
+    /// </summary>
+    /// <exception cref="Commands.CommandException">Some members cannot be reached.</exception>
     protected async Task<TLive> ObserveForPeopleAsync(TDesired desired, CancellationToken cancellationToken)
     {
         var live = await ObserveAsync(desired, cancellationToken);
@@ -296,24 +317,24 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         return live;
     }
 
-    /// <summary>That members do not answer though they were reached from outside; null where it need not be said.</summary>
+    /// <summary>Returns a note about members that were unresponsive through port forwarding, or null if no note is needed.</summary>
     protected string? NoteOnSilent(TLive live) => Services.Connections?.NoteOnSilent([.. Silent(live)]);
 
-    /// <summary>The plan, with <see cref="NoteOnSilent"/>.</summary>
+    /// <summary>Returns the plan, with <see cref="NoteOnSilent"/> added as a warning.</summary>
     protected internal PlanForecast PlanWithNote(TDesired desired, TLive live)
     {
         var plan = Times.Estimate(Plan(desired, live));
         return NoteOnSilent(live) is { } note ? plan with { Warnings = plan.Warnings.Add(note) } : plan;
     }
 
-    /// <summary>Closes what the domain has opened. Called once, after the last loop has ended.</summary>
+    /// <summary>Releases the domain's resources. Called once, after the last loop has ended.</summary>
     public virtual ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>A control's loop has ended: nothing of it is kept, unless another has taken its place.</summary>
+    /// <summary>Discards the state of a loop that has ended, unless a new loop for the same cluster has already replaced it.</summary>
     internal void End(ClusterKey cluster, ClusterLoop<TDesired, TLive, TStep> control)
     {
         lock (_gate)
@@ -329,12 +350,12 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         Reset(cluster);
     }
 
-    /// <summary>The cluster's loop has ended: what was kept of it for the next look is dropped.</summary>
+    /// <summary>Discards the state that the domain keeps between observations of a cluster. Called when the cluster's loop ends.</summary>
     protected virtual void Reset(ClusterKey cluster) { }
 
     /// <summary>
-    /// Returns what the cluster's loop would follow if git contained this document. It keeps parts that cannot be read as they last were,
-    /// and so does a plan.
+    /// Returns the desired state that the cluster's loop would use if this manifest were in Git. Like the loop, it keeps the last known
+    /// good version of each selected resource that cannot be read.
     /// </summary>
     private TDesired DesiredAfterCurrent(ClusterDocument document, DocumentSource source) =>
         DesiredOf(document, source, FindControl(document.Key)?.Desired);

@@ -10,8 +10,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>
-/// The reconcile loop of one cluster. <see cref="PassAsync"/> is one pass from top to bottom;
-/// <see cref="ClusterDomain{TDesired, TLive, TStep}"/> documents what follows from each decision.
+/// The reconcile loop of one cluster. <see cref="PassAsync"/> shows all phases of a pass in order.
+/// <see cref="ClusterDomain{TDesired, TLive, TStep}"/> documents how the loop handles each decision.
 /// </summary>
 internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     where TDesired : class, IDesired
@@ -33,15 +33,17 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     private IDisposable? _watch;
     private bool _hasEnded;
 
-    /// <summary>The document and source that <see cref="_target"/> was made from. Null if it is from the cluster's record.</summary>
+    /// <summary>
+    /// The manifest and source that <see cref="_target"/> was built from. Null if the target was rebuilt from the cluster's record.
+    /// </summary>
     private (ClusterDocument Document, DocumentSource Source)? _applied;
 
-    /// <summary>What was known beside the document when <see cref="_target"/> was made from the cluster's record.</summary>
+    /// <summary>The source that was current when <see cref="_target"/> was rebuilt from the cluster's record.</summary>
     private DocumentSource? _kept;
     private volatile PassTarget<TDesired>? _target;
     private volatile PassTarget<TDesired>? _reported;
 
-    /// <summary>The last pass. Null before the first one, after one that failed, and after the loop has ended.</summary>
+    /// <summary>The last pass. Null before the first pass, after a failed pass and after the loop has ended.</summary>
     private volatile Pass<TDesired, TLive, TStep>? _last;
     private TaskCompletionSource? _requestedPass;
 
@@ -71,16 +73,16 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// <inheritdoc/>
     public bool IsCurrent => _reported is { } reported && reported == _target;
 
-    /// <summary>The desired state that the loop follows. Null before the first.</summary>
+    /// <summary>The active desired state, or null if it has not been set yet.</summary>
     public TDesired? Desired => _target?.Desired;
 
-    /// <summary>What the last pass observed, for plans of other documents. Null while there is nothing that can be relied on.</summary>
+    /// <summary>The last observation, which is reused to plan proposed manifests. Null if there is no reliable observation.</summary>
     public TLive? Observed => _last?.Observed;
 
     /// <inheritdoc/>
     public bool Desire(ClusterDocument document, DocumentSource source)
     {
-        // Most commits change other clusters. After a failed pass the cluster is observed again: somebody may have repaired it.
+        // Most commits affect only other clusters, so skip the pass. Do not skip it after a failure, because the cause may have been fixed.
         if (
             IsCurrent
             && _last is not null
@@ -104,7 +106,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     {
         ResumeStatus(source);
 
-        // The last valid document is known unless the operator has restarted since; then the cluster's record has it.
+        // The last valid manifest is in memory unless the operator has restarted. After a restart, read it from the cluster's record.
         var desired = _target?.Desired;
         if (_applied is null && _kept?.LeadsToSameDecisions(source) != true)
         {
@@ -139,10 +141,10 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         return requested.Task;
     }
 
-    /// <summary>Explains where the cluster is, from the last pass. Null while there is none.</summary>
+    /// <summary>Explains the cluster's state as of the last pass. Returns null if no pass is available.</summary>
     public string? Explain() => _target is { } target && _last is { } last ? _explainer.Explain(target, last) : null;
 
-    /// <summary>Plans what is left to be done, from the last pass. Null while there is none.</summary>
+    /// <summary>Plans the remaining steps as of the last pass. Returns null if no pass is available.</summary>
     public PlanView? Plan() =>
         _target is { } target && _last is { } last ? _explainer.Plan(target, last, _applied?.Source ?? new DocumentSource("", "")) : null;
 
@@ -181,7 +183,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
-                // An error of one cluster ends neither its loop nor the loops of others.
+                // An error in one cluster must not terminate its loop or the loops of other clusters.
                 Fail(target, error);
             }
             finally
@@ -193,7 +195,9 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         }
     }
 
-    /// <summary>Runs one pass: observes, decides, asks for admission, executes the step and reports.</summary>
+    /// <summary>
+    /// Runs one pass, which observes the cluster, makes a decision, checks admission, executes the step and reports the result.
+    /// </summary>
     private async Task<Pass<TDesired, TLive, TStep>> PassAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
     {
         var pass = await ObserveAndDecideAsync(target, cancellationToken);
@@ -201,7 +205,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         {
             if (turn is { HasWaited: true })
             {
-                // The observation is out of date by now, and a newer document may have arrived.
+                // The observation became outdated during the wait, and a newer manifest may have arrived.
                 pass = await ObserveAndDecideAsync(_target ?? target, cancellationToken);
             }
 
@@ -223,7 +227,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         _services.Connections?.EnsureWay();
         var live = target.Policy is { } policy ? _domain.MarkRefused(policy, desired, observed) : observed;
 
-        // Drift is part of the live state, so that the planner decides on it as on everything else.
+        // Add drift to the live state, so that the planner handles it like any other observed fact.
         live = _domain.WithDrifts(live, _drifts.Take(_domain.DriftsOf(live)));
         var (decision, rule) = _domain.Decide(desired, live);
         var pass = new Pass<TDesired, TLive, TStep>(target, observedAt, live, decision) { Observed = observed };
@@ -238,7 +242,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             _domain.Facts(pass.Target.Desired, pass.Live, pass.Decision)
         );
 
-    /// <summary>Waits until few enough clusters execute a step. Returns null if this pass has none.</summary>
+    /// <summary>Waits until the concurrency limiter allows a step. Returns null if the pass has no step.</summary>
     private async Task<StepConcurrencyLimiter.Turn?> TakeTurnAsync(
         Pass<TDesired, TLive, TStep> pass,
         CancellationToken cancellationToken
@@ -274,14 +278,17 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         _schedule.AfterFailure();
         if (_schedule.HasFailedForLong)
         {
-            // Others may go first from now on. After a single failed call the cluster finishes the change that it is in the middle of.
+            // Release the slot only after repeated failures. After a single failure, the cluster keeps the slot to finish its current
+            // change.
             _services.Admission.Release(_cluster);
         }
 
         _reporter.ReportFailure(error, target.Desired.Commit, _schedule);
     }
 
-    /// <summary>Continues what the last status in git said, so that the cluster keeps its identity though no pass succeeds.</summary>
+    /// <summary>
+    /// Initializes the status from the last status in Git, so that the cluster keeps its identity even if no pass succeeds.
+    /// </summary>
     private void ResumeStatus(DocumentSource source)
     {
         if (_status.Report is not null)
@@ -306,12 +313,12 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         _requests.Notify();
     }
 
-    /// <summary>Watches what the desired state refers to, and nothing any more once the loop has ended.</summary>
+    /// <summary>Watches the objects that the desired state references. Passing null stops watching permanently.</summary>
     private void Watch(TDesired? desired)
     {
         lock (_watching)
         {
-            // The new watch begins before the old one ends, so that no change is missed in between.
+            // Start the new watch before stopping the old watch, so that no change is missed in between.
             var before = _watch;
             _hasEnded |= desired is null;
             _watch = desired is null || _hasEnded ? null : _domain.WatchReferences(desired);

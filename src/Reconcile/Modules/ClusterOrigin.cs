@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>The document that a live cluster was made from, as the annotations of its objects say.</summary>
-/// <param name="Repository">URL of the repository.</param>
-/// <param name="Path">Path of the file in the repository.</param>
+/// <summary>The location of the manifest that defines a live cluster, as recorded in the annotations of the cluster's objects.</summary>
+/// <param name="Repository">The URL of the repository.</param>
+/// <param name="Path">The path of the file in the repository.</param>
 public sealed record ClusterOrigin(string Repository, string Path);

@@ -3,19 +3,21 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>A section of the operator's configuration.</summary>
-/// <param name="Section">Key of the section at the root of the file.</param>
-/// <param name="Values">Object whose properties are the options, with their defaults. The configuration is bound to it.</param>
+/// <param name="Section">The section's top-level key in the configuration file.</param>
+/// <param name="Values">The object that the section is bound to. Its properties define the options and their defaults.</param>
 public sealed record DomainOptions(string Section, object Values)
 {
-    /// <summary>Returns the errors of the bound values, each beginning with the option's name: <c>image: …</c>.</summary>
+    /// <summary>
+    /// Returns the validation errors of the bound values. Each error starts with the option's name, as in <c>image: …</c>.
+    /// </summary>
     public Func<IEnumerable<string>> Errors { get; init; } = () => [];
 
-    /// <summary>Returns files of <c>deploy/</c> with rights that only some values of the options need.</summary>
+    /// <summary>Returns the files in <c>deploy/</c> that grant the additional permissions that the configured options require.</summary>
     public Func<IEnumerable<string>> FurtherRoles { get; init; } = () => [];
 
     /// <summary>
-    /// Options that a plan takes for true where neither a configuration nor a running operator says what is managed: a document is there
-    /// to be carried out.
+    /// The options that a plan assumes to be true if neither a configuration file nor a running operator is available. In that case, the
+    /// plan assumes that every manifest is meant to be applied.
     /// </summary>
     public ImmutableArray<string> Assumed { get; init; } = [];
 }

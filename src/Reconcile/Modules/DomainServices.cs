@@ -21,7 +21,7 @@ public sealed record DomainServices(
     ILoggerFactory Loggers
 )
 {
-    /// <summary>How long a member may be silent before it counts as lost and may be replaced. Default: 60 s.</summary>
+    /// <summary>How long a member may be unresponsive before it is considered lost and may be replaced. Default: 60 s.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(60);
 
     /// <summary>How long a cluster has to be unchanged before its next disruptive step. Default: 10 s.</summary>
@@ -30,7 +30,7 @@ public sealed record DomainServices(
     /// <summary>Decides whether a step may run now.</summary>
     public IAdmission Admission { get; init; } = OpenAdmission.Instance;
 
-    /// <summary>Tells which pods people want restarted.</summary>
+    /// <summary>The pod restarts that users have requested.</summary>
     public RestartRequests Restarts { get; init; } = new(() => null, Time);
 
     /// <summary>Limits how many clusters execute a step at the same time.</summary>
@@ -40,12 +40,14 @@ public sealed record DomainServices(
     public PodConnections? Connections { get; init; }
 
     /// <summary>
-    /// Namespace of the operator's own pods. Empty if its shards may be in any. Null if it runs in none, or this program is not the
-    /// operator.
+    /// The namespace of the operator's own pods. Empty if the operator's shards may run in any namespace. Null if the operator does not run
+    /// in a pod, or if this process is not the operator.
     /// </summary>
     public string? Namespace { get; init; }
 
-    /// <summary>Why this program may read no Secret, as a sentence without a full stop. Null if it may.</summary>
+    /// <summary>
+    /// The reason why this process cannot read Secrets, as a sentence without a period. Null if it has permission to read them.
+    /// </summary>
     public string? SecretsDenied { get; init; }
 
     /// <summary>Records each pass. Null if recording is off.</summary>

@@ -12,53 +12,56 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <summary>A kind of stateful system that the operator manages, such as a database.</summary>
 public interface IClusterDomain
 {
-    /// <summary>First part of the clusters' keys.</summary>
+    /// <summary>The domain's name, which is the first segment of its cluster keys.</summary>
     string Domain { get; }
 
-    /// <summary>Waits until the watches have listed the domain's objects. Clusters can be controlled afterwards.</summary>
+    /// <summary>
+    /// Waits until the watches have completed their initial list of the domain's objects. Start cluster loops only after this task
+    /// completes.
+    /// </summary>
     Task WaitSyncedAsync(CancellationToken cancellationToken);
 
-    /// <summary>Tasks of the domain that belong to no cluster. They run as long as the process, also on a standby.</summary>
+    /// <summary>
+    /// Background tasks that are not tied to a cluster. They run for the lifetime of the process, even on a standby replica.
+    /// </summary>
     ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [];
 
-    /// <summary>The part of the live state that is too old to decide on. Null if all of it is fresh.</summary>
+    /// <summary>The cached state that is too stale for making decisions, or null if the entire cache is fresh.</summary>
     ViewAge? Stale { get; }
 
     /// <param name="changed">Called from any thread when the cluster's report may have changed.</param>
     IClusterControl Control(ClusterKey cluster, Action changed);
 
     /// <summary>
-    /// The running clusters that this operator has made, with their origins, whether a document still defines them or not.
+    /// The running clusters that this operator created, with their origins. Includes clusters that no longer have a manifest.
     /// </summary>
     IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters { get; }
 
-    /// <summary>As <see cref="ManagedClusters"/>, and the clusters of which only some objects are left.</summary>
+    /// <summary>The <see cref="ManagedClusters"/>, plus the clusters that have only leftover objects.</summary>
     IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins { get; }
 
-    /// <summary>Writes another origin to the objects of a cluster. Retries until it succeeds.</summary>
+    /// <summary>Writes a new origin to a cluster's objects, retrying until it succeeds.</summary>
     Task TakeOverAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Renews the certificates of a cluster that no document defines any more, and changes nothing else. The last accepted document says
-    /// how.
-    /// </summary>
-    /// <returns>The cluster's certificates. Empty if it has none.</returns>
+    /// <summary>Renews the certificates of an orphaned cluster according to its last accepted manifest. Makes no other changes.</summary>
+    /// <returns>The cluster's certificates, which may be an empty list.</returns>
     Task<ImmutableArray<CertificateReport>> RenewAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
         Task.FromResult(ImmutableArray<CertificateReport>.Empty);
 
     /// <summary>
-    /// Returns whether the document changes the spec that was last accepted for a live cluster. False if the domain does not store it.
+    /// Returns whether the manifest changes the last accepted spec of a live cluster. Returns false if the domain does not store that spec.
     /// </summary>
     bool IsChange(ClusterDocument document) => false;
 
-    /// <summary>Returns how the live cluster differs from a document. Changes nothing.</summary>
+    /// <summary>Returns the differences between the live cluster and a manifest, without changing the cluster.</summary>
     Task<ImmutableArray<DriftEntry>> DriftsAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
 
-    /// <summary>Plans how the live cluster would be changed to what a document describes. Changes nothing.</summary>
+    /// <summary>Plans the steps that would make the live cluster match a manifest, without changing the cluster.</summary>
     Task<PlanView> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Plans what would follow the loss of a part of the live cluster, with a plan for each part. Empty if the domain does not support it.
+    /// Returns one recovery plan for each member, node or zone that the live cluster could lose. The result is empty if the domain does not
+    /// support these plans.
     /// </summary>
     Task<ImmutableArray<PlanView>> PlanAfterAsync(
         Loss loss,
@@ -67,90 +70,104 @@ public interface IClusterDomain
         CancellationToken cancellationToken
     ) => Task.FromResult(ImmutableArray<PlanView>.Empty);
 
-    /// <summary>Explains the state of the live cluster to people. By default this is its plan. Changes nothing.</summary>
+    /// <summary>
+    /// Explains the state of the live cluster to a user, without changing the cluster. The default implementation returns the plan as text.
+    /// </summary>
     async Task<string> ExplainAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
         (await PlanAsync(document, source, cancellationToken)).Text;
 
-    /// <summary>As <see cref="ExplainAsync"/>, from the last pass of the cluster's loop. Null if there is none.</summary>
+    /// <summary>
+    /// Returns the same explanation as <see cref="ExplainAsync"/>, based on the cluster's last reconcile pass. Returns null if no pass is
+    /// available.
+    /// </summary>
     string? Explain(ClusterKey cluster) => null;
 
-    /// <summary>Plans what the cluster's loop has left to do, from its last pass. Null if there is none.</summary>
+    /// <summary>Plans the remaining steps based on the cluster's last reconcile pass. Returns null if no pass is available.</summary>
     PlanView? Plan(ClusterKey cluster) => null;
 }
 
-/// <summary>Controls one cluster: brings it to its desired state and keeps it there.</summary>
+/// <summary>Reconciles one cluster continuously with its desired state.</summary>
 public interface IClusterControl
 {
     /// <summary>The cluster's last report. Null before the first pass.</summary>
     ClusterReport? Report { get; }
 
-    /// <summary>Whether <see cref="Report"/> is about the document that is in force now.</summary>
+    /// <summary>Whether <see cref="Report"/> describes the currently active manifest.</summary>
     bool IsCurrent { get; }
 
     /// <summary>
-    /// Requests a pass now, even while the loop waits after a failure. Completes when that pass or the loop has ended; never if nothing is
-    /// desired of the cluster.
+    /// Requests an immediate pass, even during the backoff after a failure. The task completes when that pass or the loop ends. No pass
+    /// runs until the cluster has a desired state.
     /// </summary>
     Task LookAgainAsync();
 
-    /// <summary>Sets the desired state. It takes effect between two steps, and the newest one wins.</summary>
-    /// <returns>False if the document says nothing new and the cluster was observed since. Then no pass is requested.</returns>
+    /// <summary>
+    /// Sets the desired state, which takes effect between steps. If this method is called several times, the last call wins.
+    /// </summary>
+    /// <returns>False if the manifest is unchanged and a pass has already processed it. In that case, no pass is requested.</returns>
     bool Desire(ClusterDocument document, DocumentSource source);
 
-    /// <summary>Keeps the cluster as its last valid document describes it, since the current one cannot be used.</summary>
-    /// <param name="source">The revision with the document that cannot be used; its <see cref="DocumentSource.Held"/> says why.</param>
-    /// <returns>False if no valid document is known, so that there is nothing to do.</returns>
+    /// <summary>Continues to reconcile the cluster with its last valid manifest, because the current manifest is unusable.</summary>
+    /// <param name="source">
+    /// The revision that contains the unusable manifest. <see cref="DocumentSource.Held"/> contains the reason.
+    /// </param>
+    /// <returns>False if no valid manifest is known, in which case the cluster cannot be reconciled.</returns>
     bool KeepAccepted(DocumentSource source);
 
-    /// <summary>Runs passes until cancelled. A step that has begun runs to its end.</summary>
+    /// <summary>
+    /// Runs reconcile passes until canceled. A step in progress runs to completion, unless the step defines its own time limit.
+    /// </summary>
     Task RunAsync(CancellationToken cancellationToken);
 }
 
-/// <summary>The origin of a document, and what else its revision says about the cluster.</summary>
-/// <param name="Commit">The last commit that changed the document.</param>
-/// <param name="Mode">How drift is treated if the document does not say.</param>
+/// <summary>The origin of a manifest, and other information about the cluster from the same revision.</summary>
+/// <param name="Commit">The last commit that changed the manifest.</param>
+/// <param name="Mode">The drift mode to use if the manifest does not specify one.</param>
 public sealed record DocumentSource(string Repository, string Commit, DriftMode Mode = DriftMode.Correct)
 {
     private static readonly Func<ClusterReport?> Nothing = () => null;
 
     /// <summary>
-    /// Whether the document is not committed yet. Then a cluster that is as the document says needs no step to record the commit.
+    /// Whether the manifest is uncommitted. If so, a cluster that already matches the manifest needs no step to record the commit.
     /// </summary>
     public bool IsDraft { get; init; }
 
     /// <summary>
-    /// Whether it is only proposed, by a pull request. Then nobody is called for it whom the configuration does not name.
+    /// Whether the manifest comes from an unmerged pull request. If so, the operator contacts only the endpoints that its configuration
+    /// lists.
     /// </summary>
     public bool IsProposal { get; init; }
 
-    /// <summary>What the repository may decide on. It also holds for a document that is recalled from the cluster.</summary>
+    /// <summary>
+    /// The policy that restricts the repository's manifests. It also applies to a last accepted manifest that is read from Kubernetes.
+    /// </summary>
     public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
 
     /// <summary>The reviewed plan of the change. Null if it was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
 
-    /// <summary>The cluster's identity, as its last status in git says. Null if it says none.</summary>
+    /// <summary>The cluster's identity from its last status in Git, or null if no identity is recorded there.</summary>
     public RecordedClusterStatus? Known { get; init; }
 
-    /// <summary>Reads the cluster's last status in git. Returns null if there is none.</summary>
+    /// <summary>Reads the cluster's last status from Git. Returns null if no status exists.</summary>
     public Func<ClusterReport?> Written { get; init; } = Nothing;
 
-    /// <summary>Why the status in git could not be read. Null if it was.</summary>
+    /// <summary>The reason why the status in Git could not be read, or null if reading succeeded.</summary>
     public string? StatusUnread { get; init; }
 
-    /// <summary>Digests that any document of the revision approves.</summary>
+    /// <summary>The digests that are approved by any manifest in the revision.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
 
-    /// <summary>The last commit of each file that contains a part of the cluster, by path.</summary>
+    /// <summary>The last commit of each file that contains one of the cluster's selected resources, keyed by path.</summary>
     public ImmutableDictionary<string, string> PartCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>Why a newer document in git is not in force yet. Null if this is the newest.</summary>
+    /// <summary>The reason why a newer manifest in Git is not active yet, or null if this manifest is the newest.</summary>
     public Blocker? Held { get; init; }
 
-    /// <summary>A note for readers of the plan, as a sentence without a full stop. Null if there is none.</summary>
+    /// <summary>An optional note for readers of the plan, as a sentence without a period.</summary>
     public string? Note { get; init; }
 
-    /// <summary>The source without what changes with each status that is written, and no decision on a document depends on.</summary>
+    /// <summary>A copy of this source without the fields that change on every status write. No decision depends on those fields.</summary>
     internal DocumentSource Decisive => this with { Written = Nothing, Known = Known is null ? null : new(Known.Uid, Known.NextMember) };
 
     /// <summary>Returns whether two sources lead to the same decisions. Their lists are compared by content.</summary>
@@ -161,15 +178,15 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
         && PartCommits.All(part => other.PartCommits.GetValueOrDefault(part.Key) == part.Value);
 }
 
-/// <summary>The identity of a cluster as its status in git says.</summary>
-/// <param name="Uid">Unique id of the cluster's incarnation.</param>
-/// <param name="NextMember">Name for the next new member. Null if the status does not contain it.</param>
+/// <summary>The identity of a cluster, as recorded in its status in Git.</summary>
+/// <param name="Uid">The UID of the cluster's incarnation.</param>
+/// <param name="NextMember">The name for the next new member, or null if the status does not contain it.</param>
 public sealed record RecordedClusterStatus(string Uid, string? NextMember)
 {
-    /// <summary>The last commit that changed the document which the cluster followed.</summary>
+    /// <summary>The last commit that changed the cluster's active manifest.</summary>
     public string? Revision { get; init; }
 
-    /// <summary>Whether the document said that nothing may be changed.</summary>
+    /// <summary>Whether the manifest suspended all changes to the cluster.</summary>
     public bool IsSuspended { get; init; }
 }
 
@@ -177,7 +194,7 @@ public sealed record RecordedClusterStatus(string Uid, string? NextMember)
 /// <param name="Forecast">The plan itself.</param>
 public sealed record PlanView(PlanForecast Forecast, string Text, string Markdown, string Json)
 {
-    /// <summary>Renders a plan, with the note of its source.</summary>
+    /// <summary>Renders a plan, including the source's note.</summary>
     public static PlanView Create(PlanForecast plan, DocumentSource source)
     {
         var noted = source.Note is { } note && !plan.Steps.IsEmpty ? plan with { Assumptions = plan.Assumptions.Add(note) } : plan;
@@ -185,7 +202,8 @@ public sealed record PlanView(PlanForecast Forecast, string Text, string Markdow
     }
 
     /// <summary>
-    /// Replaces the steps by the reason why the running operator does nothing. It has observed the cluster for longer than a single look.
+    /// Replaces the plan's steps with the blocker that the running operator reports. The operator has observed the cluster over time, so
+    /// its decision is more reliable than a plan from a single observation.
     /// </summary>
     public PlanView StoppedBy(Blocker blocker, PlanVerdict verdict)
     {

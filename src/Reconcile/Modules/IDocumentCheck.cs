@@ -5,16 +5,17 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>
-/// Checks documents with a program of the domain, for <c>validate</c>. It finds what the reader cannot, and needs no cluster.
+/// Runs a domain's external tool on manifests for the <c>validate</c> command. The tool finds errors that the manifest reader cannot
+/// detect, and does not need a live cluster.
 /// </summary>
 public interface IDocumentCheck
 {
-    /// <summary>Flags of <c>validate</c> that only this domain has.</summary>
+    /// <summary>The domain-specific flags of <c>validate</c>.</summary>
     ImmutableArray<Option> Options { get; }
 
-    /// <param name="parsed">The command line, for <see cref="Options"/>.</param>
+    /// <param name="parsed">The parsed command line, which contains the values of <see cref="Options"/>.</param>
     Task<DocumentCheckResult> CheckAsync(DesiredState state, ParseResult parsed, CancellationToken cancellationToken);
 }
 
-/// <param name="Unread">What was not checked, why, and what to do, as a sentence. Null if everything was checked.</param>
+/// <param name="Unread">A sentence that names the skipped checks, the reason and the fix. Null if no check was skipped.</param>
 public sealed record DocumentCheckResult(ImmutableArray<Finding> Findings, string? Unread);

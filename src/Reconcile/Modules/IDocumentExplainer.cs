@@ -4,16 +4,16 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Explains the documents of a cluster without a live cluster, for <c>explain KIND/NAME PATH</c>.</summary>
+/// <summary>Explains a cluster's manifests offline for the <c>explain KIND/NAME PATH</c> command.</summary>
 public interface IDocumentExplainer
 {
-    /// <summary>Flags of <c>explain</c> that only this domain has.</summary>
+    /// <summary>The domain-specific flags of <c>explain</c>.</summary>
     ImmutableArray<Option> Options { get; }
 
-    /// <param name="parsed">The command line, for <see cref="Options"/>.</param>
+    /// <param name="parsed">The parsed command line, which contains the values of <see cref="Options"/>.</param>
     Task<DocumentExplanation> ExplainAsync(ClusterDocument document, ParseResult parsed, CancellationToken cancellationToken);
 }
 
-/// <param name="Text">The explanation, without a newline at the end.</param>
-/// <param name="IsUsable">Whether the documents result in a configuration.</param>
+/// <param name="Text">The explanation, without a trailing newline.</param>
+/// <param name="IsUsable">Whether the manifests produce a usable configuration.</param>
 public sealed record DocumentExplanation(string Text, bool IsUsable);

@@ -3,23 +3,23 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>One pass of a cluster's loop, as far as it has come.</summary>
-/// <param name="ObservedAt">Monotonic time just before the cluster was observed.</param>
+/// <summary>The state of one reconcile pass, which is filled in as the pass proceeds.</summary>
+/// <param name="ObservedAt">The monotonic time just before the cluster was observed.</param>
 internal sealed record Pass<TDesired, TLive, TStep>(PassTarget<TDesired> Target, long ObservedAt, TLive Live, Decision<TStep> Decision)
     where TLive : class
     where TStep : class, IStep<TLive>
 {
-    /// <summary>The live state before the policy has marked what it refuses of this pass's document.</summary>
+    /// <summary>The live state as observed, before the manifest's policy violations were added to it.</summary>
     public required TLive Observed { get; init; }
 
-    /// <summary>The step that admission or the policy does not let run now. Null if there is none.</summary>
+    /// <summary>The step that admission or the policy postponed, or null if no step was postponed.</summary>
     public TStep? Postponed { get; init; }
 
     public bool IsPostponed => Postponed is not null;
 
-    /// <summary>The outcome of the step. Null if none was executed.</summary>
+    /// <summary>The outcome of the step, or null if no step was executed.</summary>
     public StepOutcome? Outcome { get; init; }
 
-    /// <summary>Why the step is not done yet. Null if it is, or if there was none.</summary>
+    /// <summary>The reason why the step is incomplete. Null if the step completed or no step was executed.</summary>
     public string? NotYet => (Outcome as StepOutcome.NotYet)?.Reason;
 }

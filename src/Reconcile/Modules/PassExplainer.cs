@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Explains to people where a cluster is and what is left to be done, from what its last pass observed.</summary>
+/// <summary>Explains a cluster's state and remaining steps to a user, based on the last reconcile pass.</summary>
 internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesired, TLive, TStep> domain)
     where TDesired : class, IDesired
     where TLive : class

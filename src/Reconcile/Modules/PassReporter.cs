@@ -25,7 +25,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
 {
     private readonly DecisionReporter<TStep> _decisions = new(cluster, status.Add, logger);
 
-    /// <summary>Logs what the pass has decided, notes it in the history, and returns the report to publish.</summary>
+    /// <summary>Logs the pass's decision, adds it to the history and returns the report to publish.</summary>
     public ClusterReport Report(Pass<TDesired, TLive, TStep> pass)
     {
         _decisions.Report(pass.Decision, step => step.Describe(pass.Live), pass.NotYet, pass.Target.Desired.Commit);
@@ -57,19 +57,22 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         }
         catch (Exception unreported)
         {
-            // Nothing would continue the loop after an exception from here.
+            // An exception that escaped from here would terminate the cluster's loop.
             logger.LogError(unreported, "{Cluster}: the status cannot say that the pass has failed", cluster);
         }
     }
 
-    /// <summary>Returns why the newest document is not in force, and what is not done meanwhile. Null if it is in force.</summary>
+    /// <summary>
+    /// Returns the reason why the newest manifest is not active, including any repairs that are forbidden in the meantime. Returns null if
+    /// the newest manifest is active.
+    /// </summary>
     private Blocker? ExplainNewer(Pass<TDesired, TLive, TStep> pass) =>
         pass.Target is { Newer: { } newer, Policy: { } policy }
         && domain.JudgeRecalled(policy, pass.Target.Desired, pass.Live) is { } violations
             ? ReconcileBlockers.WithForbiddenRepairs(newer, violations)
             : pass.Target.Newer;
 
-    /// <summary>Returns what is left to be done once the postponed step may run.</summary>
+    /// <summary>Returns the work that remains when the postponed step is allowed to run.</summary>
     private ImmutableArray<string> Remaining(Pass<TDesired, TLive, TStep> pass, TStep postponed) =>
         domain.Report(pass.Target.Desired, pass.Live, new Decision<TStep>.Act(postponed), note: null).Remaining;
 
@@ -81,7 +84,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             : entries;
     }
 
-    /// <summary>Notes how long steps take, and which members they take down.</summary>
+    /// <summary>Records step durations and the members that steps disrupt.</summary>
     private void NoteStep(Pass<TDesired, TLive, TStep> pass, ClusterReport report)
     {
         switch (pass.Decision)
@@ -111,7 +114,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
 
     private void LogFailure(Exception error, PassSchedule schedule)
     {
-        // The message of an expected error says everything; a stack trace would only hide it.
+        // Log expected errors without a stack trace, which would only distract from the message.
         var isExpected =
             error
                 is KubernetesCallException

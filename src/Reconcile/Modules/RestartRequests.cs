@@ -4,18 +4,18 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>
-/// Restarts that people have asked for, in a document or of the running operator. A pod that was made before the request is due, and its
-/// successor is not: each is restarted once, whatever becomes of the request.
+/// Tracks the restarts that users request in a manifest or directly from the running operator. A request applies only to pods that were
+/// created before it. Each pod therefore restarts once, even if the request is never removed.
 /// </summary>
-/// <param name="asked">Returns what the operator was asked for by hand, as <see cref="Add"/> writes it. Null if nothing.</param>
+/// <param name="asked">Returns the direct requests in the format of <see cref="Add"/>, or null if there are no requests.</param>
 public sealed class RestartRequests(Func<string?> asked, TimeProvider time)
 {
-    /// <summary>Age at which every pod was restarted, or nobody waits for it any more.</summary>
+    /// <summary>How long a request is retained. After this time, the request is assumed to be complete or obsolete.</summary>
     private static readonly TimeSpan Kept = TimeSpan.FromDays(7);
 
-    /// <summary>Returns whether a pod is to be restarted. A time that is still to come waits until it is there.</summary>
-    /// <param name="before">The time that the cluster's document gives. Null if it gives none.</param>
-    /// <param name="made">When the pod was made, by the API server's clock.</param>
+    /// <summary>Returns whether a pod needs a restart. A request with a future timestamp takes effect at that time.</summary>
+    /// <param name="before">The restart time from the cluster's manifest, or null if the manifest does not specify one.</param>
+    /// <param name="made">The pod's creation time according to the API server's clock.</param>
     public bool IsDue(ClusterKey cluster, DateTimeOffset? before, DateTime? made)
     {
         if (made is not { } since)
@@ -29,8 +29,8 @@ public sealed class RestartRequests(Func<string?> asked, TimeProvider time)
         bool IsDue(DateTimeOffset? at) => at <= now && since < at;
     }
 
-    /// <summary>Adds a request to those that an operator has.</summary>
-    /// <returns>Each as <c>KIND/NAMESPACE/NAME=TIME</c>, with blanks between them.</returns>
+    /// <summary>Adds a request to an operator's existing requests and drops the expired requests.</summary>
+    /// <returns>A space-separated list of requests in the format <c>KIND/NAMESPACE/NAME=TIME</c>.</returns>
     public static string Add(string? requests, ClusterKey cluster, DateTimeOffset now) =>
         string.Join(
             ' ',

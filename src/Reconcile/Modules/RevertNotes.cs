@@ -3,10 +3,10 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Notes attempts to revert drift, so that an object that cannot be reverted does not keep other steps from running.</summary>
+/// <summary>Records attempts to revert drift, so that an object that cannot be reverted does not block other steps.</summary>
 internal static class RevertNotes
 {
-    /// <param name="failure">Why the object was not reverted. Null if it was.</param>
+    /// <param name="failure">The reason why the revert failed, or null if it succeeded.</param>
     public static void Note<TLive>(DriftLedger drifts, IStep<TLive> step, string? failure)
         where TLive : class
     {

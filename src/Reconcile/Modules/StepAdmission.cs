@@ -6,8 +6,8 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Asks the repository's policy and the operator's admission whether a step of one cluster may run now.</summary>
-/// <param name="record">Records a decision that replaces the first one, with the name of its rule.</param>
+/// <summary>Checks whether the repository's policy and the operator's admission allow a cluster's step to run now.</summary>
+/// <param name="record">Records a decision that replaces the original decision, together with its rule ID.</param>
 internal sealed class StepAdmission<TDesired, TLive, TStep>(
     ClusterDomain<TDesired, TLive, TStep> domain,
     ClusterKey cluster,
@@ -20,10 +20,15 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
 {
     private readonly DomainServices _services = domain.Services;
 
-    /// <summary>Returns the pass with what may be done now: its step, another one meanwhile, or nothing and why.</summary>
+    /// <summary>
+    /// Returns the pass with its original step if that step may run. Otherwise, the returned pass has an alternative step or the reason for
+    /// waiting.
+    /// </summary>
     public Pass<TDesired, TLive, TStep> Ask(Pass<TDesired, TLive, TStep> pass) => AskAdmission(AskPolicy(pass));
 
-    /// <summary>Keeps the cluster's slot while steps are completed, and frees it once nothing more can be done.</summary>
+    /// <summary>
+    /// Renews the cluster's slot after a completed step. Releases the slot if the cluster is converged, blocked or refused.
+    /// </summary>
     public void UpdateSlot(Pass<TDesired, TLive, TStep> pass)
     {
         if (pass.Outcome is StepOutcome.Done)
@@ -36,7 +41,9 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
         }
     }
 
-    /// <summary>Blocks a step that the policy forbids. What does not depend on it is done first, such as renewing a certificate.</summary>
+    /// <summary>
+    /// Blocks a step that the policy forbids. Independent steps, such as renewing a certificate, run before the cluster is blocked.
+    /// </summary>
     private Pass<TDesired, TLive, TStep> AskPolicy(Pass<TDesired, TLive, TStep> pass)
     {
         if (FindViolation(pass, pass.Decision) is not { } violation)
@@ -67,7 +74,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
             ? domain.FindViolation(policy, pass.Target.Desired, pass.Live, step)
             : null;
 
-    /// <summary>Asks whether the step may run now. If not, the pass does something else meanwhile, waits or is blocked.</summary>
+    /// <summary>Checks admission for the step. If the step is postponed, the pass runs an alternative step, waits or is blocked.</summary>
     private Pass<TDesired, TLive, TStep> AskAdmission(Pass<TDesired, TLive, TStep> pass)
     {
         if (pass.Decision is Decision<TStep>.Act(var step) && _services.Admission.Ask(Request(pass.Live, step)) is { } denied)
@@ -79,7 +86,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
         return pass;
     }
 
-    /// <summary>Returns the pass with another step that may run meanwhile, or with why the postponed one waits.</summary>
+    /// <summary>Returns the pass with an alternative step that may run now, or with the reason why the original step must wait.</summary>
     private Pass<TDesired, TLive, TStep> Postpone(Pass<TDesired, TLive, TStep> pass, TStep step, Denied denied)
     {
         var meanwhile = step.Describe(pass.Live).IsDisruptive
@@ -103,9 +110,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     private StepRequest Request(TLive live, TStep step) =>
         new(cluster, step.Describe(live).IsDisruptive, domain.IsUrgent(live, step)) { HasBegun = domain.HasBegun(live, step) };
 
-    /// <param name="beside">
-    /// What else keeps the cluster from being as desired, and would be hidden by the wait. Null if nothing does.
-    /// </param>
+    /// <param name="beside">An additional blocker that the wait would otherwise hide, or null if there is no such blocker.</param>
     private static Decision<TStep> WaitFor(Denied denied, Blocker? beside)
     {
         if (denied.Remediation is not { } remediation)

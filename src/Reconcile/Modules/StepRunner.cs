@@ -19,7 +19,7 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
 {
     private readonly DomainServices _services = domain.Services;
 
-    /// <summary>Executes the pass's step, if it has one. A write that the API server refuses blocks the pass.</summary>
+    /// <summary>Executes the pass's step, if it has one. If the API server rejects a write, the returned pass is blocked.</summary>
     public async Task<Pass<TDesired, TLive, TStep>> ExecuteAsync(Pass<TDesired, TLive, TStep> pass, CancellationToken cancellationToken)
     {
         if (pass.Decision is not Decision<TStep>.Act(var step))
@@ -27,7 +27,7 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
             return pass;
         }
 
-        // Cancelling ends the loop between two steps. A step that has begun runs to its end, unless it waits for a server's work.
+        // Cancellation takes effect between steps. A running step is canceled only if it has its own time limit for waiting on a server.
         cancellationToken.ThrowIfCancellationRequested();
         try
         {
@@ -78,7 +78,7 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
             ReconcileMetrics.Stepped(cluster.Domain, StepKind.GetName(step), outcome, _services.Time.GetElapsedTime(begun));
     }
 
-    /// <summary>Returns why the API server refuses a write that the step needs. Null for any other error.</summary>
+    /// <summary>Returns the blocker for a write that the API server rejected, or null for any other error.</summary>
     private Blocker? RefusalOf(Exception error) =>
         error is KubernetesCallException refused ? RefusedWrite.By(refused, cluster.Namespace) : null;
 }

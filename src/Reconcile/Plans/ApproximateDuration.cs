@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>Rounds durations, so that a text that contains one does not change with each measurement.</summary>
+/// <summary>Rounds durations, so that text that contains an estimate does not change with every measurement.</summary>
 public static class ApproximateDuration
 {
     private static readonly int[] Seconds = [10, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14400, 28800, 86400, 172800, 604800];
 
-    /// <returns>The time that the steps take together, such as <c>about 2 min</c>. Null if the time of any step is unknown.</returns>
+    /// <returns>The total duration of the steps, such as <c>about 2 min</c>. Null if the duration of any step is unknown.</returns>
     public static string? Describe(IEnumerable<PlannedStep> steps)
     {
         var all = TimeSpan.Zero;

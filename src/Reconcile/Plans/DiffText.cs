@@ -3,7 +3,7 @@ using System.Text;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>Renders differences of files, shortened to a readable length.</summary>
+/// <summary>Renders file diffs, truncated to a readable length.</summary>
 public static class DiffText
 {
     private const int MaxLines = 120;
@@ -32,7 +32,7 @@ public static class DiffText
 
         ImmutableArray<string> lines = [.. Lines(diffs)];
 
-        // Longer than any run of backticks within, so that no line of theirs ends the block.
+        // Make the fence longer than any run of backticks in the diff, so that the diff cannot close the code block.
         var fence = new string('`', Math.Max(3, lines.Max(MaxRun) + 1));
         text.Append($"\n**In the files that pods read**\n\n{fence}diff\n{string.Join('\n', lines)}\n{fence}\n");
     }

@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>The consequences of one fault at any moment of a plan, computed on the planner's model.</summary>
-/// <param name="Verdict">The result as a sentence without a full stop.</param>
-/// <param name="Details">What was computed, how it ends, and what the model does not cover, each as a sentence without a full stop.</param>
+/// <summary>The result of simulating a single fault at every point of a plan, using the planner's model.</summary>
+/// <param name="Verdict">The result, as a sentence without a period.</param>
+/// <param name="Details">Sentences without periods that describe the simulated faults, their outcomes and the model's limitations.</param>
 /// <param name="States">The number of states with one fault.</param>
-/// <param name="Served">The number of these states in which clients are served.</param>
-/// <param name="Complete">Whether all states were reached. False if the limit was reached before.</param>
+/// <param name="Served">The number of these states in which the cluster serves clients.</param>
+/// <param name="Complete">Whether all states were explored. False if the search stopped at its limit.</param>
 public sealed record FaultCheck(string Verdict, ImmutableArray<string> Details, int States, int Served, bool Complete);

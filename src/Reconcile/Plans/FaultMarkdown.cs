@@ -3,7 +3,7 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>Renders the consequences of one fault as a line with folded details.</summary>
+/// <summary>Renders the result of a fault simulation as a summary line with collapsible details.</summary>
 public static class FaultMarkdown
 {
     public static void Write(StringBuilder text, FaultCheck faults)

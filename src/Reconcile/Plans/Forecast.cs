@@ -6,13 +6,13 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>
-/// The steps that a planner decides on when each is applied to a model, until nothing is left to do. The plan and its execution come from
-/// the same function, so they cannot disagree.
+/// The steps that result from running a planner repeatedly against a model of the cluster. The reconcile loop uses the same planner
+/// function, so a plan and its execution cannot disagree.
 /// </summary>
 /// <param name="Steps">The steps as text, each with the figures before and after it.</param>
 /// <param name="Actions">The steps as data.</param>
 /// <param name="End">The state after the last step.</param>
-/// <param name="Stop">Why the plan does not reach the desired state. Null if it does.</param>
+/// <param name="Stop">The reason why the plan does not reach the desired state, or null if it does.</param>
 public sealed record Forecast<TLive, TStep>(
     ImmutableArray<PlannedStep> Steps,
     ImmutableArray<TStep> Actions,
@@ -23,23 +23,25 @@ public sealed record Forecast<TLive, TStep>(
     where TLive : class
     where TStep : IStep<TLive>;
 
-/// <summary>Unfolds plans.</summary>
+/// <summary>Computes plans by simulating a planner's decisions.</summary>
 public static class Forecast
 {
     /// <summary>
-    /// Far more decisions than any plan needs: changes of clusters with 1 to 7 members take about 100. A planner that exceeds this has a
-    /// defect.
+    /// The base limit on decisions in one plan. A change to a cluster with 1 to 7 members takes about 100 decisions, so exceeding the limit
+    /// indicates a planner defect.
     /// </summary>
     private const int MaxDecisions = 5000;
 
-    /// <summary>More decisions for each of many members: it is restarted, and waited for a few times.</summary>
+    /// <summary>The additional decisions allowed for each member of a large cluster, enough for one restart and several waits.</summary>
     private const int MaxDecisionsForEach = 20;
 
-    /// <param name="apply">Returns the state right after a step.</param>
-    /// <param name="advance">Returns the state after the next change that happens by itself, or the same object if there is none.</param>
+    /// <param name="apply">Returns the state immediately after a step.</param>
+    /// <param name="advance">
+    /// Returns the state after the next change that occurs without the operator, or the same instance if no such change is pending.
+    /// </param>
     /// <param name="figures">Returns the domain's figures before and after a step.</param>
-    /// <param name="size">The number of members or replicas, where there may be thousands.</param>
-    /// <exception cref="InvalidOperationException">The planner exceeded the limit of decisions.</exception>
+    /// <param name="size">The number of members or replicas. Set this parameter if a cluster can have thousands of them.</param>
+    /// <exception cref="InvalidOperationException">The planner exceeded the limit on decisions.</exception>
     public static Forecast<TLive, TStep> Unfold<TLive, TStep>(
         ClusterKey cluster,
         TLive live,
@@ -77,7 +79,8 @@ public static class Forecast
                 case Decision<TStep>.Refused refused:
                     return End(PlanVerdict.Refused, refused.By);
                 case Decision<TStep>.Converged:
-                    // What happens by itself needs no step, but it has not happened yet.
+                    // A cluster that converges without steps may still have had to wait. Report that wait, because the real cluster has not
+                    // converged yet.
                     if (steps.Count > 0)
                     {
                         return End(PlanVerdict.Changes, null);

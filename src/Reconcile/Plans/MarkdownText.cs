@@ -7,8 +7,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>
-/// Escapes text from documents and servers for the operator's Markdown. No markup, mention, reference, link or direction mark in it takes
-/// effect, and it cannot imitate the comment's own markers.
+/// Escapes untrusted text from manifests and servers for use in the operator's Markdown. Escaping disables markup, mentions, issue
+/// references, links and bidirectional control characters. It also prevents the text from imitating the operator's comment markers.
 /// </summary>
 public static partial class MarkdownText
 {
@@ -20,7 +20,7 @@ public static partial class MarkdownText
             rune => rune.Value is '`' or '|' or '*' or '_' or '[' or ']' or '\\' or '#' or '~' or '$' ? $"\\{rune}" : null
         );
 
-        // Bare addresses become links by themselves; an entity in their middle keeps them text.
+        // Git providers turn bare URLs into links. An HTML entity inside the URL prevents this.
         return escaped.Replace("://", "&#58;//").Replace("www.", "www&#46;").ToString();
     }
 
@@ -43,7 +43,7 @@ public static partial class MarkdownText
     public static string Printable(string text) =>
         LogLine.Sanitize(string.Concat(text.EnumerateRunes().Select(rune => Shown.IsVisible(rune) ? rune.ToString() : "·")));
 
-    /// <param name="special">Returns the replacement of a character. Null if it needs none.</param>
+    /// <param name="special">Returns the replacement for a character, or null to keep the character.</param>
     private static StringBuilder Write(string others, Func<Rune, string?> special)
     {
         var escaped = new StringBuilder(others.Length + 16);
@@ -55,7 +55,7 @@ public static partial class MarkdownText
                 '<' => escaped.Append("&lt;"),
                 '>' => escaped.Append("&gt;"),
                 '&' => escaped.Append("&amp;"),
-                // A zero-width space after it keeps a name from notifying its bearer.
+                // A zero-width space after the @ prevents a mention from notifying the user.
                 '@' => escaped.Append("@\u200b"),
                 _ when special(rune) is { } other => escaped.Append(other),
                 _ when !Shown.IsVisible(rune) => escaped.Append(CultureInfo.InvariantCulture, $"U+{rune.Value:X4}"),
@@ -63,7 +63,7 @@ public static partial class MarkdownText
             };
         }
 
-        // A number that is read as an issue or merge request leaves a backlink there; the space keeps it text, as after an @.
+        // A reference to an issue or merge request would create a backlink there. A zero-width space before the number prevents this.
         var text = Reference().Replace(escaped.ToString(), "$0\u200b");
         return escaped.Clear().Append(text);
     }

@@ -4,10 +4,10 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>The plan of one cluster, made by the same decisions that execute it.</summary>
-/// <param name="Change">The changed fields of the document, such as <c>size 3 -> 5</c>. Empty if none has changed.</param>
-/// <param name="Assumptions">What the plan relies on.</param>
-/// <param name="Stop">Why the plan does not reach the desired state. Null if it does.</param>
+/// <summary>The plan for one cluster, computed with the same planner that executes it.</summary>
+/// <param name="Change">The changed fields of the manifest, such as <c>size 3 -> 5</c>. Empty if no field has changed.</param>
+/// <param name="Assumptions">The conditions that the plan relies on.</param>
+/// <param name="Stop">The reason why the plan does not reach the desired state, or null if it does.</param>
 public sealed record PlanForecast(
     ClusterKey Cluster,
     string Source,
@@ -20,40 +20,40 @@ public sealed record PlanForecast(
     Blocker? Stop
 )
 {
-    /// <summary>Differences of the files that pods read, without secrets.</summary>
+    /// <summary>The diffs of the files that pods read, without secrets.</summary>
     public ImmutableArray<TextDiff> Diffs { get; init; } = [];
 
     /// <summary>
-    /// A summary of the steps with equal ones combined, each a sentence without a full stop. Empty if the domain does not provide one.
+    /// A summary that combines identical steps, as sentences without periods. Empty if the domain does not provide a summary.
     /// </summary>
     public ImmutableArray<string> Outline { get; init; } = [];
 
-    /// <summary>What an approver should read first, each a sentence without a full stop.</summary>
+    /// <summary>The warnings that a reviewer should read first, as sentences without periods.</summary>
     public ImmutableArray<string> Warnings { get; init; } = [];
 
     /// <summary>
-    /// Documents that the cluster is partly made from and that have a fault, so that it goes on without what they say: the place, the name
-    /// and the fault, without a full stop. <see cref="Warnings"/> has them, too.
+    /// The selected resources that the operator skips because they are invalid. Each entry contains the location, name and error, without a
+    /// period. The entries also appear in <see cref="Warnings"/>.
     /// </summary>
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
-    /// <summary>Whether only a commit can bring the cluster further: a rule refuses a document, or waits for an approval.</summary>
+    /// <summary>Whether the change needs another commit, because a manifest is rejected or an approval is missing.</summary>
     public bool NeedsCommit => Verdict == PlanVerdict.Refused || Stop?.Approval is not null || !LeftOut.IsEmpty;
 
-    /// <summary>The consequences of one fault. Null if the domain does not compute them, or there are no steps.</summary>
+    /// <summary>The result of simulating a single fault. Null if the domain does not simulate faults or the plan has no steps.</summary>
     public FaultCheck? Faults { get; init; }
 
-    /// <summary>Whether the number of what is restarted is that of the nodes, which come and go without anybody's commit.</summary>
+    /// <summary>Whether the number of restarted pods depends on the number of nodes, which can change without a commit.</summary>
     public bool FollowsNodes { get; init; }
 
-    /// <summary>What the summary counts, such as <c>member</c> or <c>replica</c>.</summary>
+    /// <summary>The noun for the items that the summary counts, such as <c>member</c> or <c>replica</c>.</summary>
     public required string Noun { get; init; }
 
     public IEnumerable<PlannedStep> MajorSteps => Steps.Where(s => !s.Minor);
 
     /// <summary>
-    /// Returns the plan of a cluster that follows an older commit while the newest one is postponed. It never says that nothing is left to
-    /// be done. What has to be done for the older commit comes first.
+    /// Adjusts the plan of a cluster that uses an older commit while the newest commit is postponed. The steps for the older commit come
+    /// first. If there are no such steps, the plan reports a wait instead of reporting no changes.
     /// </summary>
     internal PlanForecast NotNewest(Blocker newer) =>
         Verdict == PlanVerdict.NothingToDo
@@ -71,7 +71,7 @@ public sealed record PlanForecast(
 /// <summary>The numbers of members or replicas that a plan adds, removes, replaces and restarts.</summary>
 public readonly record struct PlanSummary(int Add, int Remove, int Replace, int Restart)
 {
-    /// <param name="noun">What is counted, such as <c>member</c>.</param>
+    /// <param name="noun">The noun for the counted items, such as <c>member</c>.</param>
     public string InWords(string noun) =>
         $"{Add} {(Add == 1 ? noun : $"{noun}s")} to add, {Remove} to remove, {Replace} to "
         + $"replace{(Restart > 0 ? $", {Restart} to restart" : "")}";
@@ -87,6 +87,6 @@ public enum PlanVerdict
     /// <summary>A rule forbids the desired state.</summary>
     Refused,
 
-    /// <summary>Something outside has to change first.</summary>
+    /// <summary>An external condition must change before the plan can continue.</summary>
     Waits,
 }

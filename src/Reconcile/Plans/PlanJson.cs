@@ -17,7 +17,7 @@ public static class PlanJson
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>Renders that a cluster's document is removed, so that there is no plan.</summary>
+    /// <summary>Renders the result for a cluster that has no plan because its manifest was removed.</summary>
     public static string WriteUnmanaged(ClusterKey cluster) =>
         JsonSerializer.Serialize(
             new

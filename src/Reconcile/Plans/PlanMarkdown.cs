@@ -4,7 +4,7 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>
-/// Renders plans for a comment on a forge. Everything from a document is escaped, since the author of a pull request has written it.
+/// Renders plans for a pull request comment. All text from a manifest is escaped, because the author of the pull request controls it.
 /// </summary>
 public static class PlanMarkdown
 {

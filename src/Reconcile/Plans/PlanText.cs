@@ -62,7 +62,7 @@ public static class PlanText
             _ => $"Plan: {plan.Summary.InWords(plan.Noun)}{Then(plan)}.",
         };
 
-    /// <summary>Names in a plan are of others, and what servers answer may have several lines.</summary>
+    /// <summary>Sanitizes untrusted text, such as names and server responses, while preserving its line breaks.</summary>
     private static string Printable(string text) => string.Join('\n', text.Split('\n').Select(MarkdownText.Printable));
 
     private static string Then(PlanForecast plan) =>
@@ -87,7 +87,7 @@ public static class PlanText
         foreach (var step in shown)
         {
             text.Append($"  {step.Symbol} {++number, 2}. {Printable(step.Sentence)}\n");
-            // All figures are shown if one changes, so that a reader sees that the others do not.
+            // If any figure changes, show the before and after values of all figures, so that the reader can see which are unchanged.
             var changes = step.Figures.Any(f => f.Before != f.After);
             var figures = step.Figures.Select(f => changes ? $"{f.Name} {f.Before} -> {f.After}" : $"{f.Name} {f.Before}");
             text.Append($"        {string.Join(", ", figures)}\n");
@@ -109,7 +109,7 @@ public static class PlanText
         }
     }
 
-    /// <summary>Shortens a commit's id to eight digits. Other names of a source stay as they are.</summary>
+    /// <summary>Shortens a commit hash to eight characters. Descriptions that contain a space are returned unchanged.</summary>
     public static string ShortCommit(string commit) =>
         commit.Length > 8 && !commit.Contains(' ', StringComparison.Ordinal) ? commit[..8] : commit;
 }

@@ -4,14 +4,14 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>One step of a plan, as text and figures.</summary>
-/// <param name="Symbol"><c>+</c> adds something, <c>~</c> changes it, <c>-</c> removes it.</param>
+/// <param name="Symbol"><c>+</c> for an addition, <c>~</c> for a change or <c>-</c> for a removal.</param>
 /// <param name="Kind">The step's kind, such as <c>PromoteLearner</c>.</param>
-/// <param name="Subject">The object of the step, such as <c>orders-3</c>, or the cluster's name.</param>
-/// <param name="Sentence">The step as an imperative without a full stop.</param>
-/// <param name="Figures">The domain's figures before and after the step, in reading order.</param>
-/// <param name="ClientImpact">What clients notice.</param>
-/// <param name="WayBack">How the step is undone. Null if it cannot be.</param>
-/// <param name="Minor">Whether the step only serves another one. It is counted but not listed.</param>
+/// <param name="Subject">The target of the step, such as <c>orders-3</c> or the cluster's name.</param>
+/// <param name="Sentence">The step as an imperative sentence without a period.</param>
+/// <param name="Figures">The domain's figures before and after the step, in display order.</param>
+/// <param name="ClientImpact">The step's effect on clients.</param>
+/// <param name="WayBack">The way to undo the step, or null if the step is irreversible.</param>
+/// <param name="Minor">Whether the step only supports another step. Minor steps are counted but not listed.</param>
 public sealed record PlannedStep(
     char Symbol,
     string Kind,
@@ -24,7 +24,9 @@ public sealed record PlannedStep(
     bool Minor
 )
 {
-    /// <summary>How long such steps took lately, including the waiting after them. Null if none was executed.</summary>
+    /// <summary>
+    /// The recent duration of steps of this kind, including the wait that follows them. Null if no such step has been executed.
+    /// </summary>
     public TimeSpan? Takes { get; init; }
 
     public bool Reversible => WayBack is not null;
@@ -53,5 +55,5 @@ public sealed record PlannedStep(
     }
 }
 
-/// <summary>A figure before and after a step, such as quorum 2 and 3.</summary>
+/// <summary>A value before and after a step, such as a quorum that changes from 2 to 3.</summary>
 public readonly record struct PlanFigure(string Name, int Before, int After);

@@ -4,7 +4,7 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>Renders steps as a table: the step, its figures, what clients notice, and how it is undone.</summary>
+/// <summary>Renders steps as a Markdown table that shows each step's figures, its client impact and how to undo it.</summary>
 public static class StepTable
 {
     public static void Write(StringBuilder text, ImmutableArray<PlannedStep> steps)

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>The difference of one part of a file that pods read.</summary>
-/// <param name="Title">Name of the part.</param>
-/// <param name="Lines">Lines of a unified diff: each starts with <c>+</c>, <c>-</c>, a space or <c>@@</c>. They contain no secrets.</param>
+/// <summary>The diff of one section of a file that pods read.</summary>
+/// <param name="Title">The name of the section.</param>
+/// <param name="Lines">
+/// The lines of a unified diff, without secrets. Each line starts with <c>+</c>, <c>-</c>, a space or <c>@@</c>.
+/// </param>
 public sealed record TextDiff(string Title, ImmutableArray<string> Lines);

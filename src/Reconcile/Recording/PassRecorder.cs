@@ -8,12 +8,13 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Reconcile.Recording;
 
 /// <summary>
-/// Records the desired state, the observation and the decision of each pass as a line of JSON. Decisions are pure, so they can be repeated
-/// from the file: for bug reports, and to compare real runs with the planner's model. May be used from several threads.
+/// Records the desired state, observation and decision of each pass as a line of JSON. Planners are pure functions, so their decisions can
+/// be replayed from the file. Recordings are used for bug reports and for comparing real runs with the planner's model. This class is
+/// thread-safe.
 /// </summary>
 public sealed partial class PassRecorder : IDisposable
 {
-    /// <summary>Greatest size of the file: about a day of a cluster that changes, and weeks of one that does not.</summary>
+    /// <summary>The maximum file size. It is enough for about a day of a changing cluster, or for weeks of an idle cluster.</summary>
     public const long MaxBytes = 64 * 1024 * 1024;
 
     /// <summary>The format of the lines.</summary>
@@ -33,11 +34,12 @@ public sealed partial class PassRecorder : IDisposable
     private bool _ended;
 
     /// <summary>
-    /// Opens the file at the first pass and appends to it. If it cannot be written, this is logged and nothing is recorded.
+    /// Creates a recorder that opens the file for appending on the first pass. If a write fails, the recorder logs the error and stops
+    /// recording.
     /// </summary>
     public PassRecorder(string path, TimeProvider time, ILogger<PassRecorder> logger) => (_path, _time, _logger) = (path, time, logger);
 
-    /// <param name="decision">The decision as text, beginning with the id of the rule.</param>
+    /// <param name="decision">The decision as text, starting with the rule ID.</param>
     public void Record<TFacts>(ClusterKey cluster, string decision, TFacts facts)
     {
         var line = Encoding.UTF8.GetBytes(
@@ -52,7 +54,7 @@ public sealed partial class PassRecorder : IDisposable
 
             try
             {
-                // Nothing is buffered, so that a line is complete even if the process is killed right afterwards.
+                // Disable buffering, so that a line is complete even if the process is killed right after the write.
                 _file ??= new(_path, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
                 if (_file.Length + line.Length <= MaxBytes)
                 {
@@ -82,6 +84,6 @@ public sealed partial class PassRecorder : IDisposable
 
 /// <summary>A recorded pass.</summary>
 /// <param name="Cluster">The cluster's key.</param>
-/// <param name="Decision">The decision as text, beginning with the id of the rule.</param>
-/// <param name="Facts">The observation in terms of its domain.</param>
+/// <param name="Decision">The decision as text, starting with the rule ID.</param>
+/// <param name="Facts">The domain-specific observation.</param>
 public sealed record RecordedPass<TFacts>(DateTimeOffset At, string Cluster, string Decision, TFacts Facts);

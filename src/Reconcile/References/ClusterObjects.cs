@@ -7,14 +7,14 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>
-/// Watches selectable objects while a domain needs them. If Kubernetes cannot be reached, the last known objects stay selected, and nothing
-/// new is rendered.
+/// Watches selectable objects while a domain needs them. If the API server is unreachable, the last known objects remain selected, and the
+/// operator does not render a new configuration.
 /// </summary>
 public sealed class ClusterObjects : ISelectableObjects
 {
     /// <summary>
-    /// No limits for all objects together, since the API server has its own. An object that exceeds the limits for one document is left
-    /// out.
+    /// Disables the limits on the total count and size, because the API server enforces its own limits. An object that exceeds the limits
+    /// for a single manifest is still skipped.
     /// </summary>
     private static readonly ReadingLimits Limits = new() { Files = int.MaxValue, TotalBytes = long.MaxValue };
 
@@ -25,7 +25,7 @@ public sealed class ClusterObjects : ISelectableObjects
     /// <summary>The text of each object, shared by all instances that watch the same kind.</summary>
     private static readonly ConditionalWeakTable<CustomObject, SourceFile> Files = [];
 
-    /// <summary>Objects that arrived with a changed status only.</summary>
+    /// <summary>The object versions in which only the status changed.</summary>
     private static readonly ConditionalWeakTable<CustomObject, SourceFile> Unchanged = [];
 
     private readonly CachedKind<V1Namespace>? _namespaces;
@@ -34,8 +34,10 @@ public sealed class ClusterObjects : ISelectableObjects
     private readonly CachedKinds _onlyNamespaces;
     private (long Count, SelectableObjects Objects)? _known;
 
-    /// <param name="kinds">The watched kinds with their plural names in URLs. If there are none, only namespaces are watched.</param>
-    /// <param name="changed">Called from any thread when something has changed.</param>
+    /// <param name="kinds">
+    /// The kinds to watch, with the plural names that API URLs use. If the list is empty, only namespaces are watched.
+    /// </param>
+    /// <param name="changed">Called from any thread when a watched object changes.</param>
     public ClusterObjects(KubernetesCache cache, ImmutableArray<(DocumentKind Kind, string Plural)> kinds, Action changed)
     {
         WatchesObjects = !kinds.IsEmpty;
@@ -65,7 +67,7 @@ public sealed class ClusterObjects : ISelectableObjects
                     item => Keep(kind.Kind, item),
                     item =>
                     {
-                        // A deleted object counts as changed, whatever was new in its last version.
+                        // A deletion always counts as a change, even if the object's last update changed only its status.
                         if (!Unchanged.TryGetValue(item, out _) || Find(kind.Kind.Name, item) != item)
                         {
                             Changed();
@@ -89,19 +91,21 @@ public sealed class ClusterObjects : ISelectableObjects
 
     public bool KnowsNamespaces => _namespaces is not null;
 
-    /// <summary>The part of the objects that is too old to decide on. Null if all of them are fresh.</summary>
+    /// <summary>The cached objects that are too stale for making decisions, or null if all objects are fresh.</summary>
     public ViewAge? Stale => _all.Stale;
 
-    /// <summary>Watches what a document may select from, until the result is disposed of.</summary>
-    /// <param name="takesFromCluster">The document's setting. Null if it has none.</param>
+    /// <summary>Watches the objects that a manifest can select, until the result is disposed of.</summary>
+    /// <param name="takesFromCluster">
+    /// Whether the manifest selects objects from Kubernetes, or null if the manifest does not specify this.
+    /// </param>
     public IDisposable Watch(bool? takesFromCluster) =>
         new Holds([
             .. _namespaces is null ? (IDisposable[])[] : [_namespaces.Watch()],
             .. TakesObjects(takesFromCluster) ? _kinds.Select(kind => kind.Watch()) : [],
         ]);
 
-    /// <summary>Waits until the objects for a document are known.</summary>
-    /// <exception cref="StaleViewException">The objects are unknown or too old to decide on.</exception>
+    /// <summary>Waits until the objects that a manifest can select are cached.</summary>
+    /// <exception cref="StaleViewException">The objects have not been listed or are too stale for making decisions.</exception>
     public Task WaitFreshAsync(bool? takesFromCluster, CancellationToken cancellationToken) =>
         (TakesObjects(takesFromCluster) ? _all : _onlyNamespaces).WaitFreshAsync(cancellationToken);
 
@@ -111,7 +115,7 @@ public sealed class ClusterObjects : ISelectableObjects
         {
             lock (_lock)
             {
-                // The count is taken before reading, so that later changes are read again.
+                // Read the change count before the objects, so that a concurrent change causes another read.
                 var count = _changes.Count;
                 if (_known?.Count != count)
                 {
@@ -123,7 +127,7 @@ public sealed class ClusterObjects : ISelectableObjects
         }
     }
 
-    /// <summary>All watched objects with the name of their kind, with metadata and status only.</summary>
+    /// <summary>All watched objects with their kind. Each object contains only its metadata and status.</summary>
     public IEnumerable<(string Kind, CustomObject Item)> Items =>
         _kinds.SelectMany(kind => kind.Objects.Values.Select(item => (kind.Kind, item)));
 
@@ -154,7 +158,7 @@ public sealed class ClusterObjects : ISelectableObjects
         );
     }
 
-    /// <summary>Keeps the object's text, which is all that is used. A change of the status reuses the text.</summary>
+    /// <summary>Caches the object as text and discards its parsed spec. If only the status changed, the previous text is reused.</summary>
     private CustomObject Keep(DocumentKind kind, CustomObject item)
     {
         var metadata = item.Metadata;

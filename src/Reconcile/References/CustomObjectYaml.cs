@@ -8,11 +8,12 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.References;
 
-/// <summary>Writes an object of the API server as a document, so that it is read like a file in git.</summary>
+/// <summary>Serializes a custom resource as a manifest, so that it can be parsed like a file from Git.</summary>
 internal static partial class CustomObjectYaml
 {
     /// <summary>
-    /// Returns the object as YAML. JSON is valid YAML, apart from escaped characters of more than 16 bits (YAML 1.2, section 5.7).
+    /// Returns the object as YAML. JSON is valid YAML except for escaped surrogate pairs, which this method converts (YAML 1.2, section
+    /// 5.7).
     /// </summary>
     public static ReadOnlyMemory<byte> Write(DocumentKind kind, CustomObject item)
     {

@@ -3,15 +3,22 @@ using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Reconcile.References;
 
-/// <summary>Messages about a Secret or ConfigMap that a document names, and that the account of its repository may not read.</summary>
+/// <summary>
+/// Builds messages for a referenced Secret or ConfigMap that the repository's service account does not have permission to read.
+/// </summary>
 public static partial class DeniedRead
 {
-    /// <summary>Follows the object's name, and names the account in whose name calls are made now.</summary>
+    /// <summary>
+    /// The text that follows the object's name in a message. It names the service account that the operator currently impersonates.
+    /// </summary>
     public static string Words =>
         $"may not be read by {(Impersonation.Account is { } account ? $"the service account {account}" : "this operator")}";
 
-    /// <summary>Returns which right to give to whom, if a reason contains <see cref="Words"/>. Null for any other reason.</summary>
-    /// <param name="role">The ClusterRole of deploy/ that has the right to Secrets.</param>
+    /// <summary>
+    /// Returns instructions for granting the missing permission if the reason contains <see cref="Words"/>. Returns null for any other
+    /// reason.
+    /// </summary>
+    /// <param name="role">The ClusterRole in <c>deploy/</c> that grants access to Secrets.</param>
     public static string? FindRemediation(string? reason, string role)
     {
         if (Denial().Match(reason ?? "") is not { Success: true } denial)

@@ -9,8 +9,8 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>
-/// The document of a cluster as it was last followed. It lies in Kubernetes, since an operator that is started anew may find that git's own
-/// cannot be read, or git cannot be reached.
+/// A copy of a cluster's last active manifest. The copy is stored in Kubernetes, so that a restarted operator can use it if Git is
+/// unreachable or the manifest in Git is invalid.
 /// </summary>
 public sealed record FollowedDocument(
     string Kind,
@@ -23,7 +23,7 @@ public sealed record FollowedDocument(
     string Commit
 )
 {
-    /// <summary>The entry of the Secret with what was last at work.</summary>
+    /// <summary>The key of the manifest in the Secret that stores the last known good configuration.</summary>
     public const string Entry = "document.json";
 
     public static FollowedDocument Create(string kind, ClusterDocument document, SpecNode spec, string commit) =>
@@ -38,7 +38,10 @@ public sealed record FollowedDocument(
             commit
         );
 
-    /// <summary>Returns null where the Secret is none of the cluster's, or an earlier release has written it.</summary>
+    /// <summary>
+    /// Reads the manifest from a Secret. Returns null if the Secret does not belong to the cluster or was written by an earlier release
+    /// that did not store the manifest.
+    /// </summary>
     public static FollowedDocument? Read(V1Secret? secret, ClusterKey cluster, OwnerId owner)
     {
         if (
@@ -57,7 +60,7 @@ public sealed record FollowedDocument(
         }
         catch (JsonException)
         {
-            // Somebody has edited it: then it is as if it had not been written.
+            // Treat a corrupted entry, for example after a manual edit, as missing.
             return null;
         }
     }

@@ -4,20 +4,24 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>
-/// Remembers since when parts of a cluster, such as monitors, refer to something that is missing. Whoever replaces a Secret may delete it
-/// first, which is no reason to take targets or receivers away.
+/// Tracks how long selected resources, such as monitors, have referenced a missing object. Users and tools may replace a Secret by deleting
+/// and recreating it, and this should not remove targets or receivers.
 /// </summary>
 public sealed class IncompleteParts(TimeProvider time)
 {
-    /// <summary>How long a part stays as it was last at work. A chart that is installed anew takes some minutes.</summary>
+    /// <summary>
+    /// How long the operator keeps the last known good version of a selected resource. Reinstalling a Helm chart can take several minutes.
+    /// </summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(5);
 
-    /// <summary>For a person, behind what happens then.</summary>
+    /// <summary>A clause that states the grace period. Messages append it to the description of the consequence.</summary>
     public static readonly string Deadline = $"once that has been so for {Grace.TotalMinutes} minutes";
 
     private readonly ConcurrentDictionary<(ClusterKey Cluster, string Part), long> _since = [];
 
-    /// <summary>Notes whether something is missing. Returns true once it has been for longer than what was at work may stay.</summary>
+    /// <summary>
+    /// Records whether a referenced object is missing. Returns true if the object has been missing for longer than the grace period.
+    /// </summary>
     public bool IsOverdue(ClusterKey cluster, string part, bool isIncomplete)
     {
         if (!isIncomplete)

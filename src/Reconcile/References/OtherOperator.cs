@@ -10,16 +10,16 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>
-/// Another operator that makes StatefulSets and DaemonSets from custom resources. It matters only where one of these has the name of one of
-/// ours.
+/// Another operator that creates StatefulSets and DaemonSets from custom resources. It is relevant only if one of its workloads has a name
+/// that this operator also uses.
 /// </summary>
-/// <param name="Name">Name of the operator in the labels of its objects.</param>
-/// <param name="Group">API group of its custom resources.</param>
-/// <param name="Plural">Plural name of their kind in URLs.</param>
-/// <param name="Mark">Annotation of its StatefulSets. DaemonSets do not have it.</param>
+/// <param name="Name">The other operator's name in the labels of its objects.</param>
+/// <param name="Group">The API group of its custom resources.</param>
+/// <param name="Plural">The plural name of the kind in API URLs.</param>
+/// <param name="Mark">An annotation that the other operator sets on its StatefulSets but not on its DaemonSets.</param>
 public sealed record OtherOperator(string Name, string Group, string Version, string Kind, string Plural, string Mark)
 {
-    /// <summary>Returns whether it has made an object, or has taken over one of ours.</summary>
+    /// <summary>Returns whether the other operator created or adopted an object.</summary>
     public bool Made(V1ObjectMeta metadata) =>
         metadata.OwnerReferences?.Any(reference =>
             reference.Kind == Kind && reference.ApiVersion.StartsWith($"{Group}/", StringComparison.Ordinal)
@@ -27,8 +27,10 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         || metadata.Annotations?.ContainsKey(Mark) == true
         || (metadata.Labels is { } labels && labels.TryGetValue(ObjectLabels.ManagedBy, out var manager) && manager == Name);
 
-    /// <summary>Reads a StatefulSet of this operator with its pods. Returns null if there is none.</summary>
-    /// <param name="name">Name of the custom resource that it would have been made from.</param>
+    /// <summary>
+    /// Reads a StatefulSet of the other operator, including its pods. Returns null if the other operator has no such StatefulSet.
+    /// </summary>
+    /// <param name="name">The name of the custom resource that would own the StatefulSet.</param>
     public Task<OperatedSet?> ReadAsync(
         IKubernetes client,
         string @namespace,
@@ -45,7 +47,7 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         );
 
     /// <inheritdoc cref="ReadAsync(IKubernetes, string, string, string, CancellationToken)"/>
-    /// <param name="read">Reads it, or what is seen as one.</param>
+    /// <param name="read">Reads the StatefulSet, or a DaemonSet converted to a StatefulSet.</param>
     public async Task<OperatedSet?> ReadAsync(
         IKubernetes client,
         string @namespace,
@@ -68,13 +70,13 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         );
     }
 
-    /// <summary>Returns whether it has made a Secret of this name.</summary>
+    /// <summary>Returns whether the other operator created a Secret with this name.</summary>
     public async Task<bool> HasMadeSecretAsync(IKubernetes client, string @namespace, string name, CancellationToken cancellationToken) =>
         await FindAsync(() => client.CoreV1.ReadNamespacedSecretAsync(name, @namespace, cancellationToken: cancellationToken)) is { } secret
         && Made(secret.Metadata);
 
-    /// <summary>Returns why its objects are not taken over yet. Null if it has released them.</summary>
-    /// <param name="made">Names of its StatefulSets.</param>
+    /// <summary>Returns the reason why the other operator's objects cannot be adopted yet, or null if it has released them.</summary>
+    /// <param name="made">The names of the other operator's StatefulSets.</param>
     public Blocker? Blocks(OtherOperatorState? hold, string @namespace, string name, string made) =>
         hold switch
         {
@@ -95,10 +97,10 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         };
 
     /// <summary>
-    /// Returns why a replica cannot be taken over: one that does not answer counts as not serving, and would be restarted without waiting
-    /// for the others.
+    /// Returns the blocker for adopting a replica that the operator cannot query. Without this blocker, the operator would treat the
+    /// replica as down and restart it without waiting for the other replicas.
     /// </summary>
-    /// <param name="certificate">The entry that has its certificate, if that cannot be read.</param>
+    /// <param name="certificate">The entry that should contain the replica's certificate, if that entry cannot be read.</param>
     public static Blocker Unreachable(string replica, Uri? address, int port, string? certificate) =>
         certificate is not null
             ? new(
@@ -113,7 +115,9 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
                 $"Let the operator reach port {port} of the pods; a NetworkPolicy may keep it out"
             );
 
-    /// <summary>Reads <c>spec.paused</c> of its custom resource. It does nothing for one that is paused or does not exist.</summary>
+    /// <summary>
+    /// Reads <c>spec.paused</c> from the custom resource. The other operator stops reconciling a resource that is paused or deleted.
+    /// </summary>
     private async Task<OtherOperatorState> HoldAsync(
         IKubernetes client,
         string @namespace,
@@ -169,10 +173,10 @@ public sealed record OperatedSet(V1StatefulSet Set, ImmutableArray<V1Pod> Pods, 
 /// <summary>Whether another operator still manages its objects.</summary>
 public enum OtherOperatorState
 {
-    /// <summary>Its custom resource is paused or does not exist.</summary>
+    /// <summary>The other operator's custom resource is paused or does not exist.</summary>
     Released,
     Managed,
 
-    /// <summary>Its custom resource may not be read.</summary>
+    /// <summary>This operator does not have permission to read the custom resource.</summary>
     Unknown,
 }

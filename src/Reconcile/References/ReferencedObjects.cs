@@ -8,7 +8,7 @@ using k8s.Autorest;
 
 namespace GitOpsOperator.Reconcile.References;
 
-/// <summary>Reads Secrets and ConfigMaps of others that documents refer to.</summary>
+/// <summary>Reads the user-managed Secrets and ConfigMaps that manifests reference.</summary>
 public interface IReferencedObjects
 {
     /// <summary>Returns the entries by key. Null if the object does not exist.</summary>
@@ -23,18 +23,20 @@ public readonly record struct ReferencedObject(bool IsSecret, string Namespace, 
 }
 
 /// <summary>
-/// Reads objects by name and caches them for a short time, since the operator does not watch Secrets of others. A new password is known
-/// sooner than a kubelet would update it. A missing object is read again each time.
+/// Reads objects by name and caches them briefly, because the operator does not watch user-managed Secrets. The operator still sees a
+/// changed password sooner than the kubelet would update a mounted Secret. Missing objects are not cached.
 /// </summary>
 public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : IReferencedObjects
 {
     /// <summary>
-    /// How long an object is cached. A kubelet takes a minute or more
+    /// How long an object is cached. For comparison, the kubelet takes a minute or more to update a mounted Secret
     /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically).
     /// </summary>
     private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(30);
 
-    /// <summary>What was read, keyed by the account that has read it: another account may have no right to it.</summary>
+    /// <summary>
+    /// The cached objects. The key includes the service account, because another account may not have permission to read the same object.
+    /// </summary>
     private readonly ConcurrentDictionary<
         (string? Account, ReferencedObject Reference),
         (long ReadAt, IReadOnlyDictionary<string, string> Entries)
@@ -48,7 +50,7 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
             return known.Entries;
         }
 
-        // Entries that nobody reads any more are dropped: they may contain passwords.
+        // Evict expired entries, because they may contain passwords.
         foreach (var (stale, entry) in _read)
         {
             if (!IsFresh(entry.ReadAt))
@@ -67,7 +69,7 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
         return entries;
     }
 
-    /// <summary>Reads one entry. Returns null if it does not exist, or if the operator may not read it.</summary>
+    /// <summary>Reads one entry. Returns null if the entry does not exist or access is denied.</summary>
     public async Task<string?> ReadAsync(ReferencedObject reference, string key, CancellationToken cancellationToken)
     {
         try
@@ -84,7 +86,7 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
 
     private async Task<Dictionary<string, string>?> FetchAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
-        // The client puts names into the URL as they are, where ../ would lead to another namespace.
+        // Reject invalid names. The client library does not escape names in URLs, so "../" could reach another namespace.
         if (!MetadataStyle.Object.IsName(reference.Name) || !MetadataStyle.Object.IsName(reference.Namespace))
         {
             return null;

@@ -5,11 +5,11 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.References;
 
-/// <summary>Reads Secrets of others by the names that documents contain. It never lists or watches them.</summary>
+/// <summary>Reads the user-managed Secrets that manifests reference by name. Never lists or watches Secrets.</summary>
 public sealed class SecretReader(IKubernetes client)
 {
-    /// <param name="last">What was read before. Returned again while the API server gives no answer.</param>
-    /// <returns>The Secret, or the reason why it could not be read, as a sentence without a full stop.</returns>
+    /// <param name="last">The previously read Secret, which is returned if the API server is unavailable.</param>
+    /// <returns>The Secret, or the reason why it could not be read, as a sentence without a period.</returns>
     public async Task<(V1Secret? Secret, string? Fault)> ReadAsync(
         string @namespace,
         string name,

@@ -3,23 +3,24 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.References;
 
-/// <summary>The objects in the cluster that selectors of documents can match, at one moment.</summary>
+/// <summary>A snapshot of the Kubernetes objects that selectors in manifests can match.</summary>
 /// <param name="Objects">The valid objects.</param>
-/// <param name="Findings">Findings in all objects, also in the invalid ones.</param>
-/// <param name="NamespaceLabels">Labels of each namespace.</param>
+/// <param name="Findings">The validation errors and warnings of all objects, including invalid objects.</param>
+/// <param name="NamespaceLabels">The labels of each namespace.</param>
 public sealed record SelectableObjects(
     ImmutableArray<ClusterDocument> Objects,
     ImmutableArray<Finding> Findings,
     ImmutableDictionary<string, IReadOnlyDictionary<string, string>> NamespaceLabels
 )
 {
-    /// <summary>The place of such an object, instead of a file and line.</summary>
+    /// <summary>The location that messages show for these objects instead of a file and line.</summary>
     public const string Place = "in the cluster";
 
     public static readonly SelectableObjects None = new([], [], ImmutableDictionary<string, IReadOnlyDictionary<string, string>>.Empty);
 
     /// <summary>
-    /// Returns those in namespaces that the document's repository may use. Whoever selects an object gets the Secrets that it names.
+    /// Returns only the objects in namespaces that the manifest's repository may use. This restriction matters because selecting an object
+    /// grants access to the Secrets that it references.
     /// </summary>
     public SelectableObjects For(ClusterDocument document) =>
         this with
@@ -28,7 +29,10 @@ public sealed record SelectableObjects(
             Findings = [.. Findings.Where(finding => document.Policy.Reaches(NamespaceOf(finding)))],
         };
 
-    /// <summary>The path under which an object is read. An object may be too broken to tell its namespace.</summary>
+    /// <summary>
+    /// Returns the virtual file path of an object. The path includes the namespace, because an invalid object may not parse far enough to
+    /// provide it.
+    /// </summary>
     internal static string PathOf(string kind, string @namespace, string name) => $"{kind} {@namespace}/{name}.yaml";
 
     private static string NamespaceOf(Finding finding) =>
@@ -38,7 +42,7 @@ public sealed record SelectableObjects(
 /// <summary>Provides <see cref="SelectableObjects"/>.</summary>
 public interface ISelectableObjects
 {
-    /// <summary>Whether objects in the cluster are watched. If not, only documents in git can be selected.</summary>
+    /// <summary>Whether objects in Kubernetes are watched. If false, only manifests in Git can be selected.</summary>
     bool WatchesObjects { get; }
 
     /// <summary>Whether the labels of namespaces are known, not only their names.</summary>

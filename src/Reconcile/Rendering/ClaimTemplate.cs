@@ -6,14 +6,16 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Rendering;
 
 /// <summary>The volume claim template of a StatefulSet.</summary>
-/// <param name="Name">Name of the template. The claim of a pod is named <c>NAME-POD</c>.</param>
-/// <param name="Kind">What the volume is apart from its size, as text that is equal for equal volumes.</param>
+/// <param name="Name">The name of the template. A pod's PVC is named <c>NAME-POD</c>.</param>
+/// <param name="Kind">The volume's properties other than its size, as canonical text for comparison.</param>
 public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
 {
-    /// <summary>Its labels and annotations, as text that is equal for equal ones. They are no reason for another volume.</summary>
+    /// <summary>
+    /// The template's labels and annotations, as canonical text for comparison. Changing them does not require a new volume.
+    /// </summary>
     public string Metadata { get; init; } = "";
 
-    /// <param name="template">The template, rendered or live. Defaults that the API server has added make no difference.</param>
+    /// <param name="template">The rendered or live template. Defaults that the API server added do not affect the result.</param>
     public static ClaimTemplate? FromClaim(V1PersistentVolumeClaim? template)
     {
         if (template?.Spec is not { } spec)
@@ -34,7 +36,7 @@ public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
     private static string Text(string kind, IDictionary<string, string>? entries) =>
         string.Concat(entries?.Select(entry => $"{kind} {entry.Key}={entry.Value}\n").Order(StringComparer.Ordinal).ToArray() ?? []);
 
-    /// <summary>Returns the requested size, or zero if there is none.</summary>
+    /// <summary>Returns the requested size, or zero if the PVC does not request a size.</summary>
     public static Quantity SizeOf(V1PersistentVolumeClaim claim) => ClaimRequest.SizeOf(claim) ?? default;
 
     public string ClaimOf(string pod) => $"{Name}-{pod}";

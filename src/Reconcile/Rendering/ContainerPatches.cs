@@ -6,9 +6,9 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Rendering;
 
 /// <summary>
-/// Applies <c>spec.containers</c> as prometheus-operator does: a container with the name of a rendered one is merged into it (<see
-/// cref="StrategicMerge"/>), any other is added. One without an image changes a container that only prometheus-operator has, and is left
-/// out.
+/// Applies <c>spec.containers</c> like prometheus-operator. An entry with the name of a rendered container is merged into that container
+/// (see <see cref="StrategicMerge"/>). Other entries are added as new containers if they have an image. An unmatched entry without an image
+/// is skipped, because it patches a container that only prometheus-operator creates.
 /// </summary>
 public static class ContainerPatches
 {

@@ -3,16 +3,16 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Reconcile.Rendering;
 
-/// <summary>Why a value of a document cannot be read as the Kubernetes client's own type.</summary>
-/// <param name="Path">Where in the value, such as <c>[0].weight</c>; empty where the client does not say it.</param>
+/// <summary>An error from deserializing a manifest value into a type of the Kubernetes client.</summary>
+/// <param name="Path">The location within the value, such as <c>[0].weight</c>. Empty if the client does not report a location.</param>
 public sealed record KubernetesFault(string Path, string Cause)
 {
     private const int Longest = 200;
 
-    /// <summary>The end of a finding that begins with the field.</summary>
+    /// <summary>The validation message, which is displayed after the field name.</summary>
     public string Message => $"is no value that Kubernetes takes there: {Cause}; give one as the Kubernetes API describes it";
 
-    /// <summary>Reads a value. Returns null if that succeeds.</summary>
+    /// <summary>Runs a deserialization and returns its error, or null if it succeeds.</summary>
     public static KubernetesFault? Find(Action read)
     {
         try
@@ -22,7 +22,7 @@ public sealed record KubernetesFault(string Path, string Cause)
         }
         catch (JsonException fault)
         {
-            // The message repeats the path, and the inner one is more exact.
+            // Prefer the inner exception's message. The outer message is less specific and repeats the path.
             var cause = fault.InnerException?.Message ?? fault.Message.Split(" Path: ")[0];
             return new(Shown.Shorten(fault.Path?.TrimStart('$') ?? "", Longest), CauseOf(cause));
         }
@@ -30,7 +30,7 @@ public sealed record KubernetesFault(string Path, string Cause)
             when (fault is FormatException or ArgumentException or ArithmeticException or InvalidOperationException or NotSupportedException
             )
         {
-            // The client's converters, such as that of times, throw what the serializer does not wrap.
+            // The client's converters, such as the timestamp converter, throw exceptions that the serializer does not wrap.
             return new("", CauseOf(fault.Message));
         }
     }

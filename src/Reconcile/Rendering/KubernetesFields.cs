@@ -4,10 +4,12 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Rendering;
 
-/// <summary>Reads the parts of a document that have Kubernetes' own types.</summary>
+/// <summary>Reads manifest fields that use native Kubernetes types.</summary>
 public static class KubernetesFields
 {
-    /// <summary>Returns the value as the client's type. Null if the document does not contain it.</summary>
+    /// <summary>
+    /// Deserializes the value into a type of the Kubernetes client. Returns null if the manifest does not contain the value.
+    /// </summary>
     public static T? Own<T>(SpecNode node)
         where T : class => node.Exists ? KubernetesJson.Deserialize<T>(node.ToString()) : null;
 

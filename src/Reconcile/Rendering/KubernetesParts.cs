@@ -7,8 +7,8 @@ using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;
 namespace GitOpsOperator.Reconcile.Rendering;
 
 /// <summary>
-/// Checks the parts of a document that go to Kubernetes as they are: whether they can be read as Kubernetes' own types, which hold smaller
-/// numbers than a document can say.
+/// Validates the manifest fields that the operator passes to Kubernetes unchanged. Each field must deserialize into its Kubernetes type,
+/// which may have a smaller numeric range than YAML allows.
 /// </summary>
 internal static class KubernetesParts
 {

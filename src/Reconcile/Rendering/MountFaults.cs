@@ -4,9 +4,9 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Reconcile.Rendering;
 
-/// <summary>Checks the volumes that a document's containers mount: Kubernetes refuses a pod that mounts one which it lacks.</summary>
-/// <param name="containers">Containers that the operator makes, which the document may change.</param>
-/// <param name="isOwnVolume">Whether the operator gives the pod a volume of this name.</param>
+/// <summary>Validates the volume mounts in a manifest. Kubernetes rejects a pod that mounts an undefined volume.</summary>
+/// <param name="containers">The names of the containers that the operator generates and the manifest may patch.</param>
+/// <param name="isOwnVolume">Returns whether the operator adds a volume with this name to the pod.</param>
 public sealed class MountFaults(FindingList findings, SpecNode spec, string[] containers, Func<string, bool> isOwnVolume)
 {
     private readonly HashSet<string> _volumes =

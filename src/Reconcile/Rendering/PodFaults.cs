@@ -7,22 +7,22 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Reconcile.Rendering;
 
 /// <summary>
-/// Checks names in a pod that the document gives. Kubernetes refuses the StatefulSet for some of them, and for others it takes the
-/// StatefulSet and makes no pod.
+/// Validates the names that a manifest specifies for its pods. For an invalid name, Kubernetes either rejects the StatefulSet, or accepts
+/// it and then fails to create pods.
 /// </summary>
-/// <param name="containers">Containers that the operator makes, which the document may change.</param>
-/// <param name="ports">Names of the ports that the operator gives to the main container, beside that of <c>spec.portName</c>.</param>
-/// <param name="withoutEffect">The rule for what prometheus-operator has and this operator has not.</param>
+/// <param name="containers">The names of the containers that the operator generates and the manifest may patch.</param>
+/// <param name="ports">The port names that the operator uses in the main container, in addition to <c>spec.portName</c>.</param>
+/// <param name="withoutEffect">The validation rule for prometheus-operator features that this operator does not implement.</param>
 public sealed partial class PodFaults(string[] containers, string[] ports, Rule withoutEffect)
 {
-    /// <summary>The operator sets these itself, whatever a document says.</summary>
+    /// <summary>The prefix of the labels and annotations that the operator sets, overriding any values in the manifest.</summary>
     private const string OwnPrefix = "gitops-operator.dev/";
 
     private static readonly string[] OfUpstream = ["config-reloader", "init-config-reloader", "thanos-sidecar"];
 
     private const string Label = "give at most 63 lower-case letters, digits and hyphens, a letter or digit at both ends";
 
-    /// <param name="read">The same, with the API server's defaults.</param>
+    /// <param name="read">The same spec with the API server's defaults applied.</param>
     public void Check(Fields spec, SpecNode read)
     {
         if (
@@ -61,18 +61,23 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
         KubernetesParts.Check(spec, read);
     }
 
-    /// <summary>Whether an entry only changes a container of prometheus-operator that does not run here, and is left out.</summary>
+    /// <summary>
+    /// Returns whether an entry is skipped because it patches a prometheus-operator container that this operator does not run.
+    /// </summary>
     internal static bool IsLeftOut(YamlMapping container, string[] running) =>
         !HasImage(container) && container["name"] is YamlScalar { Text: var name } && OfUpstream.Contains(name) && !running.Contains(name);
 
     private static bool HasImage(YamlMapping container) => container["image"] is YamlScalar { Type: not ScalarType.Null, Text.Length: > 0 };
 
-    /// <summary>Whether the container has a port by the name of the document, which its own <c>ports</c> may change.</summary>
+    /// <summary>
+    /// Returns whether the main container uses <c>spec.portName</c>. Returns false if a patch sets the container's <c>ports</c>, because
+    /// the patch may rename the port.
+    /// </summary>
     private bool HasWebPort(SpecNode spec) =>
         spec["listenLocal"].Boolean != true
         && !spec["containers"].Items.Any(container => container["name"].Text == containers[0] && container["ports"].Exists);
 
-    /// <summary>Labels and annotations of the pods.</summary>
+    /// <summary>Validates the labels and annotations of the pods.</summary>
     private static void CheckMetadata(Fields spec, SpecNode read)
     {
         foreach (var kind in (string[])["labels", "annotations"])
@@ -145,7 +150,7 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
         }
     }
 
-    /// <param name="known">The names of earlier volumes. A valid name is added.</param>
+    /// <param name="known">The names of the preceding volumes. This method adds the name if it is valid.</param>
     private static string? FindVolumeNameFault(string name, HashSet<string> known)
     {
         if (!VolumeName.IsLabel(name))

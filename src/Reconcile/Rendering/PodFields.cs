@@ -4,13 +4,15 @@ using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;
 
 namespace GitOpsOperator.Reconcile.Rendering;
 
-/// <summary>Renders the pod settings that the kinds of prometheus-operator share, under Kubernetes' own names.</summary>
+/// <summary>
+/// Renders the pod settings that are common to the prometheus-operator kinds. These settings use the same field names as Kubernetes.
+/// </summary>
 public static class PodFields
 {
-    /// <summary>Without it a pod in its node's network resolves no name of the cluster.</summary>
+    /// <summary>A pod on the host network needs this DNS policy to resolve in-cluster names.</summary>
     private const string HostNetworkDnsPolicy = "ClusterFirstWithHostNet";
 
-    /// <param name="terminationGracePeriod">Default in seconds.</param>
+    /// <param name="terminationGracePeriod">The default termination grace period in seconds.</param>
     /// <returns>The pod spec without containers and volumes.</returns>
     public static V1PodSpec Render(SpecNode spec, long terminationGracePeriod) =>
         new()
@@ -62,8 +64,8 @@ public static class PodFields
         }
     }
 
-    /// <summary>Renders where the main container has these volumes, and the mounts that the document adds.</summary>
-    /// <param name="folder">Has the folders <c>secrets</c> and <c>configmaps</c>.</param>
+    /// <summary>Renders the main container's mounts for <c>secrets</c>, <c>configMaps</c> and <c>volumeMounts</c>.</summary>
+    /// <param name="folder">The parent directory of the <c>secrets</c> and <c>configmaps</c> directories.</param>
     public static IEnumerable<V1VolumeMount> Mounts(SpecNode spec, string folder)
     {
         foreach (var secret in spec["secrets"].Texts.Distinct())

@@ -8,7 +8,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Rendering;
 
-/// <summary>Hashes rendered objects, to tell whether one was applied as it is rendered now.</summary>
+/// <summary>Hashes rendered objects to detect whether a live object matches the current rendering.</summary>
 public static class RenderedHash
 {
     private const int ShownBytes = 8;
@@ -21,7 +21,10 @@ public static class RenderedHash
         return rendered;
     }
 
-    /// <summary>Computes the hash without the document's place in git: moving a file must not restart pods.</summary>
+    /// <summary>
+    /// Computes an object's hash. Excludes annotations because they contain the manifest's path in Git, and moving a file must not restart
+    /// pods.
+    /// </summary>
     public static string HashOf<T>(T rendered)
         where T : IKubernetesObject<V1ObjectMeta>
     {

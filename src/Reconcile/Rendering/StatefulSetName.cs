@@ -1,18 +1,20 @@
 namespace GitOpsOperator.Reconcile.Rendering;
 
-/// <summary>The name of a StatefulSet, which has the name of the document in it.</summary>
+/// <summary>Validates the length of a StatefulSet name that is derived from a manifest's name.</summary>
 public static class StatefulSetName
 {
     /// <summary>
-    /// Kubernetes takes longer ones and then mostly makes no pod: each pod gets a label with the name, a hyphen and a hash of up to 10
-    /// digits, and the value of a label has at most 63 characters (https://github.com/kubernetes/kubernetes/issues/64023).
+    /// The maximum safe name length. Kubernetes accepts longer names but usually fails to create the pods. Each pod has a label that
+    /// consists of the name, a hyphen and a hash of up to 10 characters, and label values are limited to 63 characters
+    /// (https://github.com/kubernetes/kubernetes/issues/64023).
     /// </summary>
     public const int MaxLength = 63 - 11;
 
     /// <summary>
-    /// Explains why there may be no pods; null if the name fits. It is a matter of luck, since some hashes are shorter.
+    /// Returns a message if the name is too long, or null if it fits. A slightly longer name can work by chance, because some hashes are
+    /// shorter.
     /// </summary>
-    /// <param name="document">The document's name.</param>
+    /// <param name="document">The manifest's name.</param>
     public static string? Fault(string name, string document) =>
         name.Length <= MaxLength
             ? null

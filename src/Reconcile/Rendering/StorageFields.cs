@@ -4,11 +4,11 @@ using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;
 
 namespace GitOpsOperator.Reconcile.Rendering;
 
-/// <summary>Renders <c>spec.storage</c> of the kinds of prometheus-operator.</summary>
+/// <summary>Renders <c>spec.storage</c> for the prometheus-operator kinds.</summary>
 public static class StorageFields
 {
-    /// <summary>Renders the volume claim template. Returns null if the data is in an emptyDir and is lost with the pod.</summary>
-    /// <param name="defaultName">Name of the template if the document has none.</param>
+    /// <summary>Renders the volume claim template. Returns null if the pod uses ephemeral storage, such as an emptyDir.</summary>
+    /// <param name="defaultName">The template name to use if the manifest does not specify one.</param>
     public static V1PersistentVolumeClaim? Claim(SpecNode storage, string defaultName)
     {
         var given = storage["volumeClaimTemplate"];
@@ -47,13 +47,13 @@ public static class StorageFields
         };
     }
 
-    /// <summary>Renders the volume of a pod without a claim.</summary>
+    /// <summary>Renders the data volume of a pod that has no volume claim template.</summary>
     public static V1Volume Unclaimed(SpecNode storage, string name) =>
         storage["ephemeral"].Exists
             ? new() { Name = name, Ephemeral = Own<V1EphemeralVolumeSource>(storage["ephemeral"]) }
             : new() { Name = name, EmptyDir = Own<V1EmptyDirVolumeSource>(storage["emptyDir"]) ?? new() };
 
-    /// <summary>Returns the name of the volume in pods, with or without a claim.</summary>
+    /// <summary>Returns the name of the pod's data volume, whether or not the volume is a PVC.</summary>
     public static string ClaimName(SpecNode storage, string defaultName) =>
         storage["volumeClaimTemplate"]["metadata"]["name"].NonEmptyText ?? defaultName;
 }

@@ -3,14 +3,16 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Reconcile.Rendering;
 
 /// <summary>
-/// Names of volumes in a pod. Kubernetes takes 63 lower-case letters, digits and hyphens there, while the object that a volume shows may
-/// have a name of 253 characters with dots.
+/// Derives valid volume names. A volume name is limited to 63 lowercase letters, digits and hyphens. The name of the mounted object can
+/// have up to 253 characters and can contain dots.
 /// </summary>
 public static partial class VolumeName
 {
     public const int MaxLength = 63;
 
-    /// <summary>Returns the name itself where Kubernetes takes it; otherwise its readable part with a hash of the whole.</summary>
+    /// <summary>
+    /// Returns the name unchanged if it is valid. Otherwise, returns a sanitized prefix followed by a hash of the full name.
+    /// </summary>
     public static string From(string name)
     {
         if (IsLabel(name))
@@ -23,7 +25,7 @@ public static partial class VolumeName
         return $"{readable[..Math.Min(readable.Length, MaxLength - hash.Length - 1)].TrimEnd('-')}-{hash}";
     }
 
-    /// <summary>Whether Kubernetes takes it as a volume's name, which is a DNS label.</summary>
+    /// <summary>Returns whether the name is a DNS label, as Kubernetes requires for volume names.</summary>
     public static bool IsLabel(string name) => name.Length <= MaxLength && Label().IsMatch(name);
 
     [GeneratedRegex(@"\A[a-z0-9](?:[-a-z0-9]*[a-z0-9])?\z", RegexOptions.CultureInvariant)]

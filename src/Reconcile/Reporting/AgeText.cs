@@ -4,8 +4,8 @@ namespace GitOpsOperator.Reconcile.Reporting;
 public static class AgeText
 {
     /// <summary>
-    /// Formats an age with one or two units: <c>42s</c>, <c>5m12s</c>, <c>3h20m</c>, <c>12d</c>. Negative ages count as zero, since clocks
-    /// differ.
+    /// Formats an age with one or two units, such as <c>42s</c>, <c>5m12s</c>, <c>3h20m</c> or <c>12d</c>. Clock skew can produce a
+    /// negative age, which is shown as zero.
     /// </summary>
     public static string Format(TimeSpan age) =>
         age switch

@@ -1,10 +1,10 @@
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <param name="Kept">When the newest verified backup began. Null if there is none.</param>
-/// <param name="Due">When the next backup is due. Null if it is unknown, since there is none yet.</param>
+/// <param name="Kept">The start time of the newest verified backup, or null if no verified backup exists.</param>
+/// <param name="Due">The time when the next backup is due. Null before the first backup.</param>
 public sealed record BackupReport(DateTimeOffset? Kept, DateTimeOffset? Due)
 {
-    /// <summary>Describes the backups without a full stop.</summary>
+    /// <summary>Describes the backup state as text without a period.</summary>
     public string Text(DateTimeOffset now)
     {
         if (Kept is not { } kept)

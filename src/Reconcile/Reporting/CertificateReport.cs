@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>A certificate and its expiry.</summary>
-/// <param name="Name">Name of the certificate's Secret.</param>
-/// <param name="Renews">When the operator renews it. After this time, something prevents it.</param>
+/// <summary>A certificate and its expiry time.</summary>
+/// <param name="Name">The name of the certificate's Secret.</param>
+/// <param name="Renews">The time when the operator renews the certificate. A time in the past means that the renewal is overdue.</param>
 public sealed record CertificateReport(string Name, DateTimeOffset Expires, DateTimeOffset Renews);

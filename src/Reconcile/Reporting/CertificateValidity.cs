@@ -3,10 +3,10 @@ using System.Globalization;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>Says until when a cluster that is left alone can go on by itself.</summary>
+/// <summary>Reports when a cluster's first certificate expires, which limits how long the cluster can run without the operator.</summary>
 public static class CertificateValidity
 {
-    /// <returns>None if the cluster has no certificates.</returns>
+    /// <returns>The <c>CertificatesValid</c> condition, or an empty array if the cluster has no certificates.</returns>
     public static ImmutableArray<Condition> ConditionsOf(ImmutableArray<CertificateReport> certificates)
     {
         if (certificates.IsEmpty)

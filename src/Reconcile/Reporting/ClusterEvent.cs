@@ -2,12 +2,12 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>An event of a cluster's loop. It is reported once, not at each pass.</summary>
-/// <param name="Reason">The name of the step or rule in CamelCase, for programs.</param>
-/// <param name="Text">A sentence without a full stop.</param>
+/// <summary>An event from a cluster's reconcile loop. Each event is reported once, not on every pass.</summary>
+/// <param name="Reason">The machine-readable name of the step or rule, in CamelCase.</param>
+/// <param name="Text">A description of the event, as a sentence without a period.</param>
 public sealed record ClusterEvent(ClusterKey Cluster, ClusterEventKind Kind, string Reason, string Text)
 {
-    /// <summary>Whether it needs attention. Kubernetes shows it as an Event of type <c>Warning</c>.</summary>
+    /// <summary>Whether the event needs attention. Such an event is published as a Kubernetes Event of type <c>Warning</c>.</summary>
     public bool IsWarning =>
         Kind
             is ClusterEventKind.Blocked
@@ -20,16 +20,16 @@ public sealed record ClusterEvent(ClusterKey Cluster, ClusterEventKind Kind, str
 
 public enum ClusterEventKind
 {
-    /// <summary>A step was done.</summary>
+    /// <summary>A step completed.</summary>
     Step,
 
-    /// <summary>A step was done that only serves another one.</summary>
+    /// <summary>A minor step that only supports another step completed.</summary>
     Bookkeeping,
 
-    /// <summary>A step is not done yet, or something is expected to happen by itself.</summary>
+    /// <summary>A step is incomplete, or the operator is waiting for an expected event.</summary>
     Waiting,
 
-    /// <summary>Something outside has to change first.</summary>
+    /// <summary>An external condition must change before the operator can continue.</summary>
     Blocked,
 
     /// <summary>A rule forbids the desired state.</summary>
@@ -38,7 +38,7 @@ public enum ClusterEventKind
     /// <summary>The cluster could not be observed or changed.</summary>
     Failed,
 
-    /// <summary>A healthy member has failed, and the operator has not taken it down.</summary>
+    /// <summary>A healthy member failed, and the operator did not cause the failure.</summary>
     MemberLost,
 
     /// <summary>The lost member is healthy again or was replaced.</summary>
@@ -46,9 +46,9 @@ public enum ClusterEventKind
 
     Converged,
 
-    /// <summary>The newest document in git cannot be used. The cluster stays as it was accepted.</summary>
+    /// <summary>The newest manifest in Git is unusable. The operator continues to use the last accepted manifest.</summary>
     DocumentRefused,
 
-    /// <summary>No document defines the cluster any more.</summary>
+    /// <summary>The cluster no longer has a manifest.</summary>
     Orphaned,
 }

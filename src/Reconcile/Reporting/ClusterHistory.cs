@@ -3,19 +3,19 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// The latest events of one cluster. Each step, refusal and loss is listed once and passed on. Bookkeeping and waiting are not listed, and
-/// "converged" only after another event.
+/// The most recent events of one cluster. Each step, refusal and member loss is recorded and forwarded once. Bookkeeping and waiting events
+/// are omitted. A convergence event is recorded only after a different event.
 /// </summary>
 /// <param name="notify">Receives each new entry.</param>
 public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider time)
 {
-    /// <summary>Number of entries that are kept. The status branch and Kubernetes' Events have the older ones.</summary>
+    /// <summary>The maximum number of entries. Older entries are available in the status branch and as Kubernetes Events.</summary>
     public const int MaxEntries = 10;
 
-    /// <summary>The entries, the newest last.</summary>
+    /// <summary>The entries, oldest first.</summary>
     public ImmutableArray<HistoryEntry> Entries { get; private set; } = [];
 
-    /// <summary>Continues the history that an earlier process has written.</summary>
+    /// <summary>Restores the history that a previous operator process wrote.</summary>
     public void Recall(ImmutableArray<HistoryEntry> written) => Entries = [.. written.Concat(Entries).TakeLast(MaxEntries)];
 
     public void Add(ClusterEvent news)
@@ -34,16 +34,16 @@ public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider tim
         {
             ClusterEventKind.Waiting or ClusterEventKind.Bookkeeping => true,
 
-            // After a restart, a cluster that is still converged is no news.
+            // Do not report convergence again if the cluster is still converged after an operator restart.
             ClusterEventKind.Converged => Entries.IsEmpty || Entries[^1].Reason == news.Reason,
 
-            // What was in the way, was not for a moment and is again, such as a container that crashes, is in the history already; so is
-            // what an earlier life has said.
+            // Skip a blocker that repeats the last entry. This happens when a problem clears briefly and returns, as in a crash loop, or
+            // when a previous operator process already reported it.
             ClusterEventKind.Blocked or ClusterEventKind.Refused or ClusterEventKind.Failed => Entries is [.., var last]
                 && last.Reason == news.Reason
                 && VolatileText.EqualIgnoringVolatileParts(last.Text, news.Text),
 
-            // It stands beside what the cluster itself does, which may have been told since.
+            // Search all entries, because the cluster keeps producing other events while its newest manifest is rejected.
             ClusterEventKind.DocumentRefused => Entries.Any(entry =>
                 entry.Reason == news.Reason && VolatileText.EqualIgnoringVolatileParts(entry.Text, news.Text)
             ),
@@ -51,6 +51,6 @@ public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider tim
         };
 }
 
-/// <param name="Reason">The name of the step or rule in CamelCase, for programs.</param>
-/// <param name="Text">A sentence without a full stop.</param>
+/// <param name="Reason">The machine-readable name of the step or rule, in CamelCase.</param>
+/// <param name="Text">A description of the event, as a sentence without a period.</param>
 public sealed record HistoryEntry(DateTimeOffset Time, bool IsWarning, string Reason, string Text);

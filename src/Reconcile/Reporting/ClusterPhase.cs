@@ -2,21 +2,21 @@ namespace GitOpsOperator.Reconcile.Reporting;
 
 public enum ClusterPhase
 {
-    /// <summary>The live state is as desired.</summary>
+    /// <summary>The live state matches the desired state.</summary>
     Converged,
 
-    /// <summary>A step is being executed or waited for.</summary>
+    /// <summary>The operator is executing a step or waiting for its result.</summary>
     Progressing,
 
-    /// <summary>Something outside has to change before the next safe step.</summary>
+    /// <summary>No step is safe until an external condition changes.</summary>
     Blocked,
 
     /// <summary>A rule forbids the desired state.</summary>
     Refused,
 
-    /// <summary>The document says that nothing may be changed.</summary>
+    /// <summary>The manifest suspends all changes to the cluster.</summary>
     Suspended,
 
-    /// <summary>The document was removed from git. The cluster keeps running unchanged until the document comes back.</summary>
+    /// <summary>The manifest was removed from Git. The cluster keeps running unchanged until the manifest is restored.</summary>
     Orphaned,
 }

@@ -7,33 +7,36 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// The status of one cluster. It contains times of changes only and no counters, so that an unchanged cluster gives an unchanged file and
-/// no commit.
+/// The status of one cluster. It contains transition times but no counters or observation times, so that an unchanged cluster produces an
+/// identical status file and no new commit.
 /// </summary>
 public sealed record ClusterReport
 {
     public required ClusterKey Cluster { get; init; }
 
     /// <summary>
-    /// Unique id of the cluster's incarnation, of letters and digits. Null if the cluster does not exist, or the domain has no such id.
+    /// The alphanumeric UID of the cluster's incarnation. Null if the cluster does not exist or the domain does not use UIDs.
     /// </summary>
     public string? Uid { get; init; }
 
-    /// <summary>Name for the next new member, since no name is used twice. Null if the domain does not count members.</summary>
+    /// <summary>
+    /// The name for the next new member, which is tracked because member names are never reused. Null if the domain does not number its
+    /// members this way.
+    /// </summary>
     public string? NextMember { get; init; }
 
-    /// <summary>The last commit that changed the cluster's document. Null if none was accepted.</summary>
+    /// <summary>The last commit that changed the cluster's manifest, or null if no manifest has been accepted.</summary>
     public string? Revision { get; init; }
 
-    /// <summary>File that defines the cluster.</summary>
+    /// <summary>The path of the file that defines the cluster.</summary>
     public string? Path { get; init; }
 
     /// <summary>The desired state in a few words, such as <c>3 members of 3.6.17</c>.</summary>
     public required string Desired { get; init; }
 
     /// <summary>
-    /// The desired state as JSON, in the fields of the document's <c>spec</c>. Null if the domain does not provide it, or no document
-    /// defines the cluster.
+    /// The desired state as JSON, in the format of the manifest's <c>spec</c>. Null if the domain does not provide it or the cluster has no
+    /// manifest.
     /// </summary>
     public string? Spec { get; init; }
 
@@ -49,22 +52,22 @@ public sealed record ClusterReport
 
     public ImmutableArray<MemberReport> Members { get; init; } = [];
 
-    /// <summary>Other documents that the cluster is made from, and whether each is in use. Empty if there are none.</summary>
+    /// <summary>The cluster's selected resources, and whether each resource is active.</summary>
     public ImmutableArray<PartReport> Parts { get; init; } = [];
 
     /// <summary>
-    /// The documents of <see cref="Parts"/> that have a fault, so that the cluster goes on without what they say: the place, the name and
-    /// the fault, without a full stop.
+    /// The selected resources in <see cref="Parts"/> that the operator skips because they are invalid. Each entry contains the location,
+    /// name and error, without a period.
     /// </summary>
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
-    /// <summary>The cluster's certificates. Empty if it has none.</summary>
+    /// <summary>The cluster's certificates. Empty if the cluster does not use certificates.</summary>
     public ImmutableArray<CertificateReport> Certificates { get; init; } = [];
 
-    /// <summary>The state of scheduled backups. Null if the cluster has none.</summary>
+    /// <summary>The state of scheduled backups, or null if the cluster has no backup schedule.</summary>
     public BackupReport? Backup { get; init; }
 
-    /// <summary>The current step. Null if there is none.</summary>
+    /// <summary>The current step, or null if no step is in progress.</summary>
     public string? CurrentStep { get; init; }
 
     /// <summary>When the current step began.</summary>
@@ -73,16 +76,18 @@ public sealed record ClusterReport
     /// <summary>The steps that will follow, as currently planned.</summary>
     public ImmutableArray<string> Remaining { get; init; } = [];
 
-    /// <summary>The steps after the current one. All of them while the first waits for its time.</summary>
+    /// <summary>The steps after the current step. Includes all remaining steps while the first step is postponed.</summary>
     public IEnumerable<string> Following => Remaining.Skip(CurrentStep is null ? 0 : 1);
 
-    /// <summary>Progress of the current change. Null if there is none.</summary>
+    /// <summary>The progress of the current change, or null if no change is in progress.</summary>
     public StepProgress? Progress { get; init; }
 
-    /// <summary>Why the desired state is not applied. Null if nothing prevents it.</summary>
+    /// <summary>The reason why the desired state is not being applied, or null if the cluster is not blocked.</summary>
     public Blocker? Blocker { get; init; }
 
-    /// <summary>What a person should do, as sentences without the last full stop. Null if the cluster is at rest.</summary>
+    /// <summary>
+    /// The recommended user action, as sentences without the final period. Null if the cluster is neither blocked nor progressing.
+    /// </summary>
     public string? Remedy
     {
         get
@@ -101,18 +106,19 @@ public sealed record ClusterReport
     /// <summary>When a blocker of this kind first appeared.</summary>
     public DateTimeOffset? BlockedSince { get; init; }
 
-    /// <summary>The last loss of a member, also after the member has recovered. Null if there was none.</summary>
+    /// <summary>The most recent loss of a member, which is kept after the member recovers. Null if no member has been lost.</summary>
     public Incident? LastIncident { get; init; }
 
-    /// <summary>The latest events, the newest last.</summary>
+    /// <summary>The most recent events, oldest first.</summary>
     public ImmutableArray<HistoryEntry> History { get; init; } = [];
 
     /// <summary>
-    /// The differences between the live state and git. Their times are those of changes, so they stay the same while nothing changes.
+    /// The differences between the live state and Git. Their timestamps record transitions, so the entries are stable while the drift is
+    /// unchanged.
     /// </summary>
     public ImmutableArray<DriftEntry> Drifts { get; init; } = [];
 
-    /// <summary>The current step or blocker as one line. Empty if there is none.</summary>
+    /// <summary>The current step or blocker as one line. Empty if the cluster has neither.</summary>
     public string Doing
     {
         get
@@ -126,7 +132,7 @@ public sealed record ClusterReport
         }
     }
 
-    /// <summary><see cref="Doing"/> for a row of a table, which also counts <see cref="LeftOut"/>.</summary>
+    /// <summary>The text of <see cref="Doing"/> for a table row, followed by the number of entries in <see cref="LeftOut"/>.</summary>
     public string DoingInTable
     {
         get
@@ -140,7 +146,7 @@ public sealed record ClusterReport
         }
     }
 
-    /// <summary>Describes a number of documents in <see cref="LeftOut"/>.</summary>
+    /// <summary>Formats the number of entries in <see cref="LeftOut"/>.</summary>
     public static string DescribeLeftOut(int count) => $"{count} {(count == 1 ? "part" : "parts")} refused or left out";
 
     /// <summary>Returns whether two reports are equal, apart from the members' figures, which differ at each observation.</summary>
@@ -155,7 +161,7 @@ public sealed record ClusterReport
         && Drifts.SequenceEqual(other.Drifts)
         && Findings.SequenceEqual(other.Findings)
         && LeftOut.SequenceEqual(other.LeftOut)
-        // Immutable arrays are compared by reference.
+        // Immutable arrays compare by reference, so copy the arrays from the other report before comparing the remaining fields.
         && this with
         {
             Conditions = other.Conditions,
@@ -171,8 +177,8 @@ public sealed record ClusterReport
 
     private static MemberReport WithoutFigures(MemberReport member) => member with { Figures = [] };
 
-    /// <summary>Creates the report of a cluster that exists and that no document defines any more.</summary>
-    /// <param name="certificates">The certificates that it cannot go on without. None if it uses none.</param>
+    /// <summary>Creates the report for a live cluster that no longer has a manifest.</summary>
+    /// <param name="certificates">The certificates that the cluster needs to keep running, if any.</param>
     public static ClusterReport Orphan(ClusterKey cluster, params ImmutableArray<CertificateReport> certificates) =>
         new()
         {
@@ -207,11 +213,13 @@ public sealed record ClusterReport
             Conditions = [new("Ready", null, "NotSeen", "The cluster could not be looked at yet")],
         };
 
-    /// <summary>Returns the report after a failed pass. It keeps what was last observed, and says that nothing is being done.</summary>
+    /// <summary>
+    /// Returns the report after a failed pass. The report keeps the last observed state and marks the cluster as blocked.
+    /// </summary>
     public ClusterReport AfterFailure(Exception error) =>
         Stopped(new(ReconcileBlockers.PassFailed, error.Message, "It is tried again automatically, less and less often"));
 
-    /// <summary>Returns the report of a cluster that is not looked at. It keeps what was last observed.</summary>
+    /// <summary>Returns the report for a cluster that the operator is not observing. The report keeps the last observed state.</summary>
     public ClusterReport Stopped(Blocker why) =>
         AfterRefusal(why) with
         {
@@ -223,8 +231,8 @@ public sealed record ClusterReport
         };
 
     /// <summary>
-    /// Returns the report of a cluster that matches an older commit while the newest one is postponed. Problems of the cluster itself come
-    /// first.
+    /// Returns the report for a cluster that uses an older commit while the newest commit is postponed. The cluster's own problems take
+    /// precedence over the postponement.
     /// </summary>
     public ClusterReport NotNewest(Blocker held)
     {
@@ -239,7 +247,7 @@ public sealed record ClusterReport
             : report;
     }
 
-    /// <summary>Returns the report with the condition <c>Accepted</c> that says why the newest document is refused, if it is.</summary>
+    /// <summary>If the newest manifest was rejected, returns the report with an <c>Accepted</c> condition that states the reason.</summary>
     private ClusterReport AfterRefusal(Blocker why) =>
         why.RefusesDocument
             ? this with
@@ -266,8 +274,8 @@ public sealed record ClusterReport
             ),
         ];
 
-    /// <summary>Says of each difference that it is not reverted, if the mode or a pause prevents it.</summary>
-    /// <param name="paused">Why the cluster is not changed at all. Null if it is.</param>
+    /// <summary>Marks each drift entry as not being reverted if the drift mode or a pause prevents the revert.</summary>
+    /// <param name="paused">The reason why all changes to the cluster are paused, or null if they are not paused.</param>
     public static ImmutableArray<DriftEntry> ExplainDrift(ImmutableArray<DriftEntry> entries, DriftMode mode, string? paused)
     {
         var why = paused ?? (mode == DriftMode.Report ? "nothing: the mode is report" : null);
@@ -287,6 +295,8 @@ public sealed record ClusterReport
             ];
     }
 
-    /// <summary>Findings in the document and its parts, as <c>path:line:column: …</c>.</summary>
+    /// <summary>
+    /// The validation errors and warnings for the manifest and its selected resources, in the format <c>path:line:column: …</c>.
+    /// </summary>
     public ImmutableArray<string> Findings { get; init; } = [];
 }

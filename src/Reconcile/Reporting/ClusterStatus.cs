@@ -3,8 +3,8 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>The status of one cluster: its last report, its history, and since when each thing is as it is.</summary>
-/// <param name="notify">Receives each new entry of the history.</param>
+/// <summary>Maintains the status of one cluster, including its last report, its history and its transition times.</summary>
+/// <param name="notify">Receives each new history entry.</param>
 /// <param name="changed">Called after each new report.</param>
 internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> notify, Action changed, TimeProvider time)
 {
@@ -15,21 +15,21 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     private volatile ClusterReport? _report;
     private Blocker? _refusal;
 
-    /// <summary>The last report that an earlier process has written to git.</summary>
+    /// <summary>The last report that a previous operator process wrote to Git.</summary>
     private volatile ClusterReport? _written;
 
     /// <summary>The last report. Null before the first pass.</summary>
     public ClusterReport? Report => _report;
 
     /// <summary>
-    /// What a report continues that no pass has made: the last one of this process or of an earlier one. A cluster that was not observed
-    /// keeps its identity, since the next process may know it from nowhere else.
+    /// The last report from this process or a previous process, which is the base for a report when no pass has succeeded. Reusing it
+    /// preserves the cluster's identity, which the next process may have no other way to recover.
     /// </summary>
     private ClusterReport Last => _report ?? _written ?? ClusterReport.Unseen(cluster, revision: null);
 
     /// <summary>
-    /// Continues the history and the times of the last report that an earlier process has written. Does nothing once that is known, or once
-    /// there is a newer one.
+    /// Restores the history and transition times from the last report of a previous process. Has no effect if a report has already been
+    /// restored or published.
     /// </summary>
     public void Resume(ClusterReport written)
     {
@@ -40,7 +40,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
 
         _history.Recall(written.History);
 
-        // What was found in documents then is told by who reads them now.
+        // Drop the old validation findings, because this process validates the manifests again.
         _written = written with
         {
             Findings = [],
@@ -55,8 +55,8 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     /// <summary>Adds an event to the history.</summary>
     public void Add(ClusterEvent news) => _history.Add(news);
 
-    /// <summary>Adds an event if the newest document is refused, once for each reason.</summary>
-    /// <param name="held">Why the newest document is not in force. Null if it is.</param>
+    /// <summary>Adds an event if the newest manifest was rejected. Each reason is reported once.</summary>
+    /// <param name="held">The reason why the newest manifest is not active, or null if it is active.</param>
     public void NoteRefusal(Blocker? held)
     {
         if (held is { RefusesDocument: true } && held != _refusal)
@@ -68,15 +68,15 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         _refusal = held;
     }
 
-    /// <summary>Notes that the operator takes a member down, so that it is not reported as lost.</summary>
-    /// <param name="subject">Name of a member. Any other name stands for all members of the report.</param>
+    /// <summary>Records that the operator is taking a member down, so that the member is not reported as lost.</summary>
+    /// <param name="subject">The name of a member. Any other name marks all members in the report.</param>
     public void NoteDisruption(string subject, ClusterReport report)
     {
         var members = report.Members.Select(member => member.Name).ToList();
         _disrupted.UnionWith(members.Contains(subject) ? [subject] : members);
     }
 
-    /// <summary>All members serve again: one that stops from now on is lost.</summary>
+    /// <summary>Records that all members are serving again. A member that stops after this call is reported as lost.</summary>
     public void EndDisruption() => _disrupted.Clear();
 
     /// <summary>Publishes the report of a pass, and an event for a member that was lost or has recovered.</summary>
@@ -93,12 +93,12 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         changed();
     }
 
-    /// <summary>Publishes that a pass has failed. What was last observed stays in the report.</summary>
-    /// <param name="commit">The last commit that changed the document which the pass was about.</param>
+    /// <summary>Publishes a failed pass. The report keeps the last observed state.</summary>
+    /// <param name="commit">The last commit that changed the manifest that the pass used.</param>
     public void PublishFailure(Exception error, string commit) => Publish(Last.AfterFailure(error) with { Revision = commit });
 
     /// <summary>
-    /// Publishes that nothing is done, since it is not known what is desired. What was last observed stays in the report.
+    /// Publishes that the cluster is blocked because its desired state is unknown. The report keeps the last observed state.
     /// </summary>
     public void PublishUndesired(Blocker why)
     {

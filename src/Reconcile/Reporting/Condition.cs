@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>A condition as defined by Kubernetes' API conventions.</summary>
-/// <param name="Status">Null if it is unknown.</param>
+/// <summary>A condition as defined by the Kubernetes API conventions.</summary>
+/// <param name="Status">The condition's status, or null if the status is unknown.</param>
 public sealed record Condition(string Type, bool? Status, string Reason, string Message)
 {
     /// <summary>When the status last changed.</summary>

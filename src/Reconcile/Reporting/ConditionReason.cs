@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// Converts a rule's id to a reason by Kubernetes' conventions: <c>worse-than-reviewed</c> becomes <c>WorseThanReviewed</c>.
+/// Converts a rule ID to a Kubernetes condition reason. For example, <c>worse-than-reviewed</c> becomes <c>WorseThanReviewed</c>.
 /// </summary>
 public static class ConditionReason
 {

@@ -9,12 +9,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// Renders a cluster as a custom resource: the spec from git and the status from the operator. It is for display only. Nothing depends on
-/// it, so it and its definition can be deleted at any time. Pure.
+/// Renders a cluster as a custom resource, with the spec from Git and the status from the operator. The resource is for display only, so
+/// the resource and its CRD can be deleted at any time. All methods are pure.
 /// </summary>
 public static class CustomResourceRenderer
 {
-    /// <summary>Renders the object with the spec from git. Returns null if the report does not contain the spec.</summary>
+    /// <summary>Renders the object with the spec from Git. Returns null if the report does not contain the spec.</summary>
     public static CustomObject? Render(ClusterReport report, ProjectedKind kind, OwnerId owner, string repository)
     {
         if (report.Spec is not { } spec)
@@ -41,8 +41,8 @@ public static class CustomResourceRenderer
         };
     }
 
-    /// <summary>Renders the status, with conditions as defined by Kubernetes' API conventions ("Typical status properties").</summary>
-    /// <param name="before">The live object, for the times at which conditions last changed.</param>
+    /// <summary>Renders the status. The conditions follow "Typical status properties" in the Kubernetes API conventions.</summary>
+    /// <param name="before">The live object, which provides the previous transition times of the conditions.</param>
     public static JsonObject Status(ClusterReport report, CustomObject before, DateTimeOffset now)
     {
         var status = new JsonObject
@@ -91,9 +91,9 @@ public static class CustomResourceRenderer
         return status;
     }
 
-    /// <summary>Renders the status of an object that somebody has created by hand, for which there is no cluster.</summary>
+    /// <summary>Renders the status of a manually created custom resource that does not correspond to a cluster.</summary>
     /// <param name="live">The live object.</param>
-    /// <param name="message">Why it has no effect, and what to do.</param>
+    /// <param name="message">A message that explains why the object has no effect and how to proceed.</param>
     public static JsonObject StatusOfHandMade(CustomObject live, string message, DateTimeOffset now) =>
         new()
         {
@@ -103,7 +103,7 @@ public static class CustomResourceRenderer
             ["conditions"] = new JsonArray(Shown(new("Ready", false, "NotFromGit", message), live, now)),
         };
 
-    /// <param name="remediation">Name of the field for the remediation.</param>
+    /// <param name="remediation">The name of the field that contains the remediation.</param>
     private static JsonObject Blocked(Blocker blocker, string remediation) =>
         new()
         {
@@ -112,8 +112,12 @@ public static class CustomResourceRenderer
             [remediation] = blocker.Remediation,
         };
 
-    /// <summary>Returns the fields that somebody has changed by hand. Such edits have no effect on the cluster and are reverted.</summary>
-    /// <param name="kept">The spec as the API server stored it after the last apply. Null if this process has not applied it.</param>
+    /// <summary>
+    /// Returns the fields that were edited manually. Such edits do not affect the cluster, and the operator reverts them.
+    /// </summary>
+    /// <param name="kept">
+    /// The spec that the API server stored after the last apply, or null if this process has not applied the object.
+    /// </param>
     public static ImmutableArray<DriftFact> HandEdits(CustomObject desired, CustomObject live, JsonObject? kept) =>
         [
             .. ObjectDrift
@@ -190,11 +194,11 @@ public static class CustomResourceRenderer
         };
     }
 
-    /// <summary>Returns the earlier time. Both texts have the same length, so that they sort by time.</summary>
+    /// <summary>Returns the earlier timestamp. Both strings use the same fixed-length format, so they sort chronologically.</summary>
     private static string? Earliest(string? shown, string? known) =>
         shown is null || (known is not null && string.CompareOrdinal(known, shown) < 0) ? known : shown;
 
-    /// <summary>Returns the object without its status, which is no part of the desired state.</summary>
+    /// <summary>Returns the object without its status, which is not part of the desired state.</summary>
     private static CustomObject Bare(CustomObject item, JsonObject? spec) =>
         new()
         {

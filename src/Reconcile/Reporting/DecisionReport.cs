@@ -4,10 +4,10 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>The parts of a report that follow from the decision alone.</summary>
+/// <summary>Computes the report fields that depend only on the decision.</summary>
 public static class DecisionReport
 {
-    /// <param name="suspended">Whether the document says that nothing may be changed.</param>
+    /// <param name="suspended">Whether the manifest suspends all changes to the cluster.</param>
     public static ClusterPhase Phase<TStep>(Decision<TStep> decision, bool suspended) =>
         decision switch
         {
@@ -18,9 +18,9 @@ public static class DecisionReport
             _ => ClusterPhase.Progressing,
         };
 
-    /// <summary>Describes the current step. Returns null if there is none.</summary>
-    /// <param name="sentence">Returns the step as an imperative without a full stop.</param>
-    /// <param name="note">Why the step is not done yet. Null if it is.</param>
+    /// <summary>Describes the current step, or returns null if no step is in progress.</summary>
+    /// <param name="sentence">Returns the step as an imperative sentence without a period.</param>
+    /// <param name="note">The reason why the step is incomplete, or null if it completed.</param>
     public static string? CurrentStep<TStep>(Decision<TStep> decision, Func<TStep, string> sentence, string? note)
     {
         var step = decision switch
@@ -32,7 +32,9 @@ public static class DecisionReport
         return step is not null && note is not null ? $"{step} ({note})" : step;
     }
 
-    /// <summary>Returns the planned steps that are left, without bookkeeping. Empty if nothing is being done.</summary>
+    /// <summary>
+    /// Returns the remaining planned steps, excluding bookkeeping steps. The result is empty if no change is in progress.
+    /// </summary>
     public static ImmutableArray<string> Remaining<TStep>(Decision<TStep> decision, Func<PlanForecast> plan) =>
         decision is Decision<TStep>.Act or Decision<TStep>.Progress ? [.. plan().MajorSteps.Select(step => step.Sentence)] : [];
 }

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>Reports the decisions of one cluster's loop as text, each once: to the log, and as events.</summary>
+/// <summary>Reports the decisions of a cluster's loop as log lines and events, and suppresses consecutive duplicates.</summary>
 public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<ClusterEvent> notify, ILogger logger)
     where TStep : notnull
 {
@@ -13,8 +13,8 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
     private readonly ILogger _logger = logger;
     private (string Text, string Commit)? _reported;
 
-    /// <param name="notYet">Why the step is not done yet. Null if it is.</param>
-    /// <param name="commit">Commit of the document that was decided on.</param>
+    /// <param name="notYet">The reason why the step is incomplete, or null if it completed.</param>
+    /// <param name="commit">The commit of the manifest that the decision is based on.</param>
     public void Report(Decision<TStep> decision, Func<TStep, StepDescription> describe, string? notYet, string commit) =>
         Report(Describe(decision, describe, notYet, commit), commit);
 

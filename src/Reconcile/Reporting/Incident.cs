@@ -2,14 +2,14 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>The loss of a member and its outcome. The last incident stays in the status after it has ended.</summary>
-/// <param name="Lost">When the member stopped being healthy.</param>
-/// <param name="Because">The cause as observed then.</param>
-/// <param name="Ended">When the member was healthy again or was removed. Null until then.</param>
-/// <param name="Outcome">How the incident ended. Null until then.</param>
+/// <summary>The loss of a member and its outcome. The status keeps the last incident after it has ended.</summary>
+/// <param name="Lost">The time when the member became unhealthy.</param>
+/// <param name="Because">The cause that was observed at that time.</param>
+/// <param name="Ended">The time when the member recovered or was removed, or null while the incident is ongoing.</param>
+/// <param name="Outcome">A description of how the incident ended, or null while the incident is ongoing.</param>
 public sealed record Incident(string Member, DateTimeOffset Lost, string Because, DateTimeOffset? Ended = null, string? Outcome = null)
 {
-    /// <summary>Shortest outage that counts as a loss. A restarting process takes about as long.</summary>
+    /// <summary>The shortest outage that counts as a loss. A normal process restart takes about this long.</summary>
     public static readonly TimeSpan Least = TimeSpan.FromSeconds(10);
 
     /// <summary>Describes the incident in one line.</summary>
@@ -17,8 +17,10 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
         $"{Member} was lost {AgeText.Format(now - Lost)} ago: {Because}"
         + (Ended is { } ended ? $"; {Outcome} after {AgeText.Format(ended - Lost)}" : "");
 
-    /// <summary>Returns the cluster's last incident after another observation, or the same object if nothing has changed.</summary>
-    /// <param name="isOver">Whether the cluster has converged, so that a member that has left is not replaced.</param>
+    /// <summary>
+    /// Updates the cluster's last incident with a new observation. Returns the same instance if the incident is unchanged.
+    /// </summary>
+    /// <param name="isOver">Whether the cluster has converged, which means that a removed member will not be replaced.</param>
     internal static Incident? After(Incident? last, ImmutableArray<MemberReport> members, bool isOver, DateTimeOffset now)
     {
         if (last is { Ended: null })

@@ -10,12 +10,12 @@ public sealed record MemberReport(string Name, string Role, string Version, bool
     /// <summary>When the member was first reported.</summary>
     public DateTimeOffset? FirstSeen { get; init; }
 
-    /// <summary>Whether the member answers, healthy or not. One that answers is not the lost one.</summary>
+    /// <summary>Whether the member responds, regardless of its health. Only an unresponsive member can become lost.</summary>
     public bool Answers { get; init; }
 
-    /// <summary>Whether the member was healthy, stopped answering, and was not taken down by the operator.</summary>
+    /// <summary>Whether the member stopped responding without being taken down by the operator.</summary>
     public bool IsLost { get; init; }
 
-    /// <summary>Figures of the last observation. Empty if the member does not answer.</summary>
+    /// <summary>The figures from the last observation. Empty if the member is unresponsive.</summary>
     public ImmutableArray<Figure> Figures { get; init; } = [];
 }

@@ -1,10 +1,10 @@
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>Describes what has changed in a report, for subjects of commits and for <c>status</c>.</summary>
+/// <summary>Describes the difference between two reports, for commit subjects and the <c>status</c> command.</summary>
 public static class ReportChange
 {
-    /// <returns>The most important change without a full stop. Null if nothing has changed or the summary says it.</returns>
-    /// <param name="before">The report before. Null if there was none.</param>
+    /// <param name="before">The previous report, or null if this is the first report.</param>
+    /// <returns>The most important change, without a period. Null if there is no change beyond the report's summary.</returns>
     public static string? Describe(ClusterReport? before, ClusterReport report)
     {
         if (report.Blocker is { } blocker && blocker.Rule != before?.Blocker?.Rule)
@@ -45,7 +45,7 @@ public static class ReportChange
             return $"{member.Name}: {member.Detail}";
         }
 
-        // A member that becomes healthy for the first time is a new one.
+        // A member whose health has not changed since it first appeared is new, so it is not healthy "again".
         var isNew = before.Since == before.FirstSeen;
         return isNew ? $"{member.Name} is healthy" : $"{member.Name} is healthy again";
     }

@@ -3,13 +3,13 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// Carries the times of unchanged parts from one report to the next. A text that differs only in volatile parts is kept as it was, so that
-/// it is not published again.
+/// Carries transition times over from one report to the next. If a message differs only in volatile details, the previous message is kept,
+/// so that the status is not published again.
 /// </summary>
 public static class ReportTimes
 {
-    /// <param name="before">The cluster's last report, possibly from an earlier process. Null if there is none.</param>
-    /// <param name="disturbed">Members that the operator itself has taken down since the cluster last converged.</param>
+    /// <param name="before">The cluster's last report, possibly from a previous process. Null if this is the first report.</param>
+    /// <param name="disturbed">The members that the operator has taken down since the cluster last converged.</param>
     public static ClusterReport Continue(ClusterReport report, ClusterReport? before, IReadOnlySet<string> disturbed, DateTimeOffset now)
     {
         var second = new DateTimeOffset(now.Ticks - (now.Ticks % TimeSpan.TicksPerSecond), now.Offset);
@@ -85,7 +85,7 @@ public static class ReportTimes
 
         member = member with { FirstSeen = known.FirstSeen };
 
-        // One that was unwell before it fell silent is lost from then on.
+        // A member that was already unhealthy counts as lost from the time it stops responding.
         var fellSilent = !member.Healthy && !member.Answers && (known.Healthy || known.Answers);
         if (known.Healthy != member.Healthy || fellSilent)
         {
@@ -100,7 +100,9 @@ public static class ReportTimes
         };
     }
 
-    /// <param name="IsOn">Whether the document is the same. After a change, equal words may be about something else.</param>
+    /// <param name="IsOn">
+    /// Whether the manifest is unchanged. After a manifest change, a similar message may describe a different problem.
+    /// </param>
     private sealed record TextStabilizer(bool IsOn)
     {
         public string Keep(string? before, string now) =>

@@ -1,12 +1,12 @@
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>The progress of a change, in steps without bookkeeping.</summary>
-/// <param name="Total">The steps that are done and those that are planned. It grows if more are needed than planned.</param>
+/// <summary>The progress of a change, counted in steps. Bookkeeping steps are excluded.</summary>
+/// <param name="Total">The number of completed and planned steps. It increases if the change needs more steps than planned.</param>
 public sealed record StepProgress(int Done, int Total)
 {
     public override string ToString() => $"step {Done + 1} of {Total}";
 
-    /// <returns>Null if nothing is being done, or no plan says what follows.</returns>
+    /// <returns>Null if no change is in progress or the report lists no remaining steps.</returns>
     internal static StepProgress? After(ClusterReport? before, ClusterReport report)
     {
         if (report.Phase != ClusterPhase.Progressing || report.Remaining.IsEmpty)

@@ -4,12 +4,14 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// Measures how long steps take, for all clusters of a domain since the process has started. A step counts from its execution until the
-/// next one or until the cluster has converged, so it includes the waiting after it. Plans use these times.
+/// Measures step durations across all clusters of a domain, so that plans can show estimates. A measurement ends when the next step runs or
+/// the cluster converges, so it includes the wait after the step. Measurements are kept only in memory.
 /// </summary>
 public sealed class StepTimes(TimeProvider time)
 {
-    /// <summary>Number of measurements that are kept for each kind of step, since machines and data change.</summary>
+    /// <summary>
+    /// The number of measurements kept for each kind of step. Older measurements are dropped because hardware and data sizes change.
+    /// </summary>
     private const int MaxKept = 9;
 
     private readonly Lock _gate = new();
@@ -40,7 +42,7 @@ public sealed class StepTimes(TimeProvider time)
         }
     }
 
-    /// <summary>Drops the current measurement: the cluster waits for something else.</summary>
+    /// <summary>Discards the current measurement, because the cluster is blocked for a reason unrelated to the step.</summary>
     public void Forget(ClusterKey cluster)
     {
         lock (_gate)
@@ -49,7 +51,7 @@ public sealed class StepTimes(TimeProvider time)
         }
     }
 
-    /// <summary>Adds the usual duration to each step of a plan, if it is known.</summary>
+    /// <summary>Adds the median duration to each step of a plan for which measurements exist.</summary>
     public PlanForecast Estimate(PlanForecast plan)
     {
         lock (_gate)

@@ -3,9 +3,10 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// Compares texts without the parts that change by themselves: times, durations, numbers of restarts, addresses of processes. The last log
-/// lines of a crashing container differ each time, which is no news. Times in the operator's own sentences, such as that of the newest
-/// backup, do count: they are written to the minute with their zone, as no log has them.
+/// Compares messages while ignoring volatile details, such as timestamps, durations, restart counts and memory addresses. For example, the
+/// last log lines of a crashing container differ on every restart but describe the same problem. Timestamps that the operator writes, such
+/// as the time of the newest backup, are still compared. They are recognized by their format, which has minute precision and a time zone
+/// name.
 /// </summary>
 public static partial class VolatileText
 {

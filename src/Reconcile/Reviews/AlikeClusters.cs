@@ -2,16 +2,16 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>Clusters with the same changes, shown as one entry of a review.</summary>
-/// <param name="First">The cluster that is shown for all of them.</param>
-/// <param name="Others">The other clusters.</param>
+/// <summary>A group of clusters with identical changes, shown as one entry in a review.</summary>
+/// <param name="First">The cluster that represents the group.</param>
+/// <param name="Others">The other clusters in the group.</param>
 internal sealed record AlikeClusters(ClusterReview First, ImmutableArray<ClusterReview> Others)
 {
     /// <summary>Groups the reviews. Groups are in the order of their first cluster.</summary>
     public static IEnumerable<AlikeClusters> Group(IEnumerable<ClusterReview> reviews) =>
         reviews.GroupBy(Likeness, StringComparer.Ordinal).Select(alike => new AlikeClusters(alike.First(), [.. alike.Skip(1)]));
 
-    /// <summary>Everything that is shown of a cluster, without its name. Equal texts are one group.</summary>
+    /// <summary>Returns the grouping key, which contains the displayed details of a cluster without the cluster's name.</summary>
     private static string Likeness(ClusterReview review)
     {
         if (review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null })
@@ -34,7 +34,7 @@ internal sealed record AlikeClusters(ClusterReview First, ImmutableArray<Cluster
             .. steps,
         ];
 
-        // A value that contains the name, such as an image, is another value.
+        // Do not mask the cluster's name in field values. For example, images that differ by that name are different images.
         return $"{string.Join('\n', said).Replace(review.Cluster.Name, "*", StringComparison.Ordinal)}\n{string.Join('\n', fields)}";
     }
 }

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>Text with a maximum length, such as a forge's comment.</summary>
+/// <summary>Builds text with a maximum length, such as a pull request comment.</summary>
 public static class BoundedText
 {
     /// <summary>Appends whole pieces in order, as long as they fit.</summary>

@@ -6,7 +6,7 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>Renders a group of alike clusters: a row of the table and a folded block.</summary>
+/// <summary>Renders a group of clusters with identical changes as a table row and a collapsible section.</summary>
 internal static class ClusterReviewMarkdown
 {
     private const int MaxFields = 40;
@@ -136,7 +136,7 @@ internal static class ClusterReviewMarkdown
         }
     }
 
-    /// <summary>Writes which files are added and removed, then their differences line by line.</summary>
+    /// <summary>Writes the added and removed files, followed by their line diffs.</summary>
     private static void WriteFiles(StringBuilder text, PlanForecast plan)
     {
         if (plan.Diffs.IsEmpty)

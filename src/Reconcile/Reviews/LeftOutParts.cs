@@ -3,13 +3,13 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>
-/// Tells which monitors, rules and AlertmanagerConfigs a cluster goes on without because of a change. They are given as
-/// <see cref="Reporting.ClusterReport.LeftOut"/> has them.
+/// Determines which monitors, rules and AlertmanagerConfigs the operator skips as a result of a change. The entries use the format of
+/// <see cref="Reporting.ClusterReport.LeftOut"/>.
 /// </summary>
 public static class LeftOutParts
 {
-    /// <summary>Returns those that a change adds, and those that it edits and leaves with a fault.</summary>
-    /// <param name="before">What the cluster goes on without if nothing is changed.</param>
+    /// <summary>Returns the resources that are newly skipped, plus the resources that the change edits but that remain invalid.</summary>
+    /// <param name="before">The resources that are skipped without the change.</param>
     public static ImmutableArray<string> Introduced(
         ImmutableArray<FieldChange> changes,
         IEnumerable<string> before,
@@ -20,7 +20,7 @@ public static class LeftOutParts
         return [.. after.Where(fault => !known.Contains(WithoutPlace(fault))).Union(Changed(changes, after))];
     }
 
-    /// <summary>Returns those that a change edits.</summary>
+    /// <summary>Returns the skipped resources that the change edits.</summary>
     public static ImmutableArray<string> Changed(ImmutableArray<FieldChange> changes, ImmutableArray<string> leftOut)
     {
         var parts = changes.Where(field => field.Becomes is not null).Select(field => field.Part).OfType<string>().ToHashSet();
@@ -35,6 +35,6 @@ public static class LeftOutParts
         ];
     }
 
-    /// <summary>The line moves with every edit above it.</summary>
+    /// <summary>Removes the location from an entry, because unrelated edits earlier in the file change the line number.</summary>
     private static string WithoutPlace(string fault) => fault[(fault.IndexOf(": ", StringComparison.Ordinal) + 1)..];
 }

@@ -8,17 +8,19 @@ namespace GitOpsOperator.Reconcile.Reviews;
 /// <param name="MergeCommit">The commit on the target branch.</param>
 public sealed record MergeProgress(string MergeCommit, ImmutableArray<ClusterProgress> Clusters)
 {
-    /// <summary>Errors of the merged documents that no later commit has corrected. What they are in changes nothing.</summary>
+    /// <summary>
+    /// The validation errors in the merged manifests that no later commit has fixed. The operator does not apply these manifests.
+    /// </summary>
     public ImmutableArray<Finding> Errors { get; init; } = [];
 
-    /// <summary>Whether nothing is left to do for any cluster.</summary>
+    /// <summary>Whether all clusters are finished and no validation errors remain.</summary>
     public bool Done => Errors.IsEmpty && Clusters.All(cluster => cluster.IsOver);
 }
 
-/// <param name="Summary">The cluster's state, as in its report.</param>
-/// <param name="Step">The current step. Null if there is none.</param>
-/// <param name="Blocker">Why the change does not continue. Null if it does.</param>
-/// <param name="WorseThanReviewed">Whether the change stops earlier or is riskier than reviewed.</param>
+/// <param name="Summary">The summary from the cluster's report.</param>
+/// <param name="Step">The current step, or null if no step is in progress.</param>
+/// <param name="Blocker">The reason why the change cannot continue, or null if it is not blocked.</param>
+/// <param name="WorseThanReviewed">Whether the change stops earlier or is riskier than the reviewed plan.</param>
 public sealed record ClusterProgress(
     ClusterKey Cluster,
     ProgressStage Stage,
@@ -29,30 +31,30 @@ public sealed record ClusterProgress(
     bool WorseThanReviewed = false
 )
 {
-    /// <summary>Whether nothing is left to do for this cluster.</summary>
+    /// <summary>Whether this operator has no more work to do on this cluster for the pull request.</summary>
     public bool IsOver =>
         Stage is ProgressStage.Done or ProgressStage.Unmanaged or ProgressStage.Superseded or ProgressStage.OfAnotherShard;
 }
 
 public enum ProgressStage
 {
-    /// <summary>The merge commit was not read yet, or the cluster was not observed since.</summary>
+    /// <summary>The operator has not read the merge commit yet, or has not observed the cluster since reading it.</summary>
     NotYetSeen,
 
     Underway,
 
-    /// <summary>The change waits or is refused. The blocker says why.</summary>
+    /// <summary>The change is blocked or refused. The blocker contains the reason.</summary>
     Stopped,
 
-    /// <summary>The cluster is as the merge commit describes it.</summary>
+    /// <summary>The cluster matches the merge commit.</summary>
     Done,
 
-    /// <summary>The document was removed. The cluster keeps running without the operator.</summary>
+    /// <summary>The manifest was removed. The cluster keeps running unmanaged.</summary>
     Unmanaged,
 
-    /// <summary>A later commit has changed the document.</summary>
+    /// <summary>A later commit has changed the manifest.</summary>
     Superseded,
 
-    /// <summary>Another shard of the operator changes the cluster. Its status tells how far that is.</summary>
+    /// <summary>Another operator shard manages the cluster and reports the progress in its own status.</summary>
     OfAnotherShard,
 }

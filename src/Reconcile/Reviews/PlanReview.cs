@@ -5,12 +5,12 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>
-/// Compares a plan with the one that was reviewed. A review approves a plan for the live state of that time. If the same change would now
-/// stop halfway, lose data or tolerate fewer failures, it is not the change that was approved.
+/// Compares a plan with the reviewed plan. An approval is based on the live state at the time of the review. The approval no longer applies
+/// if the same change would now stop halfway, lose data or tolerate fewer failures.
 /// </summary>
 public static class PlanReview
 {
-    /// <summary>Name of the figure that says how many more members may fail.</summary>
+    /// <summary>The name of the figure for the number of additional member failures that the cluster can tolerate.</summary>
     internal const string Tolerates = "tolerates";
 
     /// <param name="reviewedIn">Where the plan was shown, such as <c>pull request 7</c>.</param>
@@ -26,13 +26,15 @@ public static class PlanReview
             plan.Summary.Restart
         );
 
-    /// <summary>Returns why the plan is worse than the reviewed one, as a sentence without a full stop. Null if it is not.</summary>
+    /// <summary>
+    /// Returns the reason why the plan is worse than the reviewed plan, as a sentence without a period. Returns null if it is not worse.
+    /// </summary>
     public static string? WorseThan(ReviewedPlan reviewed, PlanForecast plan)
     {
         var now = Summarize(plan, reviewed.ReviewedIn);
         if (plan.FollowsNodes)
         {
-            // One more node is one more restart of the same kind, and nothing that a reviewer has to see.
+            // An additional node only adds another restart of the same kind, which does not need a new review.
             now = now with
             {
                 Restart = Math.Min(now.Restart, reviewed.Restart),
@@ -54,7 +56,7 @@ public static class PlanReview
         return worse.Length == 0 ? null : string.Join("; ", worse);
     }
 
-    /// <summary>Returns the blocker for a change that has become worse.</summary>
+    /// <summary>Returns the blocker for a change whose plan is worse than the reviewed plan.</summary>
     public static Blocker Blocks(ReviewedPlan reviewed, string worse) =>
         new(
             ReconcileBlockers.WorseThanReviewed,

@@ -14,10 +14,12 @@ public static class ProgressMarkdown
     private const string Fold = "\n<details><summary>The plan as it was reviewed</summary>\n\n";
     private const string FoldEnd = "\n</details>";
 
-    /// <summary>Returns whether a comment of the operator reports that everything is done.</summary>
+    /// <summary>Returns whether an operator comment reports that the rollout is complete.</summary>
     public static bool IsDone(string text) => text.StartsWith(DoneWord, StringComparison.Ordinal);
 
-    /// <param name="reviewed">The reviewed plan. It is folded below if there is room. Null if it is unknown.</param>
+    /// <param name="reviewed">
+    /// The reviewed plan, which is appended in a collapsible section if it fits. Null if the plan is unknown.
+    /// </param>
     public static string Write(MergeProgress progress, string? reviewed, int longest)
     {
         var text = new StringBuilder(
@@ -50,7 +52,7 @@ public static class ProgressMarkdown
         return text.ToString();
     }
 
-    /// <summary>Extracts the reviewed plan from a comment of the operator. Null if the comment contains none.</summary>
+    /// <summary>Extracts the reviewed plan from an operator comment. Returns null if the comment contains no plan.</summary>
     public static string? ReviewedIn(string text)
     {
         var start = text.IndexOf(Fold, StringComparison.Ordinal);

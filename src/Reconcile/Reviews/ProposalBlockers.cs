@@ -2,30 +2,33 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>What keeps a pull request from being compared with its target.</summary>
+/// <summary>The rules that prevent the operator from comparing a pull request with its target branch.</summary>
 public static class ProposalBlockers
 {
-    /// <summary>The branch and its target changed the same places.</summary>
-    /// <remarks>Merge the target branch into this one, resolve the conflict, and push.</remarks>
+    /// <summary>The pull request conflicts with its target branch.</summary>
+    /// <remarks>Merge the target branch into your branch, resolve the conflicts, and push.</remarks>
     public static readonly BlockerRule MergeConflict = new("merge-conflict");
 
-    /// <summary>The branch has no commit in common with its target.</summary>
-    /// <remarks>Start the branch from the target branch.</remarks>
+    /// <summary>The pull request's branch has no commit in common with the target branch.</summary>
+    /// <remarks>Create a new branch from the target branch and apply your changes there.</remarks>
     public static readonly BlockerRule UnrelatedHistory = new("unrelated-history");
 
-    /// <summary>The folder that the operator watches would be gone.</summary>
-    /// <remarks>Keep it.</remarks>
+    /// <summary>Merging the pull request would remove the folder that the operator watches.</summary>
+    /// <remarks>Restore the folder in your branch.</remarks>
     public static readonly BlockerRule PathMissing = new("path-missing");
 
-    /// <summary>The folder that the operator watches would have no documents. That is treated as a mistake and changes nothing.</summary>
-    /// <remarks>Leave at least one document in it.</remarks>
+    /// <summary>
+    /// Merging the pull request would remove every manifest from the folder that the operator watches. The operator treats this as a
+    /// mistake and makes no changes.
+    /// </summary>
+    /// <remarks>Keep at least one manifest in the folder.</remarks>
     public static readonly BlockerRule NoDocuments = new("no-documents");
 
     /// <summary>Kustomize cannot build the result of the merge.</summary>
-    /// <remarks>Correct the file that the error names, and push again.</remarks>
+    /// <remarks>Fix the file named in the error, and push again.</remarks>
     public static readonly BlockerRule BuildFailed = new("build-failed");
 
-    /// <summary>The branch exceeds the limits for reading a repository.</summary>
-    /// <remarks>Make it smaller.</remarks>
+    /// <summary>The branch exceeds the operator's limits for reading a repository.</summary>
+    /// <remarks>Reduce the size of the branch. The message shows which limit was exceeded.</remarks>
     public static readonly BlockerRule TooLarge = new("too-large");
 }

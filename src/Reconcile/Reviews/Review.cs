@@ -7,49 +7,54 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>The result of a review: what merging a pull request would do to the clusters as they are now.</summary>
+/// <summary>The predicted effect of merging a pull request, based on the current state of the clusters.</summary>
 public sealed record Review
 {
     /// <summary>The reviewed commit.</summary>
     public required string Head { get; init; }
 
-    /// <summary>The number of clusters in the documents before or after the merge.</summary>
+    /// <summary>The number of clusters that the manifests define before or after the merge.</summary>
     public required int ClustersInAll { get; init; }
 
     /// <summary>The changed clusters, ordered by key.</summary>
     public required ImmutableArray<ClusterReview> Clusters { get; init; }
 
-    /// <summary>Findings that the pull request introduces, with file and line.</summary>
+    /// <summary>The validation errors and warnings that the pull request introduces, with file and line.</summary>
     public ImmutableArray<Finding> Findings { get; init; } = [];
 
-    /// <summary>The number of errors that the target branch has already.</summary>
+    /// <summary>The number of validation errors that already exist on the target branch.</summary>
     public int ErrorsBefore { get; init; }
 
-    /// <summary>Why the merge result could not be read, such as a conflict. Null if it could.</summary>
+    /// <summary>The reason why the merge result could not be read, such as a conflict. Null if it was read successfully.</summary>
     public ReviewBlocker? Blocker { get; init; }
 
-    /// <summary>Why no cluster would follow the merge without an approval, as a sentence without a full stop. Null if they would.</summary>
+    /// <summary>
+    /// The reason why the entire merge needs an approval before any cluster applies it, as a sentence without a period. Null if no such
+    /// approval is needed.
+    /// </summary>
     public string? Held { get; init; }
 
-    /// <summary>The order in which clusters follow the merge, as sentences without a full stop. Empty if all follow at once.</summary>
+    /// <summary>
+    /// The order in which clusters apply the merge, as sentences without periods. Empty if all clusters apply it at the same time.
+    /// </summary>
     public ImmutableArray<string> Waves { get; init; } = [];
 
-    /// <summary>What the review could not check, as sentences without a full stop.</summary>
+    /// <summary>The checks that the review could not perform, as sentences without periods.</summary>
     public ImmutableArray<string> NotChecked { get; init; } = [];
 
-    /// <summary>When the live state was observed. Null if it was not.</summary>
+    /// <summary>The time when the live state was observed, or null if it was not observed.</summary>
     public DateTimeOffset? AsOf { get; init; }
 
-    /// <summary>Why the review was made without live state. Null if it was made with it.</summary>
+    /// <summary>The reason why the review did not use live state, or null if it did.</summary>
     public string? WithoutLiveState { get; init; }
 
-    /// <summary>Monitors, rules and AlertmanagerConfigs that clusters would go on without because of the pull request.</summary>
+    /// <summary>The monitors, rules and AlertmanagerConfigs that the operator would skip as a result of the pull request.</summary>
     public ImmutableArray<string> LeftOut => [.. Clusters.SelectMany(cluster => cluster.LeftOut).Distinct()];
 
     /// <summary>The steps of all clusters.</summary>
     public IEnumerable<PlannedStep> Steps => Clusters.SelectMany(cluster => cluster.Plan?.Steps ?? []);
 
-    /// <summary>The verdict on the whole pull request. What matters most to a reviewer comes first.</summary>
+    /// <summary>The overall verdict on the pull request. If several verdicts apply, the most severe one is returned.</summary>
     public ReviewVerdict Verdict
     {
         get
@@ -108,7 +113,7 @@ public sealed record Review
     }
 }
 
-/// <param name="Places">The paths concerned, if any.</param>
+/// <param name="Places">The affected paths, if any.</param>
 public sealed record ReviewBlocker(Blocker By, ImmutableArray<string> Places)
 {
     public ReviewBlocker(BlockerRule rule, string reason, string remediation, ImmutableArray<string> places)
@@ -122,7 +127,7 @@ public enum ReviewVerdict
     /// <summary>Every step can be undone, and clients are served throughout.</summary>
     Safe,
 
-    /// <summary>Clusters keep running but are not managed any more.</summary>
+    /// <summary>Clusters keep running but are no longer managed.</summary>
     LetsGo,
 
     /// <summary>Clients are not served during a step. The step can be undone.</summary>
@@ -131,25 +136,25 @@ public enum ReviewVerdict
     /// <summary>A step cannot be undone. Merging approves it.</summary>
     Irreversible,
 
-    /// <summary>Something outside has to change first, or the live state could not be observed.</summary>
+    /// <summary>An external condition must change first, or the live state could not be observed.</summary>
     Waits,
 
-    /// <summary>The change waits until an annotation in a document approves it.</summary>
+    /// <summary>The change waits for an approval annotation in a manifest.</summary>
     NeedsApproval,
 
-    /// <summary>The documents are valid. They were not planned, since their author may not see live state.</summary>
+    /// <summary>The manifests are valid. No plan was computed, because the author is not allowed to see live state.</summary>
     Unplanned,
 
     /// <summary>A rule forbids the change.</summary>
     Refused,
 
-    /// <summary>The documents contain errors or could not be read.</summary>
+    /// <summary>The manifests contain errors or could not be read.</summary>
     Invalid,
 }
 
-/// <summary>What a pull request does to one cluster.</summary>
-/// <param name="Plan">Null if there is no plan: live state was not available, or the document is removed.</param>
-/// <param name="Error">Why the live state could not be observed. Null if it was.</param>
+/// <summary>The effect of a pull request on one cluster.</summary>
+/// <param name="Plan">The plan, or null if live state was unavailable or the pull request removes the manifest.</param>
+/// <param name="Error">The error that prevented observing the live state, or null if no error occurred.</param>
 public sealed record ClusterReview(
     ClusterKey Cluster,
     DocumentChange Change,
@@ -158,16 +163,16 @@ public sealed record ClusterReview(
     string? Error = null
 )
 {
-    /// <summary>Drift that exists already, whatever the pull request changes.</summary>
+    /// <summary>The drift that already exists, independently of the pull request.</summary>
     public ImmutableArray<DriftFact> Drift { get; init; } = [];
 
-    /// <summary>Those of <see cref="PlanForecast.LeftOut"/> that the pull request brings.</summary>
+    /// <summary>The entries of <see cref="PlanForecast.LeftOut"/> that the pull request introduces.</summary>
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
-    /// <summary>Location of the planned document. Null if there is none.</summary>
+    /// <summary>The location of the planned manifest, or null if there is no manifest.</summary>
     public SourceLocation? Location { get; init; }
 
-    /// <summary>The plan if the document approved the change. Null if no approval is needed.</summary>
+    /// <summary>The plan that would run if the manifest contained the approval. Null if no approval is needed.</summary>
     public PlanForecast? Approved { get; init; }
 
     public bool NeedsApproval => Plan?.Stop?.Approval is not null;
@@ -182,7 +187,7 @@ public enum DocumentChange
     Added,
     Changed,
 
-    /// <summary>The document is removed. Its cluster keeps running and is not managed any more.</summary>
+    /// <summary>The manifest is removed. Its cluster keeps running but is no longer managed.</summary>
     Removed,
 }
 
@@ -190,7 +195,10 @@ public enum DocumentChange
 /// <param name="Becomes">The new value. Null if the field is removed.</param>
 public readonly record struct FieldChange(string Path, string? Was, string? Becomes)
 {
-    /// <summary>The part of the cluster that has the field, such as <c>PrometheusRule monitoring/main</c>. Null if it is its own.</summary>
+    /// <summary>
+    /// The selected resource that contains the field, such as <c>PrometheusRule monitoring/main</c>. Null if the field belongs to the
+    /// cluster's own manifest.
+    /// </summary>
     public string? Part
     {
         get

@@ -4,14 +4,14 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>The links in the text of a review.</summary>
-/// <param name="File">Returns the address of a line in the reviewed commit. Null if there is none.</param>
-/// <param name="Page">Address of the operator's page. Null if the configuration does not contain it.</param>
+/// <param name="File">Returns the URL of a line in the reviewed commit, or null if no URL is available.</param>
+/// <param name="Page">The URL of the operator's web UI, or null if it is not configured.</param>
 public sealed record ReviewLinks(Func<SourceLocation, string?> File, string? Page = null)
 {
-    /// <summary>No links, for a text that is shown outside a forge.</summary>
+    /// <summary>An instance without links, for text that is displayed outside a Git provider.</summary>
     public static readonly ReviewLinks None = new(_ => null);
 
-    /// <summary>Renders file, line and column, as a link if there is an address.</summary>
+    /// <summary>Renders a file, line and column. The text is a link if a URL is available.</summary>
     internal string To(SourceLocation location)
     {
         var words = $"{MarkdownText.Escape(location.Path, 300)}:{location.Line}:{location.Column}";

@@ -6,18 +6,20 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>Renders a review as the comment on a pull request. Equal reviews give equal texts.</summary>
+/// <summary>Renders a review as a pull request comment. The output is deterministic.</summary>
 public static class ReviewMarkdown
 {
     private const int MaxFindings = 50;
 
-    /// <summary>Beginning of the line with the time of the live state. A comment that differs only in this line is not updated.</summary>
+    /// <summary>
+    /// The prefix of the line that shows the observation time. The operator does not update a comment if only this line has changed.
+    /// </summary>
     public const string AsOf = "Live state as of ";
 
-    /// <summary>Characters reserved for the note about what was left out.</summary>
+    /// <summary>The number of characters reserved for the note about omitted content.</summary>
     private const int Reserve = 600;
 
-    /// <param name="longest">Maximum length. The least important parts are left out first, with a note.</param>
+    /// <param name="longest">The maximum length. The least important content is omitted first, and a note reports the omission.</param>
     public static string Write(Review review, int longest, ReviewLinks? links = null)
     {
         links ??= ReviewLinks.None;
@@ -38,7 +40,7 @@ public static class ReviewMarkdown
             WriteBlocker(text, blocker);
         }
 
-        // The clusters have the other half.
+        // Reserve the other half of the comment for the clusters.
         WriteFindings(text, review, links, longest / 2);
         if (!review.Waves.IsEmpty)
         {

@@ -8,8 +8,8 @@ namespace GitOpsOperator.Reconcile.Reviews;
 public static class ReviewMessages
 {
     /// <summary>
-    /// Returns the verdict as a sentence without a full stop. The only words from documents are names, which are validated, and paths,
-    /// which are not.
+    /// Returns the verdict as a sentence without a period. The only user-supplied text in the result consists of validated names and
+    /// unvalidated paths.
     /// </summary>
     public static string Verdict(Review review)
     {
@@ -50,7 +50,7 @@ public static class ReviewMessages
             ? $"Conflict: the branch does not merge, {Files(blocker.Places)} changed on both sides"
             : "Unreadable: what the merge would give cannot be read";
 
-    /// <summary>Names the files in one line, since a status has no list below it.</summary>
+    /// <summary>Summarizes the files in one line, because a commit status cannot display a list.</summary>
     private static string Files(ImmutableArray<string> places) =>
         places is [var first, .. var others]
             ? $"{first}{(others.Length > 0 ? $" and {Count(others.Length, "more file")}" : "")}"

@@ -8,7 +8,7 @@ internal static class RiskMessages
 {
     private const int MaxNamed = 3;
 
-    /// <summary>Renders the cell of the table. The only words from documents are names.</summary>
+    /// <summary>Renders the risk cell of the review table. Names are the only user-supplied text in the result.</summary>
     public static string Describe(ClusterReview review) =>
         review switch
         {
@@ -37,7 +37,7 @@ internal static class RiskMessages
         return words.Length == 0 ? "none" : string.Join("; ", words);
     }
 
-    /// <summary>Describes how many fewer failures are tolerated during the change and after it.</summary>
+    /// <summary>Describes the reduction in fault tolerance during and after the change.</summary>
     private static IEnumerable<string> Tolerance(PlanForecast plan)
     {
         var figures = plan.MajorSteps.SelectMany(step => step.Figures.Where(figure => figure.Name == PlanReview.Tolerates)).ToArray();
@@ -50,7 +50,7 @@ internal static class RiskMessages
         var after = figures[^1].After;
         var lowest = figures.Min(figure => figure.After);
 
-        // A restarted member is back before the next step, and after the last.
+        // A restart reduces fault tolerance only temporarily, because each member returns after its step.
         var ends = plan.Summary is { Restart: > 0, Add: 0, Remove: 0 } ? before : after;
         if (lowest < Math.Min(before, ends))
         {

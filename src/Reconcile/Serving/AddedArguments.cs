@@ -4,39 +4,42 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Reconcile.Serving;
 
-/// <summary>A flag that the operator gives to a program by itself.</summary>
-/// <param name="Field">The field of <c>spec</c> that says the same; empty if there is none.</param>
-/// <param name="IsGiven">Whether the operator gives it for such a spec; otherwise the document may add it.</param>
+/// <summary>A command-line flag that the operator sets itself.</summary>
+/// <param name="Field">The <c>spec</c> field that controls the flag. Empty if no field controls it.</param>
+/// <param name="IsGiven">Returns whether the operator sets the flag for a spec. If it does not, the manifest may add the flag.</param>
 public sealed record OwnFlag(string Field, Func<SpecNode, bool> IsGiven)
 {
     public static OwnFlag Always(string field = "") => new(field, _ => true);
 
     public static OwnFlag IfTrue(string field) => new(field, spec => spec[field].Boolean == true);
 
-    /// <param name="path">Given if this field has a value.</param>
+    /// <param name="path">The path of the field. The operator sets the flag if this field has a value.</param>
     public static OwnFlag IfSet(params string[] path) =>
         new(string.Join('.', path), spec => path.Aggregate(spec, (node, field) => node[field]).ScalarText is { Length: > 0 });
 }
 
 /// <summary>
-/// Checks <c>additionalArgs</c>, which a document adds to a program's command line. These programs take no flag twice and none that they do
-/// not know: they end at once, and Kubernetes starts them again for ever. What is certain is an error, all else a warning.
+/// Validates <c>additionalArgs</c>, which a manifest appends to a program's command line. A duplicate or unknown flag makes the program
+/// exit immediately, which causes a crash loop. Definite failures are reported as errors, and possible failures as warnings.
 /// </summary>
-/// <param name="rule">Of the findings.</param>
+/// <param name="rule">The validation rule to report.</param>
 public sealed class AddedArguments(ProgramFlags flags, IReadOnlyDictionary<string, OwnFlag> own, Rule rule)
 {
     /// <summary>
-    /// Whether the table of flags is compared with what the program itself says. Any other may lack a flag, and refuses nothing.
+    /// Whether the flag table has been verified against the program itself. An unverified table may be incomplete, so a mismatch is only a
+    /// warning.
     /// </summary>
     public bool IsTableTried { get; init; }
 
-    /// <summary>Explains why the program does not start with a flag in the mode in which it runs; null if it does.</summary>
+    /// <summary>Returns the reason why the program rejects a flag in its current mode, or null if the program accepts the flag.</summary>
     public Func<string, string?> FaultOfMode { get; init; } = _ => null;
 
-    /// <param name="arguments">As written: a list of names and values.</param>
-    /// <param name="path">Of the list, for findings.</param>
-    /// <param name="spec">With the API server's defaults.</param>
-    /// <param name="release">Null if nobody knows it: then what the newest one refuses is a warning.</param>
+    /// <param name="arguments">The list of names and values, as written in the manifest.</param>
+    /// <param name="path">The path of the list, for use in validation messages.</param>
+    /// <param name="spec">The spec with the API server's defaults applied.</param>
+    /// <param name="release">
+    /// The program's release, or null if it is unknown. For an unknown release, a flag that no known release accepts produces a warning.
+    /// </param>
     public void Check(FindingList findings, YamlNode? arguments, string path, SpecNode spec, (int Major, int Minor)? release)
     {
         var before = new HashSet<string>(StringComparer.Ordinal);

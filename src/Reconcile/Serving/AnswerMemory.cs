@@ -1,29 +1,32 @@
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// Shares out the memory for answers of pods. A pod may run any program, and all pods are asked at the same time. Each team's account has
-/// a share for answers of a usual size. What does not fit there is read by one session at a time, and the accounts take turns.
+/// Limits the memory used for responses from pods. A pod can run any program, and the operator queries all pods concurrently. Each team's
+/// service account has a memory quota for responses of normal size. Responses that exceed the quota are read one session at a time, and the
+/// accounts take turns.
 /// </summary>
 internal sealed class AnswerMemory(TimeProvider time)
 {
-    /// <summary>A session that has read no more than this is not counted, and never waits.</summary>
+    /// <summary>The number of bytes that a session may read without counting against a quota or waiting.</summary>
     public const int FreeBytes = 64 << 10;
 
-    /// <summary>The most that one session takes of its account's share: several times a large configuration.</summary>
+    /// <summary>
+    /// The maximum that one session may use from its account's quota. This is several times the size of a large configuration.
+    /// </summary>
     public const int MaxUsualBytes = 8 << 20;
 
     public const int ShareBytes = 2 * MaxUsualBytes;
 
-    /// <summary>The most that all accounts take of their shares together.</summary>
+    /// <summary>The maximum combined quota usage of all accounts.</summary>
     public const int AllSharesBytes = 8 * ShareBytes;
 
-    /// <summary>What an account has of its share although others have taken <see cref="AllSharesBytes"/>.</summary>
+    /// <summary>The number of bytes that each account may use even if other accounts have exhausted <see cref="AllSharesBytes"/>.</summary>
     public const int GuaranteedBytes = 1 << 20;
 
-    /// <summary>How long a session that reads nothing may keep the turn from another account.</summary>
+    /// <summary>How long an idle session may hold the turn while another account is waiting.</summary>
     public static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long any session may keep the turn from another account.</summary>
+    /// <summary>How long any session may hold the turn while another account is waiting.</summary>
     public static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
@@ -32,7 +35,7 @@ internal sealed class AnswerMemory(TimeProvider time)
     private readonly HashSet<Claim> _sharing = [];
     private readonly List<Claim> _waiting = [];
 
-    /// <summary>The number of each account's last turn.</summary>
+    /// <summary>The sequence number of each account's last turn.</summary>
     private readonly Dictionary<string, long> _lastTurns = [];
 
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -41,7 +44,9 @@ internal sealed class AnswerMemory(TimeProvider time)
     private long _lastReadAt;
     private long _turns;
 
-    /// <summary>Waits until a session may keep so many bytes in all. Release the claim also if the wait is cancelled.</summary>
+    /// <summary>
+    /// Waits until a session may hold the specified total number of bytes. The caller must release the claim even if the wait is canceled.
+    /// </summary>
     public async Task GrowAsync(Claim claim, long bytes, CancellationToken cancellationToken)
     {
         while (bytes > FreeBytes && !TryGrow(claim, bytes, out var changed))
@@ -70,7 +75,7 @@ internal sealed class AnswerMemory(TimeProvider time)
         }
     }
 
-    /// <param name="changed">Completes when it is worth trying again.</param>
+    /// <param name="changed">A task that completes when a retry may succeed.</param>
     private bool TryGrow(Claim claim, long bytes, out Task changed)
     {
         lock (_gate)
@@ -85,7 +90,7 @@ internal sealed class AnswerMemory(TimeProvider time)
 
             if (_inTurn is { } other && other.Account != claim.Account && IsTurnOver())
             {
-                // Its callbacks must not run inside the lock.
+                // Cancel asynchronously, because the cancellation callbacks must not run inside the lock.
                 _ = other.Session.CancelAsync();
             }
 
@@ -110,7 +115,10 @@ internal sealed class AnswerMemory(TimeProvider time)
         return true;
     }
 
-    /// <summary>Joins the queue, and takes the turn if it is free and no waiting account has been without it for longer.</summary>
+    /// <summary>
+    /// Adds the claim to the queue. The claim gets the turn if the turn is free and its account is the least recently served of the waiting
+    /// accounts.
+    /// </summary>
     private bool TryTakeTurn(Claim claim)
     {
         if (!_waiting.Contains(claim))
@@ -144,15 +152,15 @@ internal sealed class AnswerMemory(TimeProvider time)
         _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    /// <summary>What one session keeps in memory.</summary>
-    /// <param name="session">Ends the session. It may be disposed only after the claim is released.</param>
+    /// <summary>The memory reservation of one session.</summary>
+    /// <param name="session">The token source that cancels the session. Dispose of it only after releasing the claim.</param>
     public sealed class Claim(string account, CancellationTokenSource session)
     {
         public string Account => account;
 
         public CancellationTokenSource Session => session;
 
-        /// <summary>What it has of its account's share.</summary>
+        /// <summary>The number of bytes that this claim uses from its account's quota.</summary>
         public long Bytes { get; set; }
     }
 }

@@ -1,16 +1,16 @@
 namespace GitOpsOperator.Reconcile.Serving;
 
-/// <summary>
-/// What is known of a server process. Its kubelet says whether it is ready, and the process itself answers this operator or not.
-/// </summary>
+/// <summary>The availability of a server process, based on its readiness and on whether it responds to the operator.</summary>
 public enum Availability
 {
-    /// <summary>It serves nobody, so restarting it costs nothing.</summary>
+    /// <summary>The process serves no clients, so restarting it does not reduce availability.</summary>
     Down,
 
-    /// <summary>Its kubelet finds it ready, but it does not answer this operator. It may well serve everybody else.</summary>
+    /// <summary>
+    /// The kubelet reports the process as ready, but the process does not respond to the operator. It may still be serving other clients.
+    /// </summary>
     Silent,
 
-    /// <summary>It answers, and serves.</summary>
+    /// <summary>The process responds to the operator and serves clients.</summary>
     Serving,
 }

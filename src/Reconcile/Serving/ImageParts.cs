@@ -1,12 +1,14 @@
 namespace GitOpsOperator.Reconcile.Serving;
 
-/// <summary>Fields in which prometheus-operator takes an image in pieces. It has deprecated them, and here they do nothing.</summary>
+/// <summary>
+/// Recognizes the deprecated prometheus-operator fields that specify parts of an image reference. This operator ignores these fields.
+/// </summary>
 public static class ImageParts
 {
     private static readonly string[] Names = ["baseImage", "sha", "tag"];
 
-    /// <summary>Returns what to tell about a field that is one of them. Null for all others.</summary>
-    /// <param name="path">As findings name it.</param>
+    /// <summary>Returns the validation message for a deprecated image field, or null for any other field.</summary>
+    /// <param name="path">The field's path, as shown in validation messages.</param>
     public static string? Advise(string path)
     {
         var end = path.LastIndexOf('.') + 1;

@@ -4,9 +4,9 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// A server that listens only inside its pod (<c>spec.listenLocal</c>). As with prometheus-operator, its probes are commands, which need a
-/// shell and curl or wget in the image. A second container of the same image makes it reload changed files, since nothing outside the pod
-/// can.
+/// A server that listens only on the pod's loopback address (<c>spec.listenLocal</c>). As in prometheus-operator, the server uses exec
+/// probes, so its image must contain a shell and either curl or wget. The operator cannot reach the server, so a sidecar with the same
+/// image triggers a reload when files change.
 /// </summary>
 public sealed record LocalServer(int Port)
 {
@@ -15,25 +15,29 @@ public sealed record LocalServer(int Port)
     public const string ReloaderName = "config-reloader";
 
     /// <summary>
-    /// How long a pod takes to load changed files. A kubelet updates them within two minutes
-    /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically), and the pod checks them every
-    /// 5 s.
+    /// The maximum time that a pod needs to load changed files. The kubelet updates the files within two minutes
+    /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically), and the sidecar checks them
+    /// every 5 s.
     /// </summary>
     private static readonly TimeSpan LoadedWithin = TimeSpan.FromSeconds(150);
 
     public string Address { get; } = string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
 
-    /// <summary>Returns whether a pod has had enough time to load its files, since it cannot be asked.</summary>
-    /// <param name="writtenAt">When the files were written, by the API server's clock. Null if they are not known to have changed.</param>
+    /// <summary>
+    /// Returns whether a pod has had enough time to load its files. The operator relies on elapsed time because it cannot query the server.
+    /// </summary>
+    /// <param name="writtenAt">
+    /// The time when the files were written, according to the API server's clock. Null if no change is known.
+    /// </param>
     public static bool HasLoaded(V1Pod pod, DateTime? writtenAt, DateTimeOffset now) =>
         writtenAt is not { } at || pod.Metadata.CreationTimestamp > at || now - at >= LoadedWithin;
 
     public V1ExecAction Ask(string path) => new() { Command = ["sh", "-c", Request($"http://{Address}{path}", curl: "", wget: "")] };
 
     /// <param name="server">The server's container.</param>
-    /// <param name="reload">Path of the reload request.</param>
-    /// <param name="files">Patterns of the watched files.</param>
-    /// <param name="before">Command that creates the files. Empty if they exist.</param>
+    /// <param name="reload">The URL path of the reload endpoint.</param>
+    /// <param name="files">The glob patterns of the files to watch.</param>
+    /// <param name="before">A command that generates the files before each check. Empty if the files are mounted directly.</param>
     public V1Container Reloader(
         V1Container server,
         string reload,
@@ -44,7 +48,7 @@ public sealed record LocalServer(int Port)
     {
         var request = Request($"http://{Address}{reload}", "-X POST ", "--post-data= ");
 
-        // A shell that is the first process of a container ignores signals unless it traps them.
+        // A shell that runs as PID 1 ignores signals unless it traps them.
         var script = $$"""
             trap 'exit 0' TERM
             loaded=

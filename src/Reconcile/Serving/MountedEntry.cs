@@ -6,23 +6,25 @@ namespace GitOpsOperator.Reconcile.Serving;
 /// <param name="IsSecret">Whether the entry belongs to a Secret. Otherwise it belongs to a ConfigMap.</param>
 public sealed partial record MountedEntry(bool IsSecret, string Name, string Key)
 {
-    /// <summary>Role of the server's certificate.</summary>
+    /// <summary>The role name for the server's certificate.</summary>
     public const string Certificate = "cert";
 
-    /// <summary>Role of the server's private key.</summary>
+    /// <summary>The role name for the server's private key.</summary>
     public const string PrivateKey = "key";
 
-    /// <summary>Role of the authority for client certificates.</summary>
+    /// <summary>The role name for the CA that verifies client certificates.</summary>
     public const string Authority = "ca";
 
-    /// <summary>Returns the file's path in the folder of the configuration that refers to it.</summary>
-    /// <param name="role">The file's role. One entry may have several.</param>
+    /// <summary>Returns the file's path relative to the folder of the configuration that references it.</summary>
+    /// <param name="role">The file's role. One entry can be mounted in several roles.</param>
     public string PathAs(string role) => $"{(IsSecret ? "secret" : "configmap")}/{Name}-{role}/{Key}";
 
-    /// <summary>Names the entry for people.</summary>
+    /// <summary>Describes the entry for use in messages.</summary>
     public string In(string @namespace) => $"{(IsSecret ? "Secret" : "ConfigMap")} {@namespace}/{Name}, key {Key}";
 
-    /// <summary>Returns the entry behind the path of a server certificate. Null if the path does not tell.</summary>
+    /// <summary>
+    /// Returns the entry that is mounted at the path of a server certificate, or null if the path does not identify an entry.
+    /// </summary>
     public static MountedEntry? OfCertificate(string path) =>
         Mounted().Match(path) is { Success: true, Groups: var groups }
             ? new(groups["kind"].Value == "secret", groups["name"].Value, groups["key"].Value)

@@ -3,18 +3,18 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Reconcile.Serving;
 
-/// <summary>Collects the entries that a configuration refers to as files.</summary>
-/// <param name="folder">Folder of the configuration in the container.</param>
+/// <summary>Collects the Secret and ConfigMap entries that a configuration references as files.</summary>
+/// <param name="folder">The configuration's folder in the container.</param>
 public sealed class NamedEntries(string folder)
 {
     private readonly ImmutableArray<NamedEntry>.Builder _all = ImmutableArray.CreateBuilder<NamedEntry>();
 
     public ImmutableArray<NamedEntry> All => _all.ToImmutable();
 
-    /// <summary>Returns the path of the file that a field refers to. Null if the field is not set.</summary>
-    /// <param name="name">Name of the section in findings.</param>
-    /// <param name="field">The field: a key of a Secret, or a choice between a Secret and a ConfigMap.</param>
-    /// <param name="below">Subfolder with a trailing slash. Empty for the folder itself.</param>
+    /// <summary>Registers the entry that a field references and returns its file path. Returns null if the field is not set.</summary>
+    /// <param name="name">The section's name in validation messages.</param>
+    /// <param name="field">The name of a field that selects either a Secret key or a ConfigMap key.</param>
+    /// <param name="below">A subfolder with a trailing slash, or an empty string for the configuration's folder.</param>
     public string? PathOf(SpecNode section, string name, string field, string role, string below = "")
     {
         if (Entry(section[field]) is not { } entry)
@@ -29,7 +29,7 @@ public sealed class NamedEntries(string folder)
 
     private static MountedEntry? Entry(SpecNode field)
     {
-        // A field is a key of a Secret, or the choice between one and a ConfigMap's. If both are given, the Secret counts.
+        // The field is either a Secret key selector, or an object with secret and configMap selectors. If both are set, the Secret is used.
         var isConfigMap = field["configMap"].Exists && !field["secret"].Exists;
         var choice = isConfigMap ? field["configMap"] : field["secret"];
         var selector = choice.Exists ? choice : field;

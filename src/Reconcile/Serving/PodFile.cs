@@ -6,11 +6,11 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// A configuration that a process reads when it starts. It is an annotation of the pod, so that the process and its probes always use the
-/// same one. The files that it refers to are in one volume, so that a renewed certificate and its key change together.
+/// A configuration file that a process reads at startup. The content is stored in a pod annotation, so that the process and its probes
+/// always use matching settings. All referenced files share one volume, so that a renewed certificate and its key are updated together.
 /// </summary>
-/// <param name="Folder">Folder in the container.</param>
-/// <param name="Entries">The entries of Secrets and ConfigMaps that it refers to.</param>
+/// <param name="Folder">The file's folder in the container.</param>
+/// <param name="Entries">The Secret and ConfigMap entries that the file references.</param>
 public sealed record PodFile(string Annotation, string Folder, string Name, string Text, ImmutableArray<NamedEntry> Entries)
 {
     public string Path => $"{Folder}/{Name}";
@@ -52,9 +52,11 @@ public sealed record PodFile(string Annotation, string Folder, string Name, stri
             },
         };
 
-    /// <summary>Returns what is wrong with the certificates. Null if each fits its key, or cannot be read here.</summary>
-    /// <param name="namespace">Namespace of the pod.</param>
-    /// <param name="find">Returns the content of an entry. Null if it is unknown.</param>
+    /// <summary>
+    /// Returns an error if a certificate does not match its private key. Returns null if all pairs that can be read are valid.
+    /// </summary>
+    /// <param name="namespace">The pod's namespace.</param>
+    /// <param name="find">Returns the content of an entry, or null if the content is unknown.</param>
     public string? FaultOf(string @namespace, Func<MountedEntry, string?> find)
     {
         foreach (var certificate in Entries.Where(named => named.Role == MountedEntry.Certificate))
@@ -98,9 +100,9 @@ public sealed record PodFile(string Annotation, string Folder, string Name, stri
     }
 }
 
-/// <summary>An entry that a configuration refers to as a file.</summary>
-/// <param name="Section">Section of the document, such as <c>web.tlsConfig</c>.</param>
-/// <param name="Field">Field in the section.</param>
-/// <param name="Role">Role of the file, as in <see cref="MountedEntry.PathAs"/>.</param>
-/// <param name="Path">Path in the folder of the configuration.</param>
+/// <summary>An entry that a configuration references as a file.</summary>
+/// <param name="Section">The section of the manifest, such as <c>web.tlsConfig</c>.</param>
+/// <param name="Field">The field in the section.</param>
+/// <param name="Role">The file's role, as in <see cref="MountedEntry.PathAs"/>.</param>
+/// <param name="Path">The path relative to the configuration's folder.</param>
 public sealed record NamedEntry(string Section, string Field, string Role, string Path, MountedEntry Entry);

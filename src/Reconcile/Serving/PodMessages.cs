@@ -6,12 +6,15 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// Why a replica is not ready, in Kubernetes' words and its own. As long as the cause is the same the words are: what changes by itself,
-/// such as times and the kubelet's pauses between two attempts, would be news with each of them.
+/// Explains why a replica is not ready, based on the pod's status and the process's output. The same cause always produces the same
+/// message. Volatile details, such as timestamps and the kubelet's backoff delay, are removed because each change would be reported as a
+/// new problem.
 /// </summary>
 public static partial class PodMessages
 {
-    /// <summary>From this exit code on a process was ended by a signal, as where its node had no memory left for it.</summary>
+    /// <summary>
+    /// Exit codes of this value or higher mean that a signal terminated the process, for example after the node ran out of memory.
+    /// </summary>
     private const int Signal = 128;
 
     private const int MaxLength = 300;
@@ -20,8 +23,9 @@ public static partial class PodMessages
         pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) == true;
 
     /// <summary>
-    /// Nobody hears from its node. Kubernetes' node controller then takes its readiness away, and leaves that of its containers as it was
-    /// last told (MarkPodsNotReady in pkg/controller/util/node). A readiness gate, such as that of a load balancer, is no silence.
+    /// Returns whether the pod's node is unresponsive. In that case, the node controller marks the pod as not ready but does not update the
+    /// readiness of its containers (see MarkPodsNotReady in pkg/controller/util/node). A pending readiness gate, such as a load balancer's
+    /// gate, causes the same conditions and is excluded.
     /// </summary>
     public static bool IsNodeSilent(V1Pod pod) =>
         !IsReady(pod)
@@ -31,7 +35,7 @@ public static partial class PodMessages
     private static bool IsGated(V1Pod pod) =>
         pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Reason: "ReadinessGatesNotReady" }) == true;
 
-    /// <summary>Null where it is ready, or on its way without a fault.</summary>
+    /// <summary>Returns the reason why a pod is not ready, or null if the pod is ready or starting normally.</summary>
     public static string? NotReadyReason(V1Pod pod, V1ContainerStatus? container)
     {
         if (IsReady(pod))
@@ -39,7 +43,7 @@ public static partial class PodMessages
             return null;
         }
 
-        // A process that ends at start is running, has ended and waits by turns; how it ended is true of all three.
+        // A crash-looping container cycles through running, terminated and waiting. Its last termination is the same in all three states.
         if (EndOf(container) is { } end)
         {
             return DescribeTermination(end);
@@ -68,13 +72,14 @@ public static partial class PodMessages
             : null;
     }
 
-    /// <summary>How the container's process last ended by a fault; null where it did not.</summary>
+    /// <summary>Returns the container's last termination if the exit code was nonzero, or null otherwise.</summary>
     public static V1ContainerStateTerminated? EndOf(V1ContainerStatus? container) =>
         (container?.State?.Terminated ?? container?.LastState?.Terminated) is { ExitCode: not 0 } end ? end : null;
 
     /// <summary>
-    /// What a process that ended by itself says of its error, where a line that is one is about its configuration; null otherwise. Each
-    /// process speaks of its configuration when all is well, too, and one that was killed has refused nothing.
+    /// Returns the error that a process logged if it exited because of its configuration, or null otherwise. Only error lines count,
+    /// because a healthy process also logs messages about its configuration. A process that a signal terminated is ignored, because it did
+    /// not reject the configuration.
     /// </summary>
     public static string? ConfigurationError(V1ContainerStatus? container) =>
         EndOf(container) is { ExitCode: < Signal, Message: { } words }
@@ -83,7 +88,7 @@ public static partial class PodMessages
             : null;
 
     /// <summary>
-    /// Returns the first line of a process's last output that reports an error, without its time. If none does, returns the last line.
+    /// Returns the first error line in a process's final output, without its timestamp. Returns the last line if no line reports an error.
     /// </summary>
     public static string ErrorIn(string words)
     {
@@ -122,7 +127,7 @@ public static partial class PodMessages
     private static string? ImageOf(V1Pod pod, string container) =>
         (pod.Spec?.InitContainers ?? []).Concat(pod.Spec?.Containers ?? []).FirstOrDefault(one => one.Name == container)?.Image;
 
-    /// <summary>Prometheus and Alertmanager log in logfmt or JSON: of that, what happened and why.</summary>
+    /// <summary>Extracts the message and error from a log line. Prometheus and Alertmanager log in logfmt or JSON.</summary>
     private static string Plain(string line)
     {
         var said = Part().Matches(line).Select(part => Unescaped(part.Groups["text"].Value)).ToArray();
@@ -132,13 +137,18 @@ public static partial class PodMessages
     private static string Unescaped(string quoted) =>
         Escape().Replace(quoted, escape => escape.Value[1] is 'n' or 't' ? " " : escape.Value[1..]);
 
-    /// <summary>Secrets are taken out of it later, once all configurations are known that a process may speak of.</summary>
+    /// <summary>
+    /// Truncates a message without redacting it. Secrets are redacted later, when all configurations that the process may have loaded are
+    /// known.
+    /// </summary>
     private static string Cut(string words) => SecretMask.Shorten(words, MaxLength);
 
     [GeneratedRegex("level\"?[=:]\"?error|\\berror\\b|panic:", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex SaysError();
 
-    /// <summary>As main.go of Prometheus and of Alertmanager say it, of the file itself and of what applies it.</summary>
+    /// <summary>
+    /// Matches the errors that main.go in Prometheus and Alertmanager logs when it fails to load or apply a configuration.
+    /// </summary>
     [GeneratedRegex("error loading (config|rule file)|loading configuration|new configuration", RegexOptions.IgnoreCase)]
     private static partial Regex NamesConfiguration();
 

@@ -6,18 +6,21 @@ using GitOpsOperator.Specs.Reading;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// The flags that each minor release of a program has. The table is an embedded file with lines <c>NAME TYPE FIRST-LAST</c>; the newest
-/// release in it stands for all later ones. Types: <c>text</c> takes a value once, <c>list</c> several times, <c>boolean</c> takes none,
-/// <c>end</c> prints something and exits, <c>agent</c> is for agents alone.
+/// The flags that each minor release of a program supports. The table is an embedded file with lines in the format <c>NAME TYPE
+/// FIRST-LAST</c>. Later releases are assumed to support the flags of the newest listed release.
 /// </summary>
+/// <remarks>
+/// A <c>text</c> flag takes a single value, a <c>list</c> flag can be repeated, and a <c>boolean</c> flag takes no value. An <c>end</c>
+/// flag makes the program print output and exit. An <c>agent</c> flag is valid only in agent mode.
+/// </remarks>
 public sealed partial class ProgramFlags
 {
     private const string Negation = "no-";
 
     private readonly FrozenDictionary<string, Flag> _known;
 
-    /// <param name="program">Its name in messages.</param>
-    /// <param name="assemblyOf">A type of the assembly that has the table.</param>
+    /// <param name="program">The program's name in messages.</param>
+    /// <param name="assemblyOf">Any type from the assembly that embeds the table.</param>
     public ProgramFlags(string program, Type assemblyOf, string resource)
     {
         Program = program;
@@ -27,25 +30,29 @@ public sealed partial class ProgramFlags
 
     public string Program { get; }
 
-    /// <summary>The newest release of the table.</summary>
+    /// <summary>The newest release in the table.</summary>
     public (int Major, int Minor) Newest { get; }
 
     public IReadOnlyCollection<string> Names => _known.Keys;
 
-    /// <summary>Returns the flag that an argument sets: <c>--no-NAME</c> sets a boolean one to false.</summary>
+    /// <summary>
+    /// Returns the name of the flag that an argument sets. For example, <c>--no-NAME</c> sets the boolean flag <c>NAME</c> to false.
+    /// </summary>
     public string NameOf(string argument) =>
         argument.StartsWith(Negation, StringComparison.Ordinal)
         && _known.GetValueOrDefault(argument[Negation.Length..]) is { Type: "boolean" or "agent", Name: var name }
             ? name
             : argument;
 
-    /// <summary>Null for a flag that no release has.</summary>
+    /// <summary>Returns the flag's type, or null if no release supports the flag.</summary>
     public string? TypeOf(string name) => _known.GetValueOrDefault(name)?.Type;
 
     public bool IsIn(string name, (int Major, int Minor) release) => _known[name].IsIn(release);
 
-    /// <summary>Explains why a release does not start with an argument; null if it starts, or if the table cannot tell.</summary>
-    /// <param name="argument">Without dashes in front.</param>
+    /// <summary>
+    /// Returns the reason why a release rejects an argument. Returns null if the release accepts the argument or the table is inconclusive.
+    /// </summary>
+    /// <param name="argument">The argument without leading dashes.</param>
     public string? Refusal(string argument, bool hasValue, (int Major, int Minor) release)
     {
         if (_known.GetValueOrDefault(NameOf(argument)) is not { } flag)
@@ -70,8 +77,11 @@ public sealed partial class ProgramFlags
         return RefusedValue(argument, flag, hasValue);
     }
 
-    /// <summary>Explains why no release of the table starts with an argument, for a program whose release is unknown.</summary>
-    /// <param name="argument">Without dashes in front.</param>
+    /// <summary>
+    /// Returns the reason why every release in the table rejects an argument, or null if a release accepts it. Use this method if the
+    /// program's release is unknown.
+    /// </summary>
+    /// <param name="argument">The argument without leading dashes.</param>
     public string? RefusalOfAll(string argument, bool hasValue)
     {
         if (_known.GetValueOrDefault(NameOf(argument)) is { } flag)

@@ -3,21 +3,21 @@ using System.Text;
 
 namespace GitOpsOperator.Reconcile.Serving;
 
-/// <summary>Metrics of a server that have no labels, by name.</summary>
+/// <summary>The values of a server's unlabeled metrics, by metric name.</summary>
 public sealed class ScrapedValues
 {
-    /// <summary>Longer lines have labels, which no wanted metric has.</summary>
+    /// <summary>The maximum length of a parsed line. Longer lines contain labels, and the requested metrics have no labels.</summary>
     private const int MaxLineLength = 4096;
 
     private readonly Dictionary<string, double> _values = new(StringComparer.Ordinal);
 
     private ScrapedValues() { }
 
-    /// <summary>Returns a metric. Null if the server does not have it, or it was not asked for.</summary>
+    /// <summary>Returns a metric's value, or null if the server does not expose the metric or it was not requested.</summary>
     public double? this[string name] => _values.TryGetValue(name, out var value) ? value : null;
 
-    /// <summary>Reads the text format. Of what a server answers only the wanted lines are kept.</summary>
-    /// <param name="longest">Number of bytes after which nothing more is read.</param>
+    /// <summary>Parses the Prometheus text format and keeps only the requested metrics.</summary>
+    /// <param name="longest">The number of bytes after which reading stops.</param>
     public static async Task<ScrapedValues> ReadAsync(
         Stream text,
         IReadOnlyCollection<string> names,

@@ -1,22 +1,23 @@
 namespace GitOpsOperator.Reconcile.Serving;
 
-/// <summary>What one author adds to a Secret that holds the files of many.</summary>
-/// <param name="Bytes">Of a file that several need, its share.</param>
-/// <param name="BytesAtWork">The same in the files that were last at work.</param>
+/// <summary>The space that one selected resource, such as a monitor, uses in a shared configuration Secret.</summary>
+/// <param name="Bytes">The contribution's size in bytes. The size of a shared file is divided among the resources that use it.</param>
+/// <param name="BytesAtWork">The contribution's size in the last known good configuration, in bytes.</param>
 public sealed record Contribution(string Name, long Bytes, long BytesAtWork)
 {
-    /// <summary>Whether room is saved where it stays as it was last at work.</summary>
+    /// <summary>Whether keeping the last known good version of this contribution would save space.</summary>
     public bool HasGrown => Bytes > BytesAtWork;
 }
 
-/// <summary>Decides who gives way where a Secret has no room for all.</summary>
+/// <summary>Chooses which contributions to hold back when a Secret would exceed its size limit.</summary>
 public static class SecretSpaceAllocation
 {
     /// <summary>
-    /// Returns who gives way to save so many bytes, or to come closer to that. That is who has grown most since the files were last at
-    /// work, so that nobody loses anything for what another one adds.
+    /// Chooses the contributions to hold back in order to save the specified number of bytes, or as many as possible. The contributions
+    /// that have grown the most since the last known good configuration are chosen first, so that one resource's growth does not displace
+    /// other resources.
     /// </summary>
-    /// <returns>Empty if something else is too large.</returns>
+    /// <returns>An empty list if even removing all contributions would not save enough space.</returns>
     public static IReadOnlyList<Contribution> ChooseToGiveWay(IReadOnlyCollection<Contribution> all, long excess)
     {
         if (all.Sum(one => one.Bytes) < excess)

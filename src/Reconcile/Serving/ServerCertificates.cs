@@ -3,10 +3,10 @@ using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Reconcile.Serving;
 
-/// <summary>Reads an entry of a Secret or ConfigMap. Returns null if it does not exist or may not be read.</summary>
+/// <summary>Reads an entry of a Secret or ConfigMap. Returns null if the entry does not exist or access is denied.</summary>
 public delegate Task<string?> ReadEntry(string @namespace, MountedEntry entry, CancellationToken cancellationToken);
 
-/// <summary>Finds the certificates that servers may present: the current one and the one before.</summary>
+/// <summary>Tracks the certificates that each server may present, which are its current and previous certificates.</summary>
 public sealed class ServerCertificates(ReadEntry read)
 {
     private readonly ConcurrentDictionary<(string Namespace, MountedEntry Entry), ServerTrust> _known = [];
@@ -18,7 +18,7 @@ public sealed class ServerCertificates(ReadEntry read)
         );
 
     /// <summary>Adds the expected certificates to an address.</summary>
-    /// <param name="namespace">Namespace of the pod.</param>
+    /// <param name="namespace">The pod's namespace.</param>
     public async Task<ServerAddress> WithTrustAsync(string @namespace, ServerAddress address, CancellationToken cancellationToken)
     {
         if (address.CertificateFile is not { } file || MountedEntry.OfCertificate(file) is not { } entry)
@@ -26,7 +26,7 @@ public sealed class ServerCertificates(ReadEntry read)
             return address;
         }
 
-        // A pod keeps its files when the Secret is deleted, so what was read before counts.
+        // A pod keeps its mounted files after the Secret is deleted, so continue to trust the previously read certificates.
         var known = _known.GetValueOrDefault((@namespace, entry), ServerTrust.None);
         var trust = await read(@namespace, entry, cancellationToken) is { } pem
             ? _known.AddOrUpdate((@namespace, entry), _ => known.With(pem), (_, current) => current.With(pem))

@@ -10,21 +10,26 @@ using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Reconcile.Serving;
 
-/// <summary>Sends requests to server processes at the addresses of their pods. Every answer is limited in size and time.</summary>
+/// <summary>
+/// Sends requests to server processes at their pod addresses. Every request has a timeout and a limit on the response size.
+/// </summary>
 public sealed class ServerClient : IDisposable
 {
     private static readonly TimeSpan DirectDeadline = TimeSpan.FromSeconds(5);
 
-    /// <summary>Limit for requests from outside the cluster: configurations may be megabytes.</summary>
+    /// <summary>The timeout for requests from outside the Kubernetes cluster. It allows for configurations of several megabytes.</summary>
     private static readonly TimeSpan RemoteDeadline = TimeSpan.FromSeconds(10);
 
-    /// <summary>Limit for further requests to a process that is known to answer. It may be busy.</summary>
+    /// <summary>The timeout for follow-up requests to a process that has already responded but may be busy.</summary>
     public static readonly TimeSpan BusyDeadline = TimeSpan.FromSeconds(30);
 
-    /// <summary>Limit for a reload, which answers only when everything is applied. That waits for rules that are being evaluated.</summary>
+    /// <summary>
+    /// The timeout for a reload. The server responds only after it has applied the configuration, which requires running rule evaluations
+    /// to finish.
+    /// </summary>
     public static readonly TimeSpan ReloadDeadline = TimeSpan.FromMinutes(10);
 
-    /// <summary>How much is read of the answer to a reload, which is one error message at most.</summary>
+    /// <summary>The maximum number of bytes to read from a reload response, which contains at most one error message.</summary>
     private const int MaxReloadAnswerLength = 64 << 10;
 
     private const int MaxErrorLength = 2000;
@@ -38,7 +43,7 @@ public sealed class ServerClient : IDisposable
     private readonly TimeSpan _deadline;
     private readonly HttpClient _http;
 
-    /// <param name="connections">Connects from outside the cluster's network. Null inside it.</param>
+    /// <param name="connections">The connections to use from outside the Kubernetes network, or null to connect directly.</param>
     public ServerClient(TimeProvider time, PodConnections? connections = null)
     {
         _time = time;
@@ -61,8 +66,8 @@ public sealed class ServerClient : IDisposable
         };
     }
 
-    /// <summary>Sends some requests within a few seconds. Returns null if the process does not answer.</summary>
-    /// <param name="ask">Sends the requests, and returns what is needed of their answers.</param>
+    /// <summary>Runs a series of requests with the default timeout. Returns null if the process is unresponsive.</summary>
+    /// <param name="ask">Sends the requests and extracts the result from the responses.</param>
     public Task<T?> AskAsync<T>(
         ServerAddress server,
         Func<ServerSession, CancellationToken, Task<T?>> ask,
@@ -70,7 +75,7 @@ public sealed class ServerClient : IDisposable
     )
         where T : class => AskAsync(server, _deadline, ask, cancellationToken);
 
-    /// <summary>The same within another time.</summary>
+    /// <summary>Runs a series of requests with the specified timeout. Returns null if the process is unresponsive.</summary>
     public async Task<T?> AskAsync<T>(
         ServerAddress server,
         TimeSpan deadline,
@@ -83,7 +88,7 @@ public sealed class ServerClient : IDisposable
         using var limit = new CancellationTokenSource(deadline, _time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellationToken);
 
-        // Without accounts of their own, teams are told apart by namespace.
+        // If teams do not have their own service accounts, assign memory quotas by namespace.
         var claim = new AnswerMemory.Claim(Impersonation.Account ?? server.Pod?.Namespace ?? "", either);
         try
         {
@@ -99,8 +104,8 @@ public sealed class ServerClient : IDisposable
         }
     }
 
-    /// <summary>Makes the server reload its files. Returns null if it did, otherwise its error message.</summary>
-    /// <exception cref="ServerCallException">The server does not answer, or the answer is no result of a reload.</exception>
+    /// <summary>Makes the server reload its files. Returns null on success, or the server's error message on failure.</summary>
+    /// <exception cref="ServerCallException">The server is unresponsive or returns an unexpected status code.</exception>
     public async Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken)
     {
         var root = Expect(server);
@@ -126,7 +131,9 @@ public sealed class ServerClient : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    /// <summary>Reads no more than the beginning: a refusal is one however long it is.</summary>
+    /// <summary>
+    /// Reads only the start of a response, so that an oversized error message is truncated and still treated as a rejection.
+    /// </summary>
     private static async Task<string> ReadBeginningAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {
         await using var body = await answer.Content.ReadAsStreamAsync(cancellationToken);
@@ -161,5 +168,5 @@ public sealed class ServerClient : IDisposable
         || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 }
 
-/// <summary>A server process could not be asked.</summary>
+/// <summary>Thrown when a request to a server process fails.</summary>
 public sealed class ServerCallException(string message) : Exception(message);

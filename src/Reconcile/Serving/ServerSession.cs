@@ -3,16 +3,18 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Reconcile.Serving;
 
-/// <summary>A series of requests to one server process. Their answers count together, since the caller keeps them all.</summary>
+/// <summary>
+/// A series of requests to one server process. The responses share one size limit, because the caller keeps all of them in memory.
+/// </summary>
 public sealed class ServerSession
 {
     /// <summary>
-    /// Limit for all answers together, enough for a Prometheus with tens of thousands of rules; and for metrics, of which only single lines
-    /// are kept.
+    /// The limit on the combined size of a session's JSON responses. It is enough for a Prometheus with tens of thousands of rules. The
+    /// same limit applies separately to a metrics response, from which only individual lines are kept.
     /// </summary>
     public const int MaxBytes = 64 << 20;
 
-    /// <summary>What <see cref="JsonDocument"/> keeps for each token.</summary>
+    /// <summary>The memory that <see cref="JsonDocument"/> uses for each token.</summary>
     private const int BytesPerToken = 12;
 
     private readonly HttpClient _http;
@@ -35,7 +37,7 @@ public sealed class ServerSession
         return answer.StatusCode == HttpStatusCode.OK;
     }
 
-    /// <exception cref="IOException">The answers are too large.</exception>
+    /// <exception cref="IOException">The session's responses exceed the size limit.</exception>
     public async Task<JsonElement> GetJsonAsync(string path, CancellationToken cancellationToken)
     {
         using var answer = await GetAsync(path, cancellationToken);
@@ -49,15 +51,15 @@ public sealed class ServerSession
             text.Write(buffer, 0, length);
         }
 
-        // A text such as [0,0,0] takes several times its length once it is parsed.
+        // Count the parser's memory too. JSON such as [0,0,0] needs several times its own length after parsing.
         var json = text.GetBuffer().AsMemory(0, (int)text.Length);
         await CountAsync(Math.Max(0, (CountTokens(json.Span) * BytesPerToken) - json.Length), cancellationToken);
         using var document = JsonDocument.Parse(json);
         return document.RootElement.Clone();
     }
 
-    /// <summary>Reads some of the server's metrics.</summary>
-    /// <param name="names">Metrics without labels.</param>
+    /// <summary>Reads the specified metrics from the server.</summary>
+    /// <param name="names">The names of the metrics, which must not have labels.</param>
     public async Task<ScrapedValues> MetricsAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
         using var answer = await GetAsync("metrics", cancellationToken);

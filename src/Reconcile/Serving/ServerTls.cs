@@ -4,13 +4,13 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// Renders the TLS settings of a server (https://prometheus.io/docs/prometheus/latest/configuration/https/). The server reads its
-/// certificates for each connection, so that a renewed one needs no restart.
+/// Renders the TLS settings of a server (https://prometheus.io/docs/prometheus/latest/configuration/https/). The server rereads its
+/// certificates for each connection, so renewing a certificate does not require a restart.
 /// </summary>
 public static class ServerTls
 {
-    /// <param name="name">Name of the section in findings, such as <c>web.tlsConfig</c>.</param>
-    /// <param name="below">As in <see cref="NamedEntries.PathOf"/>.</param>
+    /// <param name="name">The section's name in validation messages, such as <c>web.tlsConfig</c>.</param>
+    /// <param name="below">The subfolder to pass to <see cref="NamedEntries.PathOf"/>.</param>
     public static ConfigMapping Render(SpecNode tls, string name, NamedEntries entries, string below = "")
     {
         var rendered = new ConfigMapping();

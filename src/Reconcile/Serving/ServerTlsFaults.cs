@@ -5,18 +5,18 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>The program that reads the TLS settings.</summary>
-/// <param name="Name">Name of the program.</param>
-/// <param name="Rule">The rule that a setting violates if the program would not start with it.</param>
+/// <param name="Name">The name of the program.</param>
+/// <param name="Rule">The validation rule to report for a setting that would prevent the program from starting.</param>
 /// <param name="HasOlderCiphers">
-/// Whether some releases support ciphers without forward secrecy. Go 1.22 removed them from the defaults
+/// Whether some releases support ciphers without forward secrecy. Go 1.22 removed these ciphers from the defaults
 /// (https://go.dev/doc/go1.22#minor_library_changes).
 /// </param>
-/// <param name="IsProbed">Whether a kubelet's probes need to connect.</param>
+/// <param name="IsProbed">Whether the kubelet's probes must be able to connect.</param>
 public sealed record TlsProgram(string Name, Rule Rule, bool HasOlderCiphers, bool IsProbed = true);
 
 /// <summary>
-/// Finds TLS settings with which a server does not start, or refuses the kubelet's probes, so that no pod becomes ready
-/// (https://github.com/prometheus/exporter-toolkit/blob/master/docs/web-configuration.md).
+/// Finds TLS settings that would prevent pods from becoming ready, because the server would fail to start or would reject the kubelet's
+/// probes (https://github.com/prometheus/exporter-toolkit/blob/master/docs/web-configuration.md).
 /// </summary>
 public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList findings, TlsProgram program)
 {
@@ -27,7 +27,7 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
     private static readonly string[] Optional = ["NoClientCert", "RequestClientCert", "VerifyClientCertIfGiven"];
     private static readonly string[] Required = ["RequireClientCert", "RequireAnyClientCert", "RequireAndVerifyClientCert"];
 
-    /// <summary>https://pkg.go.dev/crypto/tls#CipherSuites.</summary>
+    /// <summary>The cipher suites that Go supports (https://pkg.go.dev/crypto/tls#CipherSuites).</summary>
     private static readonly string[] Ciphers =
     [
         "TLS_AES_128_GCM_SHA256",
@@ -53,7 +53,7 @@ public sealed class ServerTlsFaults(YamlMapping tls, string path, FindingList fi
         "TLS_RSA_WITH_AES_256_GCM_SHA384",
     ];
 
-    /// <summary>Checks <c>spec.web.tlsConfig</c>, and that a server with TLS does not listen only inside its pod.</summary>
+    /// <summary>Validates <c>spec.web.tlsConfig</c> and rejects its combination with <c>spec.listenLocal</c>.</summary>
     public static void CheckWeb(Fields spec, TlsProgram program)
     {
         if ((spec.Mapping["web"] as YamlMapping)?["tlsConfig"] is YamlMapping { Entries.Count: > 0 } tls)

@@ -5,21 +5,25 @@ using System.Security.Cryptography.X509Certificates;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// The certificates that a server may present. Servers are asked at the addresses of their pods, which no certificate contains. So the
-/// certificate has to be exactly the one that the cluster stores for the server, whoever has signed it.
+/// The pinned certificates that a server may present. The operator connects to pod IP addresses, which certificates do not list, so host
+/// name verification is not possible. Instead, the server must present exactly the certificate that is stored for it in Kubernetes,
+/// regardless of the issuer.
 /// </summary>
 public sealed class ServerTrust
 {
-    /// <summary>Accepts any certificate, for a server whose certificate only its own container can read.</summary>
+    /// <summary>Accepts any certificate. Used for a server whose certificate is readable only inside its own container.</summary>
     public static readonly ServerTrust Any = new([]);
 
-    /// <summary>Accepts no certificate, as long as it is not known which one the cluster stores for the server.</summary>
+    /// <summary>Rejects every certificate. Used until the server's stored certificate has been read.</summary>
     public static readonly ServerTrust None = new([]);
 
-    /// <summary>How many certificates are accepted: a kubelet updates the pod a minute or two after the Secret.</summary>
+    /// <summary>
+    /// The number of accepted certificates. The previous certificate remains valid because the kubelet takes a minute or two to update a
+    /// mounted Secret.
+    /// </summary>
     private const int Remembered = 2;
 
-    /// <summary>SHA-256 hashes of the certificates, the newest first.</summary>
+    /// <summary>The SHA-256 hashes of the certificates, newest first.</summary>
     private readonly ImmutableArray<string> _hashes;
 
     private ServerTrust(ImmutableArray<string> hashes) => _hashes = hashes;
@@ -27,8 +31,8 @@ public sealed class ServerTrust
     public bool Accepts(X509Certificate shown) =>
         this == Any || _hashes.Contains(shown.GetCertHashString(HashAlgorithmName.SHA256), StringComparer.Ordinal);
 
-    /// <summary>Adds a renewed certificate. Returns the same object if the text contains none.</summary>
-    /// <param name="pem">The server's certificate comes first, as Prometheus reads it.</param>
+    /// <summary>Adds a renewed certificate. Returns the same instance if the text contains no new certificate.</summary>
+    /// <param name="pem">The PEM text. The server's certificate must come first, as Prometheus requires.</param>
     public ServerTrust With(string pem)
     {
         try

@@ -5,19 +5,21 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// The container whose server process is asked. How it is asked depends on the arguments of its own pod, since pods serve differently in
-/// the middle of a change.
+/// The container that runs the server process. Connection settings are read from each pod's own arguments, because pods can have different
+/// settings during a rollout.
 /// </summary>
 public sealed partial record ServingContainer(string Name, int Port)
 {
-    /// <summary>Flag that makes a process listen only inside its pod, unless an address follows.</summary>
+    /// <summary>
+    /// The flag that sets the server's listen address. A loopback address makes the server reachable only inside its pod.
+    /// </summary>
     public const string ListenFlag = "--web.listen-address=";
 
     private const string PrefixFlag = "--web.route-prefix=";
 
     /// <summary>
-    /// Returns whether the server can be asked. It cannot if it listens only inside its pod, or if prometheus-operator has made the pod
-    /// with TLS: its certificate is named in another Secret.
+    /// Returns whether the operator can query the server. This is not possible if the server listens only on the loopback address. It is
+    /// also not possible for a TLS pod that prometheus-operator created, because that pod's certificate is configured in a separate Secret.
     /// </summary>
     public bool CanBeAsked(V1Pod pod) =>
         ArgumentsOf(pod)
@@ -28,7 +30,7 @@ public sealed partial record ServingContainer(string Name, int Port)
     /// <summary>Returns the arguments of the server process.</summary>
     public IList<string> ArgumentsOf(V1Pod pod) => Container(pod)?.Args ?? [];
 
-    /// <summary>Returns the server's address. Null while the pod has none, or if the server cannot be asked.</summary>
+    /// <summary>Returns the server's address, or null if the pod has no IP address or the server cannot be queried.</summary>
     public ServerAddress? AddressOf(V1Pod pod)
     {
         if (pod.Status?.PodIP is not { Length: > 0 } address || !CanBeAsked(pod))

@@ -2,19 +2,17 @@ using System.Collections.Concurrent;
 
 namespace GitOpsOperator.Reconcile.Serving;
 
-/// <summary>
-/// Remembers since when pods that their kubelets find ready have not answered. One slow answer is no reason to call somebody.
-/// </summary>
+/// <summary>Tracks how long ready pods have been unresponsive, so that a single slow response is not reported as a problem.</summary>
 public sealed class SilentPods(TimeProvider time)
 {
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
 
-    /// <summary>Pods that nobody has asked about for so long are gone.</summary>
+    /// <summary>The time after which a pod that is no longer checked is assumed to be deleted.</summary>
     private static readonly TimeSpan Forgotten = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<string, (long Since, long Asked)> _silent = [];
 
-    /// <summary>Notes whether a pod has answered. Returns true once it has been silent for longer than a slow answer takes.</summary>
+    /// <summary>Records whether a pod responded. Returns true if the pod has been unresponsive for the entire grace period.</summary>
     public bool IsOutOfReach(string podUid, bool isSilent)
     {
         var now = time.GetTimestamp();

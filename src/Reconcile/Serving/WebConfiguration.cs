@@ -4,20 +4,22 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// The file for <c>--web.config.file</c> (https://prometheus.io/docs/prometheus/latest/configuration/https/): the TLS settings and response
-/// headers of a web server.
+/// Renders the file for <c>--web.config.file</c>, which contains a web server's TLS settings and response headers
+/// (https://prometheus.io/docs/prometheus/latest/configuration/https/).
 /// </summary>
 public static class WebConfiguration
 {
-    /// <summary>Annotation of a pod that contains the file's text.</summary>
+    /// <summary>The pod annotation that contains the file's content.</summary>
     public const string Annotation = "gitops-operator.dev/web-config";
 
     public const string VolumeName = "web-config";
 
     private const string FileName = "web-config.yaml";
 
-    /// <summary>Renders the file. Returns null if the document has no such settings; the server is then started without it.</summary>
-    /// <param name="folder">Folder in the container for the file and those that it refers to.</param>
+    /// <summary>
+    /// Renders the file. Returns null if the manifest has no web settings, in which case the server starts without the file.
+    /// </summary>
+    /// <param name="folder">The folder in the container for this file and the files that it references.</param>
     public static PodFile? Render(SpecNode spec, string folder)
     {
         var tls = spec["web"]["tlsConfig"];

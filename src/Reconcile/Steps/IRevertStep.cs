@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Reconcile.Steps;
 
-/// <summary>A step that reverts a change that somebody has made to an object.</summary>
+/// <summary>A step that reverts an external change to an object.</summary>
 public interface IRevertStep
 {
     /// <summary>Kind and name of the object, as in <see cref="GitOpsOperator.Drift.Comparison.DriftFact.Target"/>.</summary>

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Reconcile.Steps;
 
 /// <summary>
-/// One action on a cluster, as data. Each step has a file in its domain: its parameters, its description, its execution, and its effect on
-/// the planner's model.
+/// One action on a cluster, represented as data. Each step has its own file in its domain. The file contains the step's parameters,
+/// description, execution and effect on the planner's model.
 /// </summary>
 public interface IStep<in TLive>
 {
@@ -10,8 +10,9 @@ public interface IStep<in TLive>
     StepDescription Describe(TLive before);
 
     /// <summary>
-    /// How long a step may take that waits for a server's work. The server finishes it without the operator, so the wait also ends when the
-    /// cluster's loop is to end. Null for any other step: <c>ReconcileTiming.StepLimit</c> applies, and the loop ends after the step.
+    /// The timeout for a step that waits for a server to finish an operation. The server continues without the operator, so stopping the
+    /// cluster's loop also cancels the wait. Null for all other steps, which use <c>ReconcileTiming.StepLimit</c> and finish before the
+    /// loop stops.
     /// </summary>
     TimeSpan? TimeLimit => null;
 }
@@ -19,6 +20,8 @@ public interface IStep<in TLive>
 /// <summary>Names of steps.</summary>
 public static class StepKind
 {
-    /// <summary>Returns the name of the step's type, such as <c>PromoteLearner</c>. Metrics, Events and plans in JSON use it.</summary>
+    /// <summary>
+    /// Returns the name of the step's type, such as <c>PromoteLearner</c>. This name appears in metrics, Events and JSON plans.
+    /// </summary>
     public static string GetName(object step) => step.GetType().Name;
 }

@@ -1,12 +1,12 @@
 namespace GitOpsOperator.Reconcile.Steps;
 
-/// <summary>The outcome of a step. Errors are exceptions; these are the outcomes of a system that works.</summary>
+/// <summary>The outcome of a step during normal operation. Errors are reported as exceptions instead.</summary>
 public abstract record StepOutcome
 {
-    /// <summary>The step is done, or had been done before.</summary>
+    /// <summary>The step completed now or had already completed.</summary>
     public sealed record Done : StepOutcome;
 
-    /// <summary>The step is not done, or it is not known whether it is. The cluster is observed again.</summary>
-    /// <param name="Reason">The reason as the server gave it.</param>
+    /// <summary>The step is incomplete, or its result is unknown. The loop observes the cluster again.</summary>
+    /// <param name="Reason">The reason that the server reported.</param>
     public sealed record NotYet(string Reason) : StepOutcome;
 }

@@ -5,12 +5,12 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Writing;
 
-/// <summary>Writes objects for server-side apply.</summary>
+/// <summary>Serializes objects for server-side apply.</summary>
 public static partial class ApplyPatch
 {
     /// <summary>
-    /// Returns the patch that applies an object. The API server reads it as YAML, which knows no surrogate pairs: characters beyond U+FFFF,
-    /// such as emoji in alerts, are written as they are, where JSON writers escape them.
+    /// Returns the patch that applies an object. The API server parses the patch as YAML, which does not support escaped surrogate pairs.
+    /// Characters above U+FFFF, such as emoji in alerts, are therefore written unescaped.
     /// </summary>
     public static V1Patch Create(object desired) =>
         new(Escape().Replace(KubernetesJson.Serialize(desired), Unescape), V1Patch.PatchType.ApplyPatch);
@@ -20,7 +20,9 @@ public static partial class ApplyPatch
 
     private static char Unit(Group digits) => (char)ushort.Parse(digits.ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
-    /// <summary>A surrogate pair, or an escaped backslash, which may stand before what only looks like one.</summary>
+    /// <summary>
+    /// Matches an escaped surrogate pair. Also matches an escaped backslash, so that the text after it is not mistaken for a pair.
+    /// </summary>
     [GeneratedRegex(@"\\\\|\\u(?<high>D[89AB][0-9A-F]{2})\\u(?<low>D[C-F][0-9A-F]{2})", RegexOptions.IgnoreCase)]
     private static partial Regex Escape();
 }

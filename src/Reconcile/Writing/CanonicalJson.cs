@@ -4,7 +4,7 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Reconcile.Writing;
 
-/// <summary>Writes JSON with sorted keys, so that equal objects give equal texts.</summary>
+/// <summary>Writes JSON with sorted keys, so that equal objects produce identical text.</summary>
 public static class CanonicalJson
 {
     /// <param name="skip">A key to leave out at every level.</param>
@@ -54,7 +54,9 @@ public static class CanonicalJson
         }
     }
 
-    /// <summary>Reads each name once, since the property creates a new string each time.</summary>
+    /// <summary>
+    /// Returns the properties sorted by name. Reads each name only once, because <c>JsonProperty.Name</c> allocates a string on every call.
+    /// </summary>
     private static (string Name, JsonElement Value)[] Sorted(JsonElement element)
     {
         var fields = new (string Name, JsonElement Value)[element.GetPropertyCount()];

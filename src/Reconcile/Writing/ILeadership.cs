@@ -1,12 +1,14 @@
 namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
-/// The leadership among replicas of the operator. Only the leader may change anything. It is checked right before each change, since a
-/// process can be suspended at any moment and continue after another has taken over.
+/// Reports whether this operator replica is the leader. Only the leader may make changes. Check leadership immediately before each change,
+/// because a process can be suspended at any time and resume after another replica has taken over.
 /// </summary>
 public interface ILeadership
 {
-    /// <summary>Whether a change that is sent now arrives before another replica may act. Makes no call.</summary>
+    /// <summary>
+    /// Whether a change that is sent now will arrive before another replica can take over. Reading this property makes no network call.
+    /// </summary>
     bool IsLeader { get; }
 }
 
@@ -14,11 +16,12 @@ public interface ILeadership
 public static class Leadership
 {
     /// <summary>
-    /// Leadership of a single operator without election. If two run by mistake, only the record's compare-and-swap protects the clusters.
+    /// The leadership of a single operator that runs without leader election. If two operators run by mistake, the only protection is the
+    /// compare-and-swap on each cluster's record.
     /// </summary>
     public static ILeadership Unconditional { get; } = new Always();
 
-    /// <exception cref="LeadershipLostException">This replica is not the leader, or not certain to be.</exception>
+    /// <exception cref="LeadershipLostException">This replica is not the leader, or its leadership is uncertain.</exception>
     public static void EnsureLeader(this ILeadership leadership)
     {
         if (!leadership.IsLeader)
@@ -33,6 +36,6 @@ public static class Leadership
     }
 }
 
-/// <summary>This replica is not the leader, or not certain to be. Nothing was sent.</summary>
+/// <summary>Thrown instead of sending a change when this replica is not the leader or its leadership is uncertain.</summary>
 public sealed class LeadershipLostException()
     : Exception("this operator does not hold the lease for certain, so it changes nothing; the holder of the lease is active");

@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
-/// Has calls to the API server made in the name of a service account, so that a repository's documents can do no more than that account
-/// may (https://kubernetes.io/docs/reference/access-authn-authz/authentication/#user-impersonation). The account goes with the work that
-/// makes the calls, never with the connection, which all clusters share.
+/// Impersonates a service account in API server requests, so that a repository's manifests are limited to that account's permissions
+/// (https://kubernetes.io/docs/reference/access-authn-authz/authentication/#user-impersonation). The account is stored in the async context
+/// of the caller, because all clusters share one connection.
 /// </summary>
 public sealed class Impersonation : DelegatingHandler
 {
@@ -11,10 +11,12 @@ public sealed class Impersonation : DelegatingHandler
 
     private static readonly AsyncLocal<string?> Current = new();
 
-    /// <summary>The account in whose name calls are made now, as <c>NAMESPACE/NAME</c>. Null for the operator's own.</summary>
+    /// <summary>
+    /// The currently impersonated service account as <c>NAMESPACE/NAME</c>, or null if the operator uses its own account.
+    /// </summary>
     public static string? Account => Current.Value;
 
-    /// <param name="account"><c>NAMESPACE/NAME</c>; null: the operator's own.</param>
+    /// <param name="account">The service account as <c>NAMESPACE/NAME</c>, or null to use the operator's own account.</param>
     public static async Task RunAsync(string? account, Func<Task> work)
     {
         Current.Value = account;

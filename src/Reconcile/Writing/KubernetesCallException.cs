@@ -6,13 +6,15 @@ using k8s.Autorest;
 
 namespace GitOpsOperator.Reconcile.Writing;
 
-/// <summary>The API server refused a call. The message contains its reason, which the client's exception lacks.</summary>
+/// <summary>
+/// Thrown when the API server rejects a request. The message includes the server's reason, which the client library's exception omits.
+/// </summary>
 public sealed class KubernetesCallException(string what, HttpOperationException inner)
     : Exception($"Kubernetes refused to {what}: {(int)inner.Response.StatusCode} {OneLine(ReasonIn(inner.Response.Content))}", inner)
 {
     public HttpStatusCode StatusCode { get; } = inner.Response.StatusCode;
 
-    /// <summary>Joins lines, since webhooks answer with lists and proxies with pages.</summary>
+    /// <summary>Collapses a response to one line. Webhooks may return multiline lists, and proxies may return HTML pages.</summary>
     private static string OneLine(string text) => string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 
     private static string ReasonIn(string? body)
@@ -31,7 +33,9 @@ public sealed class KubernetesCallException(string what, HttpOperationException 
     }
 }
 
-/// <summary>An object of another owner has the name of one of ours. It is never changed.</summary>
+/// <summary>
+/// Thrown when an object that the operator needs to write belongs to another owner. The operator never modifies such an object.
+/// </summary>
 public sealed class ForeignObjectException(string kind, ObjectKey key)
     : Exception(
         $"{kind}/{key} exists and is not managed by this operator, so it is left alone. " + ReconcileBlockers.ForeignObjectsRemediation

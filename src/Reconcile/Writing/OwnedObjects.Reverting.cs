@@ -9,14 +9,14 @@ namespace GitOpsOperator.Reconcile.Writing;
 
 public sealed partial class OwnedObjects
 {
-    /// <summary>Path of a difference in the content of a Secret or ConfigMap as a whole.</summary>
+    /// <summary>The drift path that represents the entire content of a Secret or ConfigMap.</summary>
     private const string ContentPath = "data";
 
     /// <summary>
-    /// Applies an object as rendered, after somebody has changed it. What an earlier version of this operator rendered differently stays.
-    /// Where a change of git waits for its turn, only the fields are reverted that somebody has changed.
+    /// Reverts external changes to an object by applying the rendered object. Differences that come from an earlier operator version's
+    /// rendering are preserved. If a change from Git is still pending, only the externally changed fields are reverted.
     /// </summary>
-    /// <param name="drifts">The observed differences. Those of other objects are ignored.</param>
+    /// <param name="drifts">The observed differences. Entries for other objects are ignored.</param>
     public Task RevertAsync(
         IKubernetesObject<V1ObjectMeta> rendered,
         ImmutableArray<DriftFact> drifts,
@@ -36,7 +36,7 @@ public sealed partial class OwnedObjects
             V1StatefulSet statefulSet => WholeAsync(Kinds.StatefulSets, statefulSet),
             V1DaemonSet daemonSet => WholeAsync(Kinds.DaemonSets, daemonSet),
 
-            // The set's controller creates its pods, so only their labels are reverted.
+            // Pods are created by their StatefulSet or DaemonSet controller, so revert only their labels.
             V1Pod pod => PatchAsync(
                 Kinds.Pods,
                 ObjectKey.From(pod),
@@ -79,7 +79,8 @@ public sealed partial class OwnedObjects
     }
 
     /// <summary>
-    /// Removes keys that somebody has added to a Secret or ConfigMap. An apply would leave them, since they have another owner.
+    /// Removes keys that were added externally to a Secret or ConfigMap. Server-side apply would keep these keys, because they have a
+    /// different field manager.
     /// </summary>
     private async Task RemoveAddedKeysAsync<T>(WritableKind<T> kind, T rendered, OwnerId owner, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>

@@ -7,10 +7,11 @@ namespace GitOpsOperator.Reconcile.Writing;
 public sealed partial class OwnedObjects
 {
     /// <summary>
-    /// Takes over the pods of a StatefulSet or DaemonSet that another operator has made and released. They get our labels, and the set is
-    /// deleted without them. They keep running until a set of the same kind selects them. Does nothing if the set does not exist.
+    /// Adopts the pods of a StatefulSet or DaemonSet that another operator has released. Adds this operator's labels to the pods, then
+    /// deletes the set and orphans the pods. The pods keep running, and a new set of the same kind can select them. Has no effect if the
+    /// set does not exist.
     /// </summary>
-    /// <param name="uid">Uid of the released set.</param>
+    /// <param name="uid">The UID of the released set.</param>
     public async Task TakePodsAsync<T>(
         WritableKind<T> kind,
         ObjectKey set,
@@ -35,7 +36,7 @@ public sealed partial class OwnedObjects
         };
         await EndAsync($"delete {kind.Kind}/{set}", () => kind.DeleteAsync(set, options, cancellationToken));
 
-        // The set has created this pod in the meantime.
+        // Label any pods that the set created between the first labeling and its deletion.
         await LabelAsync();
         await _watches.SeeGoneAsync(kind.Copy, set, uid, cancellationToken);
 

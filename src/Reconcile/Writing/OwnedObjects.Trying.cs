@@ -8,10 +8,12 @@ namespace GitOpsOperator.Reconcile.Writing;
 public sealed partial class OwnedObjects
 {
     /// <summary>
-    /// Has the API server judge a StatefulSet that is to take the place of another one, without making it. It is tried under another name,
-    /// since the one before is still there.
+    /// Validates a replacement StatefulSet with a server-side dry run. The dry run uses a different name, because the current StatefulSet
+    /// still exists.
     /// </summary>
-    /// <exception cref="KubernetesCallException">It would be refused, so the one before has to stay.</exception>
+    /// <exception cref="KubernetesCallException">
+    /// The API server would reject the replacement, so the current StatefulSet must be kept.
+    /// </exception>
     public async Task TryAsync(V1StatefulSet next, CancellationToken cancellationToken)
     {
         var key = ObjectKey.From(next);
@@ -32,7 +34,7 @@ public sealed partial class OwnedObjects
         }
         catch (KubernetesCallException full) when (full.Message.Contains("exceeded quota", StringComparison.Ordinal))
         {
-            // It has no room beside the one before, whose place it takes.
+            // Ignore quota errors. The current StatefulSet still counts against the quota, but it is deleted before the replacement.
         }
     }
 }

@@ -10,13 +10,13 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
-/// Writes objects to Kubernetes. Each object is read first, and only changed if it is ours; sets that another operator has released are the
-/// exception (<see cref="TakePodsAsync{T}"/>). After a write it waits until the watch shows the result, so that the next observation
-/// contains it.
+/// Writes objects to Kubernetes. Each method reads the object first and changes it only if this operator owns it. The exception is a set
+/// that another operator has released (see <see cref="TakePodsAsync{T}"/>). After a write, the method waits for the watch cache to catch
+/// up, so that the next observation includes the result.
 /// </summary>
 public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view, ILeadership leadership, TimeProvider time)
 {
-    /// <summary>How often a write is repeated when others write the same object.</summary>
+    /// <summary>The maximum number of attempts for a write that conflicts with other writers.</summary>
     private const int MaxAttempts = 5;
 
     private readonly WatchCatchUp _watches = new(time);
@@ -25,8 +25,8 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     public WritableKinds Kinds { get; } = new(client, view);
 
     /// <summary>
-    /// Applies an object by server-side apply, and takes back fields that others have taken. An existing object is changed only in the
-    /// version that was read.
+    /// Applies an object with server-side apply and reclaims fields from other field managers. An existing object is updated only if its
+    /// resource version has not changed since it was read.
     /// </summary>
     public async Task ApplyAsync<T>(WritableKind<T> kind, T desired, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
@@ -44,7 +44,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         await _watches.SeeAsync(kind.Copy, key, applied, cancellationToken);
     }
 
-    /// <summary>Applies a merge patch to an object of ours. Does nothing if it does not exist.</summary>
+    /// <summary>Applies a merge patch to an object that this operator owns. Has no effect if the object does not exist.</summary>
     public async Task PatchAsync<T>(
         WritableKind<T> kind,
         ObjectKey key,
@@ -69,13 +69,15 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         }
         catch (KubernetesCallException gone) when (gone.StatusCode == HttpStatusCode.NotFound)
         {
-            // It was deleted between the two calls, which is the same as before them.
+            // The object was deleted between the read and the patch. Treat it like an object that did not exist.
         }
     }
 
-    /// <summary>Deletes an object of ours. Does nothing if it does not exist.</summary>
-    /// <param name="uid">Uid of the object to delete. Null for an object without state, which may have been replaced.</param>
-    /// <param name="leaveDependents">Whether its dependents stay.</param>
+    /// <summary>Deletes an object that this operator owns. Has no effect if the object does not exist.</summary>
+    /// <param name="uid">
+    /// The UID of the object to delete. Pass null for a stateless object, which is safe to delete even if it has been recreated.
+    /// </param>
+    /// <param name="leaveDependents">Whether to orphan the object's dependents instead of deleting them.</param>
     public async Task DeleteAsync<T>(
         WritableKind<T> kind,
         ObjectKey key,
@@ -91,7 +93,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         {
             if (uid is not null)
             {
-                // The step was decided on an object that the watch still shows.
+                // The object is already deleted, but the decision was based on a cache that still contains it. Wait for the cache.
                 await _watches.SeeGoneAsync(kind.Copy, key, uid, cancellationToken, byForce: true);
             }
 
@@ -115,17 +117,17 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             return "Orphan";
         }
 
-        // A set is deleted after its pods, so that nothing of it writes any more once it is gone.
+        // Foreground deletion removes the pods first, so no pod can still be writing after the set has disappeared.
         var hasPods = typeof(T) == typeof(V1StatefulSet) || typeof(T) == typeof(V1DaemonSet);
         return hasPods ? "Foreground" : "Background";
     }
 
     /// <summary>
-    /// Requests a larger size for a volume claim. The claim's labels come from its template and may lack ours, so its uid identifies it.
-    /// Does nothing if it was replaced or deleted.
+    /// Expands a PVC. The PVC is identified by UID, because its labels come from the template and may not include the operator's labels.
+    /// Has no effect if the PVC was replaced or deleted.
     /// </summary>
     /// <exception cref="KubernetesCallException">
-    /// The API server refuses it: the storage class does not allow expansion, or a quota forbids it (<see cref="RefusedWrite"/>).
+    /// The storage class does not allow expansion, or a quota forbids it (see <see cref="RefusedWrite"/>).
     /// </exception>
     public Task GrowClaimAsync(ObjectKey key, string uid, Quantity size, CancellationToken cancellationToken) =>
         PatchNewestAsync(
@@ -138,8 +140,10 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             cancellationToken
         );
 
-    /// <summary>Evicts a pod of ours if its disruption budget allows it. Does nothing if it does not exist.</summary>
-    /// <exception cref="KubernetesCallException">429: the budget does not allow it now.</exception>
+    /// <summary>
+    /// Evicts a pod that this operator owns, if its disruption budget allows the eviction. Has no effect if the pod does not exist.
+    /// </summary>
+    /// <exception cref="KubernetesCallException">The disruption budget currently forbids the eviction (status 429).</exception>
     public async Task EvictAsync(ObjectKey key, OwnerId owner, string uid, CancellationToken cancellationToken)
     {
         if (await FindOursAsync(Kinds.Pods, key, owner.Label, cancellationToken) is null)
@@ -159,7 +163,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         await _watches.SeeGoneAsync(Kinds.Pods.Copy, key, uid, cancellationToken);
     }
 
-    /// <summary>Waits until the watch shows a ConfigMap that other code has written.</summary>
+    /// <summary>Waits until the watch cache contains a ConfigMap that was written outside this class.</summary>
     public Task AwaitAsync(V1ConfigMap written, CancellationToken cancellationToken) =>
         _watches.SeeAsync(Kinds.ConfigMaps.Copy, ObjectKey.From(written), written, cancellationToken);
 
@@ -177,7 +181,9 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             : throw new ForeignObjectException(kind.Kind, key);
     }
 
-    /// <summary>Reads an object from the API server instead of the watch's copy. Returns null if there is none.</summary>
+    /// <summary>
+    /// Reads an object directly from the API server, bypassing the watch cache. Returns null if the object does not exist.
+    /// </summary>
     public static Task<T?> FindAsync<T>(WritableKind<T> kind, ObjectKey key, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         CallAsync(
@@ -196,8 +202,8 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         );
 
     /// <summary>
-    /// Reads and writes an object, and repeats both on a conflict. Nodes and controllers write an object's status at any time; giving up
-    /// would leave a half-done change that looks like drift.
+    /// Runs a read and a write, and retries both after a conflict. Kubelets and controllers can update an object's status at any time.
+    /// Without the retry, such an update could leave a partial change that looks like drift.
     /// </summary>
     private static async Task<T> OverNewestAsync<T>(Func<Task<T>> readAndWrite)
     {
@@ -209,12 +215,12 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             }
             catch (KubernetesCallException conflict) when (conflict.StatusCode == HttpStatusCode.Conflict && attempt < MaxAttempts)
             {
-                // The next attempt reads the newer version, and whose it is.
+                // The next attempt reads the newer version and checks its ownership again.
             }
         }
     }
 
-    /// <summary>Patches an object and waits until the watch shows it. Does nothing if the object does not exist.</summary>
+    /// <summary>Patches an object and waits for the watch cache to catch up. Has no effect if the object does not exist.</summary>
     private async Task PatchNewestAsync<T>(
         string what,
         WritableKind<T> kind,
@@ -237,7 +243,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         }
     }
 
-    /// <summary>Adds the version that was read to a patch, so that a newer version gives a conflict.</summary>
+    /// <summary>Adds the object's resource version to a patch, so that a concurrent update causes a conflict.</summary>
     private static string OnlyOver<T>(T existing, object patch)
         where T : IKubernetesObject<V1ObjectMeta>
     {
@@ -249,7 +255,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     }
 
     /// <summary>
-    /// Sends a change. Leadership is checked right before, since the process may have been suspended after it has read the object.
+    /// Sends a change. Checks leadership immediately before sending, because the process may have been suspended since it read the object.
     /// </summary>
     private Task<T> ChangeAsync<T>(string what, Func<Task<T>> call)
     {
@@ -257,7 +263,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         return CallAsync(what, call);
     }
 
-    /// <summary>Sends a change that removes an object. An object that is gone already is no error.</summary>
+    /// <summary>Sends a deletion or eviction. Succeeds if the object no longer exists.</summary>
     private async Task EndAsync(string what, Func<Task> call) =>
         await ChangeAsync<object?>(
             what,
@@ -269,7 +275,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
                 }
                 catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
                 {
-                    // The object is gone, as desired.
+                    // The object is already deleted.
                 }
 
                 return null;

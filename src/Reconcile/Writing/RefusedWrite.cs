@@ -4,7 +4,8 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
-/// Recognizes writes that the API server refuses until a person changes something: rights, quotas, admission policies, a missing namespace.
+/// Recognizes rejected writes that need a user's intervention, such as a missing permission, a quota, an admission policy or a missing
+/// namespace.
 /// </summary>
 public static class RefusedWrite
 {
@@ -16,7 +17,7 @@ public static class RefusedWrite
     private const string DoAsThePolicySays =
         "Do what the message of the policy or webhook asks for, or commit a document that it allows; it is tried again automatically";
 
-    /// <summary>Beginning of what <see cref="OwnedObjects.GrowClaimAsync"/> asks for.</summary>
+    /// <summary>The prefix of the operation description that <see cref="OwnedObjects.GrowClaimAsync"/> uses in error messages.</summary>
     internal const string EnlargeClaim = "enlarge PersistentVolumeClaim/";
 
     private const string GiveAnotherVolume =
@@ -25,8 +26,8 @@ public static class RefusedWrite
 
     private const string CorrectTheField = "Correct the named field in the document; it is tried again automatically";
 
-    /// <summary>Returns why the write is refused. Null for any other error.</summary>
-    /// <param name="space">Namespace of the cluster.</param>
+    /// <summary>Returns the blocker for a rejected write, or null if the error does not need a user's intervention.</summary>
+    /// <param name="space">The cluster's namespace.</param>
     public static Blocker? By(KubernetesCallException refused, string space) =>
         refused.StatusCode switch
         {
@@ -41,7 +42,7 @@ public static class RefusedWrite
                 refused.Message,
                 ChooseRemediation(refused, otherwise: CorrectTheField)
             ),
-            // Two entries with one key in a list answer a server-side apply so.
+            // Server-side apply returns this error if two entries in a list have the same key.
             HttpStatusCode.InternalServerError
                 when refused.Message.Contains("failed to create typed patch object", StringComparison.Ordinal) => new(
                 ReconcileBlockers.WriteRefused,
@@ -68,13 +69,14 @@ public static class RefusedWrite
             $"Create it (kubectl create namespace {space}), and the cluster begins automatically; or give another metadata.namespace"
         );
 
-    /// <summary>Recognises the API server's messages for policies ("denied request: …") and for webhooks ("denied the request").</summary>
+    /// <summary>Recognizes the API server's messages for policies ("denied request: …") and for webhooks ("denied the request").</summary>
     private static bool IsDeniedByAdmission(KubernetesCallException refused) =>
         refused.Message.Contains(" denied request: ", StringComparison.Ordinal)
         || refused.Message.Contains(" denied the request", StringComparison.Ordinal);
 
     /// <summary>
-    /// The volume cannot be enlarged, and no right is missing, which the API server words as <c>User "…" cannot patch resource</c>.
+    /// Returns whether a PVC expansion failed for a reason other than a missing permission. The API server reports a missing permission as
+    /// <c>User "…" cannot patch resource</c>.
     /// </summary>
     private static bool IsOfVolume(KubernetesCallException refused) =>
         refused.Message.Contains(EnlargeClaim, StringComparison.Ordinal)

@@ -2,12 +2,12 @@ using System.Net;
 
 namespace GitOpsOperator.Reconcile.Writing;
 
-/// <summary>Recognizes errors of writes that occur although nothing is wrong.</summary>
+/// <summary>Recognizes write errors that are expected during normal operation.</summary>
 public static class TransientWriteError
 {
     /// <summary>
-    /// Returns whether the cluster only has to be observed again: another writer came first (409), the server or a disruption budget asks
-    /// to wait (429), the object belongs to another owner by now, or this replica is not the leader any more.
+    /// Returns whether the error only requires another observation of the cluster. This applies to a write conflict (409), throttling by
+    /// the server or a disruption budget (429), an object that now has another owner, and lost leadership.
     /// </summary>
     public static bool IsNotYet(Exception error) =>
         error

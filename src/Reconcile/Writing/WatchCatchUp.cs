@@ -5,8 +5,8 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
-/// Waits after a write until the watch shows it, so that the next observation contains it. The wait is short: a slow watch is reported
-/// elsewhere, and repeating a step is harmless.
+/// Waits until the watch cache reflects a write, so that the next observation includes the result. The timeout is short, because a slow
+/// watch is reported separately and repeating a step is harmless.
 /// </summary>
 public sealed class WatchCatchUp(TimeProvider time)
 {
@@ -21,8 +21,10 @@ public sealed class WatchCatchUp(TimeProvider time)
             cancellationToken
         );
 
-    /// <summary>Waits until an object is deleted or was replaced, or is being deleted.</summary>
-    /// <param name="byForce">Whether it was being deleted before, so that only its end is news.</param>
+    /// <summary>Waits until the cache shows that an object is deleted, replaced or terminating.</summary>
+    /// <param name="byForce">
+    /// Whether to keep waiting while the object is terminating. Use this option if the object was already terminating before the write.
+    /// </param>
     public Task SeeGoneAsync<T>(CachedKind<T> copy, ObjectKey key, string uid, CancellationToken cancellationToken, bool byForce = false)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         WaitAsync(
@@ -43,7 +45,7 @@ public sealed class WatchCatchUp(TimeProvider time)
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The watch is slow. Its age is reported elsewhere.
+            // The watch is lagging, which is reported separately as a stale cache.
         }
     }
 }

@@ -6,8 +6,8 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Writing;
 
-/// <summary>The calls that write objects of one kind, and the watched copy that shows the result.</summary>
-/// <remarks>The client's calls for custom objects serve Kubernetes' own groups as well, the core group included.</remarks>
+/// <summary>The API calls that write objects of one kind, and the watch cache that reflects the results.</summary>
+/// <remarks>The client's methods for custom objects also work for built-in API groups, including the core group.</remarks>
 public sealed class WritableKind<T>(IKubernetes client, CachedKind<T> copy)
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
