@@ -6,12 +6,12 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Bench;
 
 /// <summary>
-/// The sandbox's API server as a process of its own, so that what it takes is not counted as the operator's. It lives by the clock of the
-/// bench: each line that it reads is a number of seconds that go by.
+/// Runs the sandbox's API server in a separate process, so that its resource use is not attributed to the operator. The server uses
+/// simulated time. Each line on its standard input advances the clock by a number of seconds.
 /// </summary>
 internal sealed class ApiProcess : IAsyncDisposable
 {
-    /// <summary>The argument that has this program be the server.</summary>
+    /// <summary>The command-line argument that starts this program as the API server.</summary>
     public const string Command = "api-server";
 
     private readonly Process _process;
@@ -20,7 +20,7 @@ internal sealed class ApiProcess : IAsyncDisposable
 
     public int Id => _process.Id;
 
-    /// <param name="now">What the clocks begin with.</param>
+    /// <param name="now">The initial time of the simulated clock.</param>
     public static async Task<ApiProcess> StartAsync(string kubeconfig, DateTimeOffset now)
     {
         var ticks = now.UtcTicks.ToString(CultureInfo.InvariantCulture);
@@ -36,7 +36,7 @@ internal sealed class ApiProcess : IAsyncDisposable
         return api;
     }
 
-    /// <summary>The server's side; ends when its input does.</summary>
+    /// <summary>Runs the server in the child process until its standard input is closed.</summary>
     public static async Task<int> RunAsync(string kubeconfig, string ticks)
     {
         var time = new FakeTimeProvider(new(long.Parse(ticks, CultureInfo.InvariantCulture), TimeSpan.Zero));

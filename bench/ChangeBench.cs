@@ -8,8 +8,8 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Bench;
 
 /// <summary>
-/// A cluster grows from three members to five and is then restarted with another version, by the operator in the sandbox and by hand: the
-/// same programs as plain processes on loopback, with nothing but etcdctl, by somebody who never waits longer than etcd itself makes him.
+/// Measures scaling a cluster from three to five members, followed by a rolling upgrade. The operator runs in the sandbox. The baseline
+/// drives plain etcd processes on loopback with etcdctl, and waits only as long as etcd requires.
 /// </summary>
 internal static class ChangeBench
 {
@@ -102,7 +102,7 @@ internal static class ChangeBench
                     var added = await UntilTakenAsync(["member", "add", $"m{index}", "--learner", $"--peer-urls={Peer(index)}"]);
                     members.Add(Start(index, Older, string.Join(',', Enumerable.Range(0, index + 1).Select(Entry)), "existing"));
 
-                    // Member  2c53d3cef32ad02 added: an id that begins with 0 has a space in its place.
+                    // The output is "Member  2c53d3cef32ad02 added". etcdctl prints a space instead of a leading zero in the ID.
                     var id = added.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
                     await UntilTakenAsync(["member", "promote", id]);
                     await HealthyAsync(index);
@@ -150,7 +150,7 @@ internal static class ChangeBench
             }
         }
 
-        // etcd refuses while members have not been connected for long enough, or a learner lags behind.
+        // etcd rejects membership changes until the members have been connected long enough, and rejects promotion while a learner lags.
         async Task<string> UntilTakenAsync(string[] arguments)
         {
             while (true)

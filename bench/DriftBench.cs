@@ -9,9 +9,9 @@ using k8s.Models;
 namespace GitOpsOperator.Bench;
 
 /// <summary>
-/// Comparing rendered objects with live ones. The operator looks at a cluster when one of its objects changes, so idle it compares none (a
-/// test counts that). The baseline is what it would cost to compare all of them at each tick; text is what a plainer tool compares, which
-/// finds every object different, since the API server has added to it.
+/// Measures the comparison of rendered objects with live objects. The operator compares only a cluster whose objects have changed, and a
+/// test verifies that an idle operator makes no comparisons. The baseline compares all clusters, as a periodic scan would. The text
+/// comparison represents a simpler tool. It reports every object as different, because the API server adds fields.
 /// </summary>
 internal static class DriftBench
 {
@@ -23,7 +23,7 @@ internal static class DriftBench
         var desired = Enumerable.Range(0, Clusters).Select(Desired).ToList();
         var live = desired.Select(cluster => Render(cluster).Select(AsRead).ToList()).ToList();
 
-        // Whatever is measured first would have the compiler's work in it, which goes on for some seconds.
+        // Warm up first. Otherwise, the first measurement would include several seconds of JIT compilation.
         for (var round = 0; round < 10; round++)
         {
             _ = Differing(desired, live, Facts) + Differing(desired, live, AsText);
@@ -45,7 +45,7 @@ internal static class DriftBench
     private static IEnumerable<V1StatefulSet> Render(EtcdDesired desired) =>
         Enumerable.Range(0, Members).Select(index => EtcdRendering.StatefulSet(desired, index, voter: true));
 
-    /// <summary>As the API server gives it back.</summary>
+    /// <summary>Adds the fields that the API server would set.</summary>
     private static V1StatefulSet AsRead(V1StatefulSet rendered)
     {
         var read = KubernetesJson.Deserialize<V1StatefulSet>(KubernetesJson.Serialize(rendered));

@@ -4,7 +4,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>Makes a repository as large as one that a whole company works in.</summary>
+/// <summary>Generates a repository the size of a company-wide monorepo.</summary>
 internal static class GeneratedRepository
 {
     public const int Refs = 100_000;
@@ -13,7 +13,7 @@ internal static class GeneratedRepository
     private const int FilesOfFolder = 20;
     private const int FileBytes = 4750;
 
-    /// <summary>Adds the refs of pull requests, all to one commit.</summary>
+    /// <summary>Adds pull request refs that all point to the same commit.</summary>
     public static void AddRefs(TestRepository repository, string commit)
     {
         var names = Enumerable.Range(0, Refs).Select(number => $"refs/pull/{number}/head").Order(StringComparer.Ordinal);
@@ -23,7 +23,7 @@ internal static class GeneratedRepository
         );
     }
 
-    /// <summary>Adds commits to main: one adds a folder of files that cannot be compressed, the next changes each of them.</summary>
+    /// <summary>Adds two commits to main for each folder. The first adds incompressible files, and the second modifies each file.</summary>
     public static async Task AddHistoryAsync(TestRepository repository)
     {
         var start = new ProcessStartInfo("git", ["-c", "pack.compression=1", "fast-import", "--quiet"])
@@ -54,7 +54,7 @@ internal static class GeneratedRepository
         var content = new byte[FileBytes];
         for (var file = 0; file < FilesOfFolder; file++)
         {
-            // git stores the second version as a delta of the one before it.
+            // Git stores the second version as a delta against the first.
             for (var version = 0; version < 2; version++)
             {
                 random.NextBytes(version == 0 ? content : content.AsSpan(0, 20));

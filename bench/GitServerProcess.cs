@@ -7,10 +7,10 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>A git server in a process of its own, so that its work is not counted as the operator's.</summary>
+/// <summary>Runs a Git server in a separate process, so that its resource use is not attributed to the operator.</summary>
 internal sealed class GitServerProcess : IAsyncDisposable
 {
-    /// <summary>First argument of the bench as the server.</summary>
+    /// <summary>The command-line argument that starts this program as the Git server.</summary>
     public const string Command = "git-server";
 
     private readonly Process _process;
@@ -37,7 +37,7 @@ internal sealed class GitServerProcess : IAsyncDisposable
         return new(process, await ReadLineAsync(process));
     }
 
-    /// <summary>The server's side; ends when its input does.</summary>
+    /// <summary>Runs the server in the child process until its standard input is closed.</summary>
     public static async Task<int> RunAsync(string root)
     {
         var options = new GitHttpServerOptions { Root = root, RequestTimeout = TimeSpan.FromMinutes(20) };
@@ -53,7 +53,7 @@ internal sealed class GitServerProcess : IAsyncDisposable
         return 0;
     }
 
-    /// <summary>Returns the bytes that have gone over http so far, both ways and with headers.</summary>
+    /// <summary>Returns the number of bytes transferred over HTTP so far, in both directions and including headers.</summary>
     public async Task<long> CountBytesAsync()
     {
         await _process.StandardInput.WriteLineAsync();

@@ -9,20 +9,22 @@ using Microsoft.Extensions.DependencyInjection;
 namespace GitOpsOperator.Bench;
 
 /// <summary>
-/// An hour in which nothing happens, by a clock that the bench turns. The clusters are suspended before they are begun;
-/// <see cref="LoadBench"/> has such as were.
+/// Measures one idle hour in simulated time. The clusters are suspended from the start and have no members. <see cref="LoadBench"/>
+/// measures clusters that were suspended after their creation began.
 /// </summary>
 internal static class IdleBench
 {
-    /// <summary>What a poll takes is a fraction of the hundredth of a second in which processor time is counted.</summary>
+    /// <summary>CPU time has a resolution of 10 ms and a poll takes less, so the result is averaged over many polls.</summary>
     private const int Syncs = 100;
 
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
-    /// <summary>Real time for what a second of the other clock sets off while nothing happens.</summary>
+    /// <summary>The real time to allow for each simulated second while the operator is idle.</summary>
     private static readonly TimeSpan Room = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>The same while all are looked at for the first time: both clocks go alike, or calls would time out.</summary>
+    /// <summary>
+    /// The real time to allow for each simulated second during the first reconcile passes. With a faster clock, calls would time out.
+    /// </summary>
     private static readonly TimeSpan WholeRoom = TimeSpan.FromSeconds(1);
 
     public static async Task RunAsync()
@@ -79,7 +81,7 @@ internal static class IdleBench
     }
 
     /// <summary>
-    /// What a schedule without an operator would run: fetch, and ask the API server of every document whether it would change anything.
+    /// Compares a poll with the equivalent scheduled job, which runs <c>git fetch</c> and <c>kubectl diff</c> on all manifests.
     /// </summary>
     private static async Task CompareAsync(TestRepository repository, RepositoryFollower followed, TurnedOperator running)
     {

@@ -4,7 +4,9 @@ using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>The files that the image has besides the operator, as <c>scripts/image-root.sh</c> takes them from this machine.</summary>
+/// <summary>
+/// Measures the size of the image without the operator, using the files that <c>scripts/image-root.sh</c> copies from the host.
+/// </summary>
 internal static class ImageBench
 {
     public static async Task RunAsync()
@@ -37,8 +39,8 @@ internal static class ImageBench
     private static EnumerationOptions WithoutLinks =>
         new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
 
-    /// <param name="added">The folder with what the Dockerfile adds to the base.</param>
-    /// <param name="ofSsh">What <c>ldd</c> says of ssh and ssh-keygen.</param>
+    /// <param name="added">The folder with the files that the Dockerfile adds to the base image.</param>
+    /// <param name="ofSsh">The output of <c>ldd</c> for ssh and ssh-keygen.</param>
     private static string PartOf(string path, string added, string ofSsh)
     {
         if (path == "usr/bin/kustomize")

@@ -3,7 +3,7 @@ using GitOpsOperator.Operator.Outputs.Metrics;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>Counts calls to the API server by what they do.</summary>
+/// <summary>Counts calls to the API server by verb and resource.</summary>
 internal sealed class KubernetesCalls : IDisposable
 {
     private readonly MeterListener _listener = new();
@@ -29,7 +29,7 @@ internal sealed class KubernetesCalls : IDisposable
                     resource = name == "resource" ? value?.ToString() ?? "" : resource;
                 }
 
-                // Watches are of many kinds and for one purpose.
+                // Watches of all resources are counted together.
                 var shown = verb == "watch" ? "watch, taken up again" : $"{verb} {resource}";
                 lock (_lock)
                 {

@@ -4,7 +4,10 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>A whole operator with its default limits follows one folder of a repository of 500 MB, until its first status.</summary>
+/// <summary>
+/// Measures the cost of following one folder of a 500 MB repository, from startup to the first status. The operator uses its default
+/// limits.
+/// </summary>
 internal static class LargeRepositoryBench
 {
     public static async Task RunAsync()

@@ -11,14 +11,14 @@ using k8s.Models;
 namespace GitOpsOperator.Bench;
 
 /// <summary>
-/// A whole operator, as a process of its own, with a thousand documents in one repository, in front of the sandbox's API server. There are
-/// no nodes, so every cluster is begun and then waits for its seed; suspended, they are what a fleet idle costs.
+/// Measures an operator process with 1,000 manifests in one repository, against the sandbox's API server. There are no nodes, so each
+/// cluster waits for its first member indefinitely. The clusters are then suspended to measure the cost of an idle fleet.
 /// </summary>
 internal static partial class LoadBench
 {
     private const int Usual = 1000;
 
-    /// <summary><c>LOAD_CLUSTERS</c> says another number; then the operator alone is measured.</summary>
+    /// <summary>The number of clusters. If <c>LOAD_CLUSTERS</c> sets a different number, the kubectl baseline is skipped.</summary>
     public static readonly int Clusters = int.TryParse(
         Environment.GetEnvironmentVariable("LOAD_CLUSTERS"),
         CultureInfo.InvariantCulture,
@@ -28,7 +28,7 @@ internal static partial class LoadBench
         : Usual;
     private const int IdleSeconds = 60;
 
-    /// <summary>A server that keeps what has happened, as one with a real store does.</summary>
+    /// <summary>Gives the API server enough watch history to behave like a server that is backed by etcd.</summary>
     private static ApiServerOptions Unforgetting => new() { HistoryLimit = 100 * Clusters, WatchBuffer = 100 * Clusters };
 
     public static async Task RunAsync()
@@ -73,7 +73,7 @@ internal static partial class LoadBench
         Print($"{IdleSeconds} s in which nothing happens", TimeSpan.FromSeconds(IdleSeconds), before, await running.UsageAsync());
     }
 
-    /// <summary>What a pipeline would run after a commit: the same objects, made in another API server by one kubectl.</summary>
+    /// <summary>Measures the baseline of a CI pipeline: one <c>kubectl apply</c> of the same objects to a separate API server.</summary>
     private static async Task<TimeSpan> AppliedByKubectlAsync(Kubernetes client, string folder)
     {
         Directory.CreateDirectory(folder);
@@ -99,7 +99,7 @@ internal static partial class LoadBench
         return clock.Elapsed;
     }
 
-    /// <summary>An object as somebody would write it.</summary>
+    /// <summary>Serializes an object without the metadata and cluster IPs that the API server assigned.</summary>
     private static string Declared(IKubernetesObject<V1ObjectMeta> item)
     {
         var metadata = item.Metadata;
@@ -118,7 +118,9 @@ internal static partial class LoadBench
         return KubernetesJson.Serialize(item.Initialize());
     }
 
-    /// <summary>Whether each cluster has its first member. Only one is fetched: to read all takes as long as what is measured.</summary>
+    /// <summary>
+    /// Returns whether every cluster has its first StatefulSet. Fetches only one item, because a full list would distort the measurement.
+    /// </summary>
     private static async Task<bool> AreBegunAsync(Kubernetes client)
     {
         var list = await client.AppsV1.ListStatefulSetForAllNamespacesAsync(limit: 1);
@@ -161,7 +163,8 @@ internal static partial class LoadBench
         );
 
     /// <summary>
-    /// Events are told after the fact. Nobody makes pods here, and why is asked for less and less often, so that some calls remain.
+    /// Waits until the rate of API calls is low. Events are written asynchronously. The rate never reaches zero, because the operator keeps
+    /// checking, with backoff, why the pods are missing.
     /// </summary>
     private static async Task QuietAsync(OperatorProcess running)
     {

@@ -4,17 +4,17 @@ using System.Globalization;
 namespace GitOpsOperator.Bench;
 
 /// <summary>
-/// Runs a piece of work a few times and prints the best, its memory, and its ratio to a baseline of the same run. The ratio is of processor
-/// time, which hardly depends on what else the machine does.
+/// Runs an operation several times and prints its best time, its allocations and its ratio to a baseline from the same run. The ratio uses
+/// CPU time, which is mostly independent of other load on the machine.
 /// </summary>
 internal static class Measure
 {
     private const int Rounds = 3;
 
-    /// <param name="work">Gives something about its result that belongs into the table, or nothing.</param>
-    /// <returns>Seconds of processor time of the best round.</returns>
+    /// <param name="work">The operation. It returns the text for the result column, which may be empty.</param>
+    /// <returns>The CPU time of the best round in seconds.</returns>
     public static double Print(string name, Func<string> work, double? baseline = null, string baselineName = "") =>
-        // It is done when it returns: nothing in it waits.
+        // The operation is synchronous, so the task is already complete and GetResult does not block.
         PrintAsync(name, () => Task.FromResult(work()), baseline, baselineName).GetAwaiter().GetResult();
 
     /// <inheritdoc cref="Print"/>
@@ -53,7 +53,7 @@ internal static class Measure
             $"\n### {title}\n\n| what | best of {Rounds} | processor | allocated | ratio | result |\n|---|--:|--:|--:|---|---|"
         );
 
-    /// <summary>Of this process, and of those that it has started, ended or not.</summary>
+    /// <summary>Returns the CPU time of this process and its children, including children that have exited.</summary>
     private static TimeSpan Processor()
     {
         var own = Environment.ProcessId.ToString(CultureInfo.InvariantCulture);
@@ -69,8 +69,8 @@ internal static class Measure
     private static long Ticks(IEnumerable<string> fields) => fields.Sum(field => long.Parse(field, CultureInfo.InvariantCulture));
 
     /// <summary>
-    /// Fields of a process from its state on: its parent's id is the second, and from the twelfth on stand utime, stime, cutime and cstime
-    /// in hundredths of a second (proc(5)). Empty where it has ended meanwhile.
+    /// Returns the fields of a process's stat file, starting at the state field (proc(5)). Index 1 is the parent's ID. Indexes 11 to 14 are
+    /// utime, stime, cutime and cstime in hundredths of a second. The result is empty if the process has exited.
     /// </summary>
     private static string[] Stat(string folder)
     {

@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>An operator as a process of its own, in front of the sandbox's API server.</summary>
+/// <summary>Runs the operator in a separate process against the sandbox's API server.</summary>
 internal sealed partial class OperatorProcess : IAsyncDisposable
 {
     private readonly Process _process;
@@ -22,8 +22,8 @@ internal sealed partial class OperatorProcess : IAsyncDisposable
 
     public HttpClient Http { get; }
 
-    /// <param name="url">By which the repository is reached; null: as a folder.</param>
-    /// <param name="path">The folder in it that is followed.</param>
+    /// <param name="url">The URL of the repository, or null to use its file URL.</param>
+    /// <param name="path">The folder to follow in the repository.</param>
     public static async Task<OperatorProcess> StartAsync(ApiServer api, TestRepository repository, string? url = null, string path = "")
     {
         var port = LoopbackPorts.Free();
@@ -40,7 +40,7 @@ internal sealed partial class OperatorProcess : IAsyncDisposable
             """
         );
 
-        // The program of an image is compiled ahead, and can be measured as it is.
+        // Set OPERATOR to measure another executable, such as the image's build, which is compiled ahead of time.
         string[] program = Environment.GetEnvironmentVariable("OPERATOR") is { Length: > 0 } given
             ? [given]
             : ["dotnet", Path.Combine(AppContext.BaseDirectory, "gitops-operator.dll")];
@@ -54,8 +54,8 @@ internal sealed partial class OperatorProcess : IAsyncDisposable
         return started;
     }
 
-    /// <exception cref="TimeoutException">Not so after ten minutes.</exception>
-    /// <exception cref="InvalidOperationException">The operator has ended.</exception>
+    /// <exception cref="TimeoutException">The condition is still false after ten minutes.</exception>
+    /// <exception cref="InvalidOperationException">The operator has exited.</exception>
     public async Task UntilAsync(Func<Task<bool>> condition)
     {
         var clock = Stopwatch.StartNew();
@@ -83,7 +83,7 @@ internal sealed partial class OperatorProcess : IAsyncDisposable
         }
         catch (HttpRequestException)
         {
-            // It does not listen yet, or not any more.
+            // The operator is not listening yet, or has exited.
             return false;
         }
     }
@@ -101,7 +101,7 @@ internal sealed partial class OperatorProcess : IAsyncDisposable
         );
     }
 
-    /// <summary>Bytes of files that are resident: the program's own code.</summary>
+    /// <summary>Returns the resident bytes of memory-mapped files, which contain the program's code.</summary>
     private async Task<long> MappedAsync() =>
         1024
         * long.Parse(
@@ -109,7 +109,7 @@ internal sealed partial class OperatorProcess : IAsyncDisposable
             CultureInfo.InvariantCulture
         );
 
-    /// <summary>Ends it, and keeps what it said where it has ended by itself.</summary>
+    /// <summary>Stops the operator. If the operator has already exited, saves its output to out/operator.log.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_process.HasExited)
@@ -131,8 +131,8 @@ internal sealed partial class OperatorProcess : IAsyncDisposable
     private static partial Regex Mapped();
 }
 
-/// <summary>What an operator has used so far, and its memory now.</summary>
-/// <param name="Calls">To Kubernetes.</param>
-/// <param name="Memory">Bytes that are resident.</param>
-/// <param name="Data">Without the program's files, which the kernel drops where memory is short, and reads again.</param>
+/// <summary>The operator's cumulative resource use and its current memory use.</summary>
+/// <param name="Calls">The number of calls to the API server.</param>
+/// <param name="Memory">The resident memory in bytes.</param>
+/// <param name="Data">The resident bytes without mapped files, which the kernel can evict under memory pressure.</param>
 internal readonly record struct OperatorUsage(long Calls, TimeSpan Processor, long Memory, long Data);

@@ -10,7 +10,7 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>Reads a Kustomize overlay from a Git mirror as the operator does. The baseline is <c>kustomize build</c> alone.</summary>
+/// <summary>Reads a Kustomize overlay from a Git mirror as the operator does. The baseline is a plain <c>kustomize build</c>.</summary>
 internal static class OverlayBench
 {
     /// <summary>The runtime optimizes a method after 30 calls.</summary>

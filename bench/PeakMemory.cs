@@ -2,11 +2,14 @@ using System.Globalization;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>Memory of all processes below this one, without their files: the kernel drops those where memory is short.</summary>
+/// <summary>
+/// Measures the peak memory of all descendant processes. Mapped files are excluded, because the kernel can evict them under memory
+/// pressure.
+/// </summary>
 internal static class PeakMemory
 {
-    /// <summary>Looks ten times a second until it is stopped, and returns the most bytes that it has seen.</summary>
-    /// <param name="except">A child that does not count, nor what it starts.</param>
+    /// <summary>Samples the memory ten times a second until canceled, and returns the peak in bytes.</summary>
+    /// <param name="except">The ID of a child process to exclude, together with its descendants.</param>
     public static async Task<long> WatchChildrenAsync(int except, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
@@ -36,7 +39,7 @@ internal static class PeakMemory
         }
         catch (IOException)
         {
-            // It has ended meanwhile.
+            // The process has exited.
             return null;
         }
     }

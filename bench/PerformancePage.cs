@@ -3,14 +3,14 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Bench;
 
 /// <summary>
-/// docs/performance.md: what is to be known of a table is written by hand; the tables are what a run has printed, each with its command and
-/// the machine.
+/// Updates the tables in docs/performance.md with benchmark results. Each table is followed by its command, the number of cores and the
+/// .NET version. The surrounding text is maintained by hand.
 /// </summary>
 internal sealed partial class PerformancePage(string path)
 {
     private readonly Dictionary<string, string> _tables = [];
 
-    /// <summary>Runs a bench, and shows and keeps the tables that it prints.</summary>
+    /// <summary>Runs a benchmark, prints its output and collects its tables.</summary>
     public async Task TakeAsync(string name, Func<Task> runAsync)
     {
         var console = Console.Out;
@@ -34,8 +34,8 @@ internal sealed partial class PerformancePage(string path)
         }
     }
 
-    /// <summary>Replaces the tables that were printed.</summary>
-    /// <exception cref="InvalidOperationException">The page has no place for one.</exception>
+    /// <summary>Replaces the page's tables with the collected tables.</summary>
+    /// <exception cref="InvalidOperationException">The page has no section for one of the collected tables.</exception>
     public void Update()
     {
         var page = File.ReadAllText(path);
@@ -53,7 +53,7 @@ internal sealed partial class PerformancePage(string path)
         File.WriteAllText(path, page);
     }
 
-    /// <summary>A heading, what is said of its table, and the table, in the page with its command.</summary>
+    /// <summary>Matches a heading, its introduction, its table and the optional command line after the table.</summary>
     [GeneratedRegex(@"^### (?<title>.*)\n(?:(?!#|\|).*\n)*(?<table>(?:\|.*\n)+(?:\n`dotnet run .*\n)?)", RegexOptions.Multiline)]
     private static partial Regex Section();
 }

@@ -6,8 +6,8 @@ using GitOpsOperator.Reconcile.Reviews;
 namespace GitOpsOperator.Bench;
 
 /// <summary>
-/// Planning, and the comment that a pull request on many clusters gets. Baseline: a plan that finds nothing to do. Nothing is remembered
-/// from one plan to the next, so one cluster stands for all.
+/// Measures planning, and formatting the comment for a pull request that changes many clusters. The baseline is an empty plan. The planner
+/// has no cache, so planning one cluster repeatedly is equivalent to planning many clusters.
 /// </summary>
 internal static class PlanBench
 {
@@ -15,7 +15,7 @@ internal static class PlanBench
     private const int Growing = 1000;
     private const int Reviewed = 200;
 
-    /// <summary>What GitHub takes.</summary>
+    /// <summary>GitHub's limit for the length of a comment.</summary>
     private const int MaxCommentLength = 65_536;
 
     public static void Run()

@@ -7,7 +7,8 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Bench;
 
 /// <summary>
-/// One poll that finds nothing new in a repository with many refs, over http and as a folder. Baseline: libgit2, which lists all refs.
+/// Measures a poll of an unchanged repository with many refs, over HTTP and from a local folder. The baseline is libgit2, which lists all
+/// refs.
 /// </summary>
 internal static class PollBench
 {
@@ -48,7 +49,7 @@ internal static class PollBench
 
         async Task<(TimeSpan Processor, long Bytes)> MeasureAsync(int rounds, Func<Task> work)
         {
-            // As many before that count for nothing: code is compiled as it runs.
+            // Warm up with the same number of rounds to exclude JIT compilation.
             await RepeatAsync(rounds, work);
             var bytes = await server.CountBytesAsync();
             var before = ProcessorTime.Read(except: server.Id);

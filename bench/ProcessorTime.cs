@@ -2,12 +2,12 @@ using System.Globalization;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>Processor time of this process, and of the children that it has or had. Wall time says little on a busy machine.</summary>
+/// <summary>The CPU time of this process and of its running and exited children. Wall-clock time is unreliable on a busy machine.</summary>
 internal readonly record struct ProcessorTime(TimeSpan Own, TimeSpan Children)
 {
     public TimeSpan Sum => Own + Children;
 
-    /// <param name="except">A child that does not count.</param>
+    /// <param name="except">The ID of a child process to exclude, or null.</param>
     public static ProcessorTime Read(int? except = null)
     {
         var (_, own, ended) = Read("self");
@@ -32,12 +32,12 @@ internal readonly record struct ProcessorTime(TimeSpan Own, TimeSpan Children)
         }
         catch (IOException)
         {
-            // It has ended meanwhile, and is counted among those that have.
+            // The process has exited. The kernel adds an exited child's time to its parent's totals.
             return null;
         }
     }
 
-    /// <summary>proc(5): ppid, and utime, stime, cutime and cstime in hundredths of a second.</summary>
+    /// <summary>Reads ppid, utime, stime, cutime and cstime. The kernel reports the times in hundredths of a second (proc(5)).</summary>
     private static (int Parent, TimeSpan Own, TimeSpan Ended) Read(string process)
     {
         var text = File.ReadAllText($"/proc/{process}/stat");

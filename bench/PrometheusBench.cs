@@ -9,7 +9,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>From documents to a Prometheus' configuration. Baseline: all of it for the first time.</summary>
+/// <summary>Measures the conversion of manifests into a Prometheus configuration. The baseline is a run with empty caches.</summary>
 internal static class PrometheusBench
 {
     private const int Monitors = 10_000;
@@ -27,7 +27,7 @@ internal static class PrometheusBench
         await Measure.PrintAsync("with nothing changed", () => desk.WorkAsync(files), cold, "cold");
         await Measure.PrintAsync("with one changed", () => desk.WorkAsync(Changed()), cold, "cold");
 
-        // Each time another one, so that nobody has seen it before.
+        // Each round changes a different monitor, so that the change is never cached.
         List<SourceFile> Changed()
         {
             turn++;
@@ -37,13 +37,13 @@ internal static class PrometheusBench
         }
     }
 
-    /// <summary>What an operator keeps between two looks.</summary>
+    /// <summary>The state that the operator keeps between reconcile passes.</summary>
     private sealed class Desk : IDisposable
     {
         private readonly DocumentReader _reader = new(MonitoringKind.All);
         private readonly PromtoolCheck _promtool = new(Path.Combine(Binaries.Folder, "prometheus"));
 
-        /// <summary>What is desired of the Prometheus, as its cluster has it.</summary>
+        /// <summary>Keeps the last rendered files in memory, as the cluster's reconcile loop does.</summary>
         private PrometheusFiles? _desired;
 
         public void Dispose() => _promtool.Dispose();

@@ -5,7 +5,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>Reading documents. Baseline: all of them for the first time.</summary>
+/// <summary>Measures reading manifests. The baseline is a read with an empty cache.</summary>
 internal static class ReadBench
 {
     private const int Documents = 10_000;

@@ -4,13 +4,13 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>An hour of fifty repositories in which nothing happens, by a clock that the bench turns.</summary>
+/// <summary>Measures one idle hour with 50 repositories in simulated time.</summary>
 internal static class RepositoriesBench
 {
     private const int Repositories = 50;
     private const int Seconds = 3600;
 
-    /// <summary>Real time for what a second of the other clock sets off.</summary>
+    /// <summary>The real time to allow for each simulated second.</summary>
     private static readonly TimeSpan Room = TimeSpan.FromMilliseconds(10);
 
     public static async Task RunAsync()
@@ -27,13 +27,13 @@ internal static class RepositoriesBench
             await one.PassAsync(CancellationToken.None);
         }
 
-        // The first status of each is written meanwhile.
+        // Allow time for the operator to write the first status of each repository.
         for (var second = 0; second < 60; second++)
         {
             await running.TurnAsync(TimeSpan.FromSeconds(1));
         }
 
-        // As the schedule spreads them.
+        // Spread the polls evenly over the interval, as the operator's scheduler does.
         var interval = Configuration(0).Interval;
         var polls = 0;
         var before = running.Processor;

@@ -7,7 +7,9 @@ using GitOpsOperator.TestKit.Git;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>Writing many statuses back in one commit, push included. Baseline: git itself, which writes them as files first.</summary>
+/// <summary>
+/// Measures committing and pushing many status files in one commit. The baseline is the Git CLI, which needs the files in a working tree.
+/// </summary>
 internal static class StatusBench
 {
     private const int Statuses = 1000;
@@ -42,7 +44,7 @@ internal static class StatusBench
             Subject = "status: many",
         };
 
-        // The program is one thread, with nothing else that could wait for this one.
+        // Blocking is safe here, because no other work depends on this thread.
         return branch.WriteAsync(status, CancellationToken.None).GetAwaiter().GetResult() is StatusWriteResult.Written written
             ? written.Commit[..8]
             : throw new InvalidOperationException("The statuses were not written");

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Bench;
 
 /// <summary>
-/// A clock that stands still until it is turned. Timers wait in the order in which they are due: the fake one for tests looks at all of
-/// them for each that is, which would be a good part of what a thousand idle clusters seem to cost.
+/// A manually advanced clock that keeps its timers in a priority queue. <c>FakeTimeProvider</c> scans all timers whenever one fires, which
+/// would noticeably inflate the measured cost of 1,000 idle clusters.
 /// </summary>
 internal sealed class TurnedClock(DateTimeOffset start) : TimeProvider
 {
@@ -56,7 +56,7 @@ internal sealed class TurnedClock(DateTimeOffset start) : TimeProvider
     {
         private TimeSpan _period;
 
-        /// <summary>What was queued for an earlier one is void.</summary>
+        /// <summary>Increases with each call to <c>Change</c>. Queue entries with an older value are ignored.</summary>
         private int _setting;
 
         public Action Fire => fire;

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace GitOpsOperator.Bench;
 
 /// <summary>
-/// All of the operator but its schedule, in this process, in front of an API server in another. Both live by a clock that the bench turns;
-/// git's processes live by the real one, so polls are waited for.
+/// Runs the operator in this process, without its poll scheduler, against an API server in another process. Both use simulated time. Git
+/// processes use real time, so the benchmark must await each poll.
 /// </summary>
 internal sealed class TurnedOperator : IAsyncDisposable
 {
@@ -30,10 +30,10 @@ internal sealed class TurnedOperator : IAsyncDisposable
 
     public RepositoryRegistry Repositories => _services.GetRequiredService<RepositoryRegistry>();
 
-    /// <summary>Of the operator and of git's processes, not of the API server.</summary>
+    /// <summary>The CPU time of the operator and its Git processes, excluding the API server.</summary>
     public ProcessorTime Processor => ProcessorTime.Read(except: _api.Id);
 
-    /// <param name="folder">Made; for this alone.</param>
+    /// <param name="folder">A dedicated working folder, which this method creates.</param>
     public static async Task<TurnedOperator> StartAsync(string folder, IReadOnlyList<RepositoryConfiguration> repositories)
     {
         Directory.CreateDirectory(folder);
@@ -59,15 +59,15 @@ internal sealed class TurnedOperator : IAsyncDisposable
         return new(time, api, services, leadership, kubeconfig);
     }
 
-    /// <summary>Lets a second go by on both sides.</summary>
-    /// <param name="room">Real time for what it sets off.</param>
+    /// <summary>Advances the clocks of the operator and the API server by one second.</summary>
+    /// <param name="room">The real time to wait for the resulting work.</param>
     public async Task TurnAsync(TimeSpan room)
     {
         await _api.AdvanceAsync(1);
         _time.Advance(TimeSpan.FromSeconds(1));
         await Task.Delay(room);
 
-        // On a busy machine that is not enough for a call and its answer. What waits for a processor longer than this has its turn first.
+        // On a busy machine, the delay can be too short for an API call. Two extra round trips let pending work run first.
         await _api.AdvanceAsync(0);
         await _api.AdvanceAsync(0);
     }

@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Demo;
 
-/// <summary>The repository that a demo's git server serves.</summary>
+/// <summary>The bare repository on a demo's Git server.</summary>
 internal static class BareRepository
 {
-    /// <summary>Makes one that takes pushes over http.</summary>
+    /// <summary>Creates a bare repository that accepts pushes over HTTP.</summary>
     public static async Task CreateAsync(string folder, CancellationToken cancellationToken)
     {
         await ProgramRun.OutputAsync(["git", "init", "-q", "--bare", "-b", "main", folder], null, cancellationToken);

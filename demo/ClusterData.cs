@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Demo;
 
-/// <summary>What of the cluster must outlive the operator.</summary>
+/// <summary>The pods, volumes and members of an etcd cluster, which must survive the removal of the operator.</summary>
 internal sealed record ClusterData(IReadOnlyList<string> Pods, IReadOnlyList<string> Volumes, IReadOnlyList<string> Members)
 {
     public bool SameAs(ClusterData other) =>

@@ -4,7 +4,7 @@ using GitOpsOperator.Sandbox.Cli;
 
 namespace GitOpsOperator.Demo;
 
-/// <summary>The commands of the program: one for each demo.</summary>
+/// <summary>Defines one subcommand for each demo.</summary>
 internal static class DemoCommands
 {
     public static RootCommand Create() =>

@@ -2,8 +2,10 @@ using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.Demo;
 
-/// <summary>What every step in the sandbox uses besides git: the environment, and plans that are compared with what is done.</summary>
-/// <param name="isBrief">As much is shown as somebody reads while it runs.</param>
+/// <summary>
+/// The shared context of the sandbox demo's steps. It provides the environment and compares plans with the executed steps.
+/// </summary>
+/// <param name="isBrief">True to shorten the output so that a user can read it while the demo runs.</param>
 internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environment, DesiredStateClone clone, bool isBrief)
     : GitContext(terminal, clone)
 {
@@ -14,7 +16,7 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
 
     public bool IsBrief => isBrief;
 
-    /// <summary>No step was done that its plan had not listed, and none was left out.</summary>
+    /// <summary>True if the operator has executed exactly the planned steps for every change so far.</summary>
     public bool IsAsPlanned { get; private set; } = true;
 
     public async Task ResizeAsync(int from, int to, CancellationToken cancellationToken)
@@ -24,7 +26,7 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
         await AsPlannedAsync(cancellationToken);
     }
 
-    /// <summary>The size changes by a commit on main; gives the commit.</summary>
+    /// <summary>Changes the cluster size with a commit on main, and returns the commit ID.</summary>
     public async Task<string> CommitSizeAsync(int from, int to, CancellationToken cancellationToken)
     {
         await WriteSizeAsync(from, to, cancellationToken);
@@ -39,8 +41,8 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
     public Task ShowPlanAsync(string folder, CancellationToken cancellationToken) =>
         ShowPlanAsync([Path.Combine(Clone.Folder, folder)], "text", $"$ gitops-operator plan {folder}", cancellationToken);
 
-    /// <param name="arguments">What the plan is of.</param>
-    /// <param name="shown">The command as a person would type it.</param>
+    /// <param name="arguments">The arguments that select the folder or revision to plan.</param>
+    /// <param name="shown">The command line to display, as a user would type it.</param>
     public async Task ShowPlanAsync(IReadOnlyList<string> arguments, string output, string shown, CancellationToken cancellationToken)
     {
         Terminal.Say(shown);
@@ -48,8 +50,8 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
         _planned = await PlannedChange.ReadAsync(await PlanAsync(arguments, "json", cancellationToken), _events, cancellationToken);
     }
 
-    /// <summary>Waits until a step was done of the plan that was shown last.</summary>
-    /// <param name="kind">As plans and Events name it, such as <c>AddLearner</c>.</param>
+    /// <summary>Waits until the operator has executed a step of the most recently shown plan.</summary>
+    /// <param name="kind">The kind of the step in plans and Events, such as <c>AddLearner</c>.</param>
     public Task UntilDoneAsync(string kind, CancellationToken cancellationToken) =>
         Planned.UntilDoneAsync(kind, StepDeadline, cancellationToken);
 

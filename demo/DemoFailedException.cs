@@ -1,4 +1,4 @@
 namespace GitOpsOperator.Demo;
 
-/// <summary>A step did not have its result; the message says what was expected and what was seen.</summary>
+/// <summary>Thrown when a demo step does not produce its expected result. The message describes the expected and actual results.</summary>
 internal sealed class DemoFailedException(string message) : Exception(message);

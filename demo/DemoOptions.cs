@@ -2,8 +2,8 @@ using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.Demo;
 
-/// <summary>What a demo needs.</summary>
-/// <param name="Example">The repository that it starts from.</param>
-/// <param name="Keep">Leave all running at the end, until interrupted.</param>
-/// <param name="All">Every step, and not the main ones alone.</param>
+/// <summary>The options of a demo run.</summary>
+/// <param name="Example">The folder with the initial content of the repository.</param>
+/// <param name="Keep">True to keep the environment running after the last step, until the user interrupts the demo.</param>
+/// <param name="All">True to run all steps instead of only the main steps.</param>
 public sealed record DemoOptions(EnvironmentOptions Environment, string Example, bool Keep, bool All = false);

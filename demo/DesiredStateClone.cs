@@ -3,18 +3,18 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Demo;
 
-/// <summary>A developer's clone of the repository with desired state, and a view of what the operator writes back.</summary>
+/// <summary>A developer's clone of the manifest repository. It also reads the operator's status branch.</summary>
 internal sealed partial class DesiredStateClone(string folder, string repository, string statusBranch)
 {
-    /// <summary>What was fetched last, with what its files say.</summary>
+    /// <summary>The last fetched tip of the status branch, and a cache of its files.</summary>
     private (string? Tip, ConcurrentDictionary<string, string?> Files) _fetched = (null, []);
 
     private static readonly string[] Author = ["-c", "user.name=Dana Developer", "-c", "user.email=dana@example.com"];
 
     public string Folder => folder;
 
-    /// <param name="remote">Where it is pushed to.</param>
-    /// <param name="repository">The folder that is served there.</param>
+    /// <param name="remote">The URL to push to.</param>
+    /// <param name="repository">The folder of the bare repository behind that URL.</param>
     public static async Task<DesiredStateClone> CreateAsync(
         string folder,
         Uri remote,
@@ -31,7 +31,7 @@ internal sealed partial class DesiredStateClone(string folder, string repository
         return clone;
     }
 
-    /// <summary>Has the cluster of the example run a release of etcd that the sandbox has.</summary>
+    /// <summary>Sets the example cluster's etcd version to a release that is available in the sandbox.</summary>
     public async Task UseEtcdAsync(string version, CancellationToken cancellationToken)
     {
         var path = Path.Combine(folder, "clusters", "orders.yaml");
@@ -45,7 +45,7 @@ internal sealed partial class DesiredStateClone(string folder, string repository
         return await GitAsync(["diff", "--cached", "--unified=1"], cancellationToken);
     }
 
-    /// <summary>Commits everything on the current branch and pushes it; gives the commit's id.</summary>
+    /// <summary>Commits all changes on the current branch, pushes the branch, and returns the commit ID.</summary>
     public async Task<string> PushAsync(string subject, CancellationToken cancellationToken)
     {
         await GitAsync(["add", "-A"], cancellationToken);
@@ -55,13 +55,13 @@ internal sealed partial class DesiredStateClone(string folder, string repository
 
     public Task BranchAsync(string name, CancellationToken cancellationToken) => GitAsync(["switch", "-q", "-c", name], cancellationToken);
 
-    /// <summary>What is checked out, under another name at the remote, as <c>refs/pull/7/head</c>.</summary>
+    /// <summary>Pushes HEAD to the given remote ref, such as <c>refs/pull/7/head</c>.</summary>
     public Task PushAsAsync(string remoteRef, CancellationToken cancellationToken) =>
         GitAsync(["push", "-q", "--force", "origin", $"HEAD:{remoteRef}"], cancellationToken);
 
     public Task SwitchAsync(string branch, CancellationToken cancellationToken) => GitAsync(["switch", "-q", branch], cancellationToken);
 
-    /// <summary>As a forge's button does: a merge commit on main, pushed; gives its id.</summary>
+    /// <summary>Merges a branch into main as a Git provider would, pushes main, and returns the ID of the merge commit.</summary>
     public async Task<string> MergeAsync(string branch, CancellationToken cancellationToken)
     {
         await SwitchAsync("main", cancellationToken);
@@ -81,11 +81,10 @@ internal sealed partial class DesiredStateClone(string folder, string repository
         await File.WriteAllTextAsync(path, text.Replace(before, after, StringComparison.Ordinal), cancellationToken);
     }
 
-    /// <summary>A file of the status branch as it stands at the remote; null while there is none.</summary>
+    /// <summary>Returns a file from the remote status branch, or null if the file does not exist yet.</summary>
     public async Task<string?> StatusAsync(string file, CancellationToken cancellationToken)
     {
-        // The repository lies on this machine, so whether its branch is there and has moved is seen without asking: those who wait look
-        // several times a second.
+        // Callers poll several times a second. The repository is local, so reading the branch tip from disk avoids most fetches.
         var tip = await TipAsync(cancellationToken);
         var fetched = _fetched;
         if (tip is null)
@@ -121,7 +120,7 @@ internal sealed partial class DesiredStateClone(string folder, string repository
         return content;
     }
 
-    /// <summary>Null while there is no such branch.</summary>
+    /// <summary>Returns the tip of the status branch, or null if the branch does not exist yet.</summary>
     private async Task<string?> TipAsync(CancellationToken cancellationToken)
     {
         var name = $"refs/heads/{statusBranch}";
@@ -131,7 +130,7 @@ internal sealed partial class DesiredStateClone(string folder, string repository
         }
         catch (IOException)
         {
-            // Where git has packed it, it is one line of many.
+            // Git may have moved the ref into packed-refs.
             var packed = Path.Combine(repository, "packed-refs");
             return File.Exists(packed)
                 ? (await File.ReadAllLinesAsync(packed, cancellationToken)).FirstOrDefault(line =>

@@ -3,8 +3,7 @@ using System.Globalization;
 
 namespace GitOpsOperator.Demo;
 
-/// <summary>What steps need of git alone, on whatever cluster: commits that change a document, and waiting for the status to say
-/// something.</summary>
+/// <summary>Commits manifest changes and waits for the resulting status. It uses only Git, so it works with any cluster.</summary>
 internal class GitContext(Terminal terminal, DesiredStateClone clone)
 {
     public const string File = "clusters/orders.yaml";
@@ -17,14 +16,14 @@ internal class GitContext(Terminal terminal, DesiredStateClone clone)
 
     public DesiredStateClone Clone => clone;
 
-    /// <summary>Writes another size into the document, without a commit.</summary>
+    /// <summary>Changes the size in the manifest without committing it.</summary>
     public async Task WriteSizeAsync(int from, int to, CancellationToken cancellationToken)
     {
         await clone.ReplaceAsync(File, $"size: {from}", $"size: {to}", cancellationToken);
         terminal.Diff(await clone.DiffAsync(cancellationToken));
     }
 
-    /// <summary>Commits the size that was written; gives the commit.</summary>
+    /// <summary>Commits and pushes the size change, and returns the commit ID.</summary>
     public Task<string> PushSizeAsync(int from, int to, CancellationToken cancellationToken) =>
         clone.PushAsync($"Scale orders from {from} to {to}", cancellationToken);
 
@@ -45,8 +44,8 @@ internal class GitContext(Terminal terminal, DesiredStateClone clone)
     public async Task<StatusFile> StatusUntilAsync(string expected, Func<StatusFile, bool> holds, CancellationToken cancellationToken) =>
         StatusFile.Parse(await FileUntilAsync(StatusPath, expected, text => holds(StatusFile.Parse(text)), cancellationToken));
 
-    /// <summary>Looks at a file of the status branch until it says what is expected.</summary>
-    /// <exception cref="DemoFailedException">It did not within the time of an step.</exception>
+    /// <summary>Polls a file on the status branch until its content satisfies the condition.</summary>
+    /// <exception cref="DemoFailedException">The step's deadline expired.</exception>
     public async Task<string> FileUntilAsync(string path, string expected, Func<string, bool> holds, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

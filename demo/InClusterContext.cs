@@ -2,7 +2,7 @@ using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.Demo;
 
-/// <summary>What the steps in a cluster share: git, the cluster, and what is asked of it.</summary>
+/// <summary>The Git access and Kubernetes queries that the steps of the in-cluster demo share.</summary>
 internal sealed class InClusterContext(GitContext git, ClusterEnvironment environment, string overlay)
 {
     public const string Namespace = OperatorAccess.Namespace;
@@ -19,17 +19,19 @@ internal sealed class InClusterContext(GitContext git, ClusterEnvironment enviro
 
     public string Overlay => overlay;
 
-    /// <summary>A holder's name is its pod's, and a mark that tells two processes in one pod apart.</summary>
+    /// <summary>
+    /// Returns the pod name from a lease holder's identity. The identity's suffix distinguishes processes in the same pod.
+    /// </summary>
     public static string PodOf(string holder) => holder.Split('_')[0];
 
     public async Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         (await Environment.KubectlAsync(arguments, cancellationToken)).Trim();
 
-    /// <summary>Where the demo's document has its cluster, whichever namespace the kubeconfig names.</summary>
+    /// <summary>Runs kubectl in the namespace of the demo's etcd cluster, regardless of the kubeconfig's namespace.</summary>
     private Task<string> InDefaultAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         KubectlAsync(["-n", "default", .. arguments], cancellationToken);
 
-    /// <summary>Returns once its pods and definitions are gone.</summary>
+    /// <summary>Uninstalls the operator and waits until its pods and CRDs are deleted.</summary>
     public async Task<string> RemoveOperatorAsync(CancellationToken cancellationToken)
     {
         var output = await KubectlAsync(["delete", "--ignore-not-found", "-k", overlay], cancellationToken);
@@ -119,7 +121,7 @@ internal sealed class InClusterContext(GitContext git, ClusterEnvironment enviro
     public Task<string> PhaseAsync(CancellationToken cancellationToken) =>
         InDefaultAsync(["get", "etcdclusters", "orders", "--ignore-not-found", "-o", "jsonpath={.status.phase}"], cancellationToken);
 
-    /// <summary>Another one after each start of the pod's container; none while there is no such pod.</summary>
+    /// <summary>Returns a value that changes whenever the pod's container restarts. The value is empty if the pod does not exist.</summary>
     public Task<string> LifeAsync(string pod, CancellationToken cancellationToken) =>
         InDefaultAsync(
             ["get", "pod", pod, "--ignore-not-found", "-o", "jsonpath={.metadata.uid}/{.status.containerStatuses[0].restartCount}"],
@@ -152,7 +154,7 @@ internal sealed class InClusterContext(GitContext git, ClusterEnvironment enviro
             await Environment.MembersAsync(cancellationToken)
         );
 
-    /// <summary>Every object of the cluster with the version it has.</summary>
+    /// <summary>Lists the etcd cluster's Kubernetes objects with their resource versions.</summary>
     public Task<string> VersionsAsync(CancellationToken cancellationToken) =>
         InDefaultAsync(
             [

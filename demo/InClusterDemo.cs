@@ -5,8 +5,8 @@ using GitOpsOperator.Demo.Environments;
 namespace GitOpsOperator.Demo;
 
 /// <summary>
-/// What <c>make demo-in-cluster</c> shows: the operator as its users have it, two pods that <c>kubectl apply -k deploy/</c> has made, with
-/// the rights that deploy/ grants and no others.
+/// Implements <c>make demo-in-cluster</c>. The operator runs as in production: in two pods that <c>kubectl apply -k deploy/</c> creates,
+/// with only the permissions from deploy/.
 /// </summary>
 public static class InClusterDemo
 {
@@ -19,9 +19,9 @@ public static class InClusterDemo
         ("kubectl apply -k deploy/ again: it takes over what it finds, and writes nothing", TakenOverAsync),
     ];
 
-    /// <summary>Runs it in a sandbox of its own.</summary>
-    /// <param name="deploy">The folder with deploy/'s kustomization.</param>
-    /// <returns>0 if every step had its result and no acknowledged write was lost, else 1.</returns>
+    /// <summary>Runs the demo in a new sandbox.</summary>
+    /// <param name="deploy">The path of the deploy/ folder.</param>
+    /// <returns>0 if every step succeeded and no acknowledged write was lost, and 1 otherwise.</returns>
     public static Task<int> RunAsync(DemoOptions options, string deploy, TextWriter output, CancellationToken cancellationToken) =>
         RunAsync(
             output,
@@ -44,9 +44,9 @@ public static class InClusterDemo
             }
         );
 
-    /// <summary>Runs it in a cluster that is there, and removes at the end what it has made.</summary>
-    /// <param name="folder">Emptied and used.</param>
-    /// <returns>As above.</returns>
+    /// <summary>Runs the demo on an existing cluster, and deletes the demo's resources afterward.</summary>
+    /// <param name="folder">The working folder. Its content is deleted at startup.</param>
+    /// <returns>0 if every step succeeded and no acknowledged write was lost, and 1 otherwise.</returns>
     public static Task<int> RunAsync(
         ForeignCluster cluster,
         string folder,
@@ -142,7 +142,7 @@ public static class InClusterDemo
         }
         finally
         {
-            // Also after an step that failed or was interrupted: what is left would be in its owner's way.
+            // Clean up even after a failure or an interruption, because the cluster may belong to the user.
             await ClearAsync(context);
         }
     }
@@ -157,7 +157,7 @@ public static class InClusterDemo
         }
         catch (DemoFailedException failure)
         {
-            // Not thrown on: why the demo ended is what is to be said at the end.
+            // The exception is not rethrown, because it would hide the original failure.
             context.Terminal.Bad($"Not all that was made could be removed: {failure.Message}");
         }
     }

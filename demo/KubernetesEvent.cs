@@ -8,7 +8,7 @@ internal sealed record KubernetesEvent(string Id, string Cluster, string Reason,
 {
     public bool HasConverged => Reason == "Converged";
 
-    /// <summary>A step was carried out. Other Events report the state of the cluster.</summary>
+    /// <summary>True if the Event reports an executed step. Other Events report the state of the cluster.</summary>
     public bool IsStep => !IsWarning && !HasConverged && Reason != "MemberRecovered";
 
     public static KubernetesEvent From(JsonElement item)

@@ -3,13 +3,13 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Demo;
 
-/// <summary>The operator's Events about the demo's clusters, as <c>kubectl get events</c> shows them to everybody.</summary>
+/// <summary>Reads the operator's Events for the demo's clusters with <c>kubectl get events</c>.</summary>
 /// <param name="kubectlAsync">Runs kubectl and returns its output.</param>
 internal sealed class KubernetesEvents(Func<IReadOnlyList<string>, CancellationToken, Task<string>> kubectlAsync)
 {
     private const string Operator = "gitops-operator";
 
-    /// <summary>Returns them all, the oldest first.</summary>
+    /// <summary>Returns all of the operator's Events, oldest first.</summary>
     public async Task<IReadOnlyList<KubernetesEvent>> ReadAsync(CancellationToken cancellationToken)
     {
         using var list = JsonDocument.Parse(await kubectlAsync(["get", "events", "-o", "json"], cancellationToken));

@@ -7,23 +7,21 @@ using GitOpsOperator.Demo.Steps;
 
 namespace GitOpsOperator.Demo;
 
-/// <summary>
-/// What `make demo` shows: steps, each an ordinary commit or an ordinary failure, each with a result that is checked.
-/// </summary>
+/// <summary>Implements <c>make demo</c>. Each step makes a commit or injects a failure, and then checks the result.</summary>
 public static partial class LocalDemo
 {
-    /// <summary>What the operator writes of all clusters.</summary>
+    /// <summary>The file on the status branch that summarizes all clusters.</summary>
     private const string Overview = "status/README.md";
 
-    /// <summary>Where the operator serves its page, inside the sandbox's network.</summary>
+    /// <summary>The address of the operator's web UI inside the sandbox's network.</summary>
     private static readonly IPEndPoint PageInside = new(IPAddress.Loopback, 8080);
 
-    /// <summary>Nobody wants to wait for a member that comes back by itself; none does here.</summary>
+    /// <summary>A short grace period keeps the demo fast. It is safe because the failed member in this demo never recovers.</summary>
     private static readonly TimeSpan ShortGrace = TimeSpan.FromSeconds(10);
 
     private static readonly string[] Domains = ["etcd/", "prometheus/", "alertmanager/"];
 
-    /// <summary>What it is for, in about two minutes.</summary>
+    /// <summary>The main steps, which take about two minutes.</summary>
     private static readonly (string Title, Func<DemoContext, CancellationToken, Task> RunAsync)[] Main =
     [
         ("An etcd cluster of three members, from a commit", BeginAsync),
@@ -50,7 +48,7 @@ public static partial class LocalDemo
         ("What git says of all this", EndAsync),
     ];
 
-    /// <returns>0 if every step had its result, every change went as planned and no acknowledged write was lost, else 1.</returns>
+    /// <returns>0 if every step succeeded, every change matched its plan and no acknowledged write was lost. Otherwise, 1.</returns>
     public static async Task<int> RunAsync(DemoOptions options, TextWriter output, CancellationToken cancellationToken)
     {
         var terminal = new Terminal(output, colour: !Console.IsOutputRedirected);
@@ -117,7 +115,7 @@ public static partial class LocalDemo
         }
     }
 
-    // What the operator prints about a cluster; the rest is in its log.
+    // Shows only the operator's output about clusters. The full output is in the operator's log.
     private static void Repeat(Terminal terminal, string line, bool isBrief)
     {
         if (isBrief && !MainSteps().IsMatch(line))
@@ -132,7 +130,7 @@ public static partial class LocalDemo
         }
     }
 
-    /// <summary>Steps that a plan lists. The others only serve them.</summary>
+    /// <summary>Matches the log lines of the major steps that a plan lists, and of convergence.</summary>
     [GeneratedRegex(": (add member|promote|remove member|start .+ as the seed of|converged at) ?")]
     private static partial Regex MainSteps();
 
@@ -171,7 +169,7 @@ public static partial class LocalDemo
         context.Terminal.Quote(await context.FileUntilAsync(DemoContext.StatusPath, "the cluster", _ => true, cancellationToken));
     }
 
-    /// <summary>Whether the cluster has each write that was acknowledged until now.</summary>
+    /// <summary>Returns whether the cluster has every write that was acknowledged so far.</summary>
     private static async Task<bool> VerifyAsync(DemoContext context, CancellationToken cancellationToken)
     {
         var (nothingLost, result) = await context.Environment.VerifyAsync(cancellationToken);

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Demo;
 
-/// <summary>What the operator prints, line by line, and a way to wait for a word of it.</summary>
+/// <summary>Forwards the operator's output line by line, and lets callers wait for a specific line.</summary>
 internal sealed class OperatorOutput(Action<string> retell)
 {
     private event Action<string>? Said;
@@ -11,14 +11,14 @@ internal sealed class OperatorOutput(Action<string> retell)
         Said?.Invoke(line);
     }
 
-    /// <summary>Waits for a line that ends with <paramref name="ending"/>, from now on.</summary>
-    /// <exception cref="DemoFailedException">It was not said in time.</exception>
+    /// <summary>Waits for the next line that ends with <paramref name="ending"/>.</summary>
+    /// <exception cref="DemoFailedException">The wait timed out.</exception>
     public Task<string> UntilAsync(string ending, TimeSpan deadline, CancellationToken cancellationToken) =>
         UntilAsync(line => line.EndsWith(ending, StringComparison.Ordinal), $"… {ending}", deadline, cancellationToken);
 
-    /// <summary>Waits for a line of some kind, from now on.</summary>
-    /// <param name="what">The same for people.</param>
-    /// <exception cref="DemoFailedException">It was not said in time.</exception>
+    /// <summary>Waits for the next line that matches a condition.</summary>
+    /// <param name="what">A description of the expected line for the error message.</param>
+    /// <exception cref="DemoFailedException">The wait timed out.</exception>
     public async Task<string> UntilAsync(Predicate<string> isMeant, string what, TimeSpan deadline, CancellationToken cancellationToken)
     {
         var said = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Demo;
 
-/// <summary>A plan that was shown before a change of git, to be compared with the steps that the operator carries out after it.</summary>
+/// <summary>Compares the plan for a commit with the steps that the operator executes after the commit.</summary>
 internal sealed class PlannedChange
 {
     private readonly KubernetesEvents _events;
@@ -12,7 +12,7 @@ internal sealed class PlannedChange
     private PlannedChange(KubernetesEvents events, IReadOnlyDictionary<string, string[]> steps, IReadOnlySet<string> earlier) =>
         (_events, _steps, _earlier) = (events, steps, earlier);
 
-    /// <summary>The size of the plan: <c>6 steps</c>.</summary>
+    /// <summary>The number of planned steps as text, such as <c>6 steps</c>.</summary>
     public string InWords =>
         _steps.Values.Sum(steps => steps.Length) switch
         {
@@ -21,7 +21,7 @@ internal sealed class PlannedChange
             var count => $"{count} steps",
         };
 
-    /// <summary>Reads a plan. Events that exist by now belong to earlier changes.</summary>
+    /// <summary>Reads a plan. Events that already exist belong to earlier changes and are excluded from the comparison.</summary>
     /// <param name="json">The output of <c>gitops-operator plan --output json</c>.</param>
     public static async Task<PlannedChange> ReadAsync(string json, KubernetesEvents events, CancellationToken cancellationToken)
     {
@@ -31,8 +31,8 @@ internal sealed class PlannedChange
         return new(events, steps, earlier.Select(one => one.Id).ToHashSet(StringComparer.Ordinal));
     }
 
-    /// <summary>Waits until a step of some kind was done.</summary>
-    /// <exception cref="DemoFailedException">None was in time.</exception>
+    /// <summary>Waits until the operator has executed a step of the given kind.</summary>
+    /// <exception cref="DemoFailedException">The wait timed out.</exception>
     public async Task UntilDoneAsync(string kind, TimeSpan patience, CancellationToken cancellationToken)
     {
         var events = await UntilAsync(events => events.SelectMany(one => one).Any(one => one.Reason == kind), patience, cancellationToken);
@@ -42,7 +42,9 @@ internal sealed class PlannedChange
         }
     }
 
-    /// <summary>Waits until each cluster with planned steps has converged. Returns where other steps were done than planned.</summary>
+    /// <summary>
+    /// Waits until each cluster with planned steps has converged. Returns the differences between planned and executed steps.
+    /// </summary>
     public async Task<IReadOnlyList<string>> CompareAsync(TimeSpan patience, CancellationToken cancellationToken)
     {
         var events = await UntilAsync(
@@ -64,7 +66,7 @@ internal sealed class PlannedChange
         ];
     }
 
-    /// <summary>Returns the Events since the plan, by cluster, once a condition holds or patience has ended.</summary>
+    /// <summary>Waits until the condition is true or the timeout expires. Returns the Events since the plan, grouped by cluster.</summary>
     private async Task<ILookup<string, KubernetesEvent>> UntilAsync(
         Func<ILookup<string, KubernetesEvent>, bool> holds,
         TimeSpan patience,
@@ -96,7 +98,7 @@ internal sealed class PlannedChange
         return $"{cluster.GetProperty("domain")}/{cluster.GetProperty("namespace")}/{cluster.GetProperty("name")}";
     }
 
-    /// <summary>The steps that a plan lists for people. Of bookkeeping there are no Events either.</summary>
+    /// <summary>Returns the plan's steps, except for minor bookkeeping steps, which have no Events.</summary>
     private static string[] StepsOf(JsonElement plan) =>
         plan.TryGetProperty("steps", out var steps)
             ?

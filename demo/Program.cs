@@ -1,4 +1,4 @@
 using GitOpsOperator.Demo;
 
-// It ends its sandbox in order when it is interrupted; what it left behind would outlive it.
+// After an interruption, the demo needs time to stop its sandbox. Otherwise, the sandbox's processes would keep running.
 return await DemoCommands.Create().Parse(args).InvokeAsync(new() { ProcessTerminationTimeout = TimeSpan.FromMinutes(1) });

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace GitOpsOperator.Demo;
 
-/// <summary>Runs a program to its end and gives what it printed.</summary>
+/// <summary>Runs a program to completion and returns its output.</summary>
 internal static class ProgramRun
 {
     public sealed record Result(int ExitCode, string Output, string Error);
@@ -30,7 +30,7 @@ internal static class ProgramRun
         }
     }
 
-    /// <exception cref="DemoFailedException">It ended with another exit code than 0.</exception>
+    /// <exception cref="DemoFailedException">The exit code is not 0.</exception>
     public static async Task<string> OutputAsync(IReadOnlyList<string> command, string? folder, CancellationToken cancellationToken)
     {
         var result = await RunAsync(command, folder, cancellationToken);

@@ -3,7 +3,7 @@ using YamlDotNet.Serialization.NamingConventions;
 
 namespace GitOpsOperator.Demo;
 
-/// <summary>What a demo reads of a status file, as any other program might.</summary>
+/// <summary>The fields that the demo reads from a status file. The demo parses the file as an external tool would.</summary>
 internal sealed class StatusFile
 {
     public string Phase { get; set; } = "";

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Demo;
 
-/// <summary>How a demo is shown on a terminal: headings and dimmed asides, plain where the output is no terminal.</summary>
+/// <summary>Formats the demo's output. Colors are used only if the output is a terminal.</summary>
 internal sealed class Terminal(TextWriter output, bool colour)
 {
     private readonly Lock _lock = new();
@@ -9,7 +9,7 @@ internal sealed class Terminal(TextWriter output, bool colour)
 
     public void Say(string text) => Line(text);
 
-    /// <summary>Something another program said.</summary>
+    /// <summary>Prints another program's output, indented and dimmed.</summary>
     public void Quote(string text)
     {
         foreach (var line in text.TrimEnd('\n').Split('\n'))
@@ -18,7 +18,7 @@ internal sealed class Terminal(TextWriter output, bool colour)
         }
     }
 
-    /// <summary>A diff, with what is added and taken away coloured.</summary>
+    /// <summary>Prints a diff with added and removed lines in color.</summary>
     public void Diff(string text)
     {
         foreach (var line in text.TrimEnd('\n').Split('\n'))

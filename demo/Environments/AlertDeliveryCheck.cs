@@ -3,7 +3,9 @@ using GitOpsOperator.Sandbox.Alerts;
 
 namespace GitOpsOperator.Demo.Environments;
 
-/// <summary>A receiver of alerts in the sandbox, and whether it is notified once of each that the Prometheus <c>main</c> fires.</summary>
+/// <summary>
+/// Checks that a receiver in the sandbox gets exactly one notification for each alert that the Prometheus <c>main</c> fires.
+/// </summary>
 /// <param name="execute">Runs a command inside the sandbox's network.</param>
 internal sealed class AlertDeliveryCheck(Func<IReadOnlyList<string>, CancellationToken, Task<string>> execute)
 {
@@ -12,7 +14,7 @@ internal sealed class AlertDeliveryCheck(Func<IReadOnlyList<string>, Cancellatio
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(120);
 
-    /// <summary>The receiver's objects; people make them, as they have one already.</summary>
+    /// <summary>The receiver's manifests. They are applied with kubectl, because the operator does not manage receivers.</summary>
     public const string Receiver = """
         apiVersion: v1
         kind: Pod
@@ -28,7 +30,7 @@ internal sealed class AlertDeliveryCheck(Func<IReadOnlyList<string>, Cancellatio
 
         """;
 
-    /// <summary>Has the receiver notified of each alert by itself.</summary>
+    /// <summary>Routes each alert to the receiver in a separate notification.</summary>
     public const string Route = $$"""
         apiVersion: monitoring.coreos.com/v1alpha1
         kind: AlertmanagerConfig
@@ -47,7 +49,7 @@ internal sealed class AlertDeliveryCheck(Func<IReadOnlyList<string>, Cancellatio
         """;
 
     /// <summary>
-    /// Alerts that last: of one that ends while a replica still waits for the others, Alertmanager may notify twice
+    /// Defines long-lasting alerts. If an alert resolves while a replica is waiting for its peers, Alertmanager may notify twice
     /// (https://github.com/prometheus/alertmanager/issues/4008).
     /// </summary>
     public const string Rule = """
@@ -70,8 +72,8 @@ internal sealed class AlertDeliveryCheck(Func<IReadOnlyList<string>, Cancellatio
 
         """;
 
-    /// <summary>Waits until the receiver was notified of so many alerts.</summary>
-    /// <exception cref="DemoFailedException">It was not in time.</exception>
+    /// <summary>Waits until the receiver has been notified of the given number of alerts.</summary>
+    /// <exception cref="DemoFailedException">The wait timed out.</exception>
     public async Task NotifiedAsync(int alerts, CancellationToken cancellationToken)
     {
         var began = TimeProvider.System.GetTimestamp();
@@ -86,8 +88,8 @@ internal sealed class AlertDeliveryCheck(Func<IReadOnlyList<string>, Cancellatio
         }
     }
 
-    /// <summary>What became of all alerts that have fired until now, once none of them is still on its way.</summary>
-    /// <param name="repeats">For how long an Alertmanager might still repeat one.</param>
+    /// <summary>Waits for pending notifications, and returns the delivery result for all alerts that have fired so far.</summary>
+    /// <param name="repeats">The additional time to wait for duplicate notifications.</param>
     public async Task<AlertDelivery> SettledAsync(TimeSpan repeats, CancellationToken cancellationToken)
     {
         var fired = await FiredAsync(cancellationToken);
@@ -106,7 +108,7 @@ internal sealed class AlertDeliveryCheck(Func<IReadOnlyList<string>, Cancellatio
     private async Task<IReadOnlyList<AlertCount>> CountsAsync(CancellationToken cancellationToken) =>
         JsonSerializer.Deserialize<IReadOnlyList<AlertCount>>(await GetAsync(Address, cancellationToken), JsonSerializerOptions.Web) ?? [];
 
-    /// <summary>Labels of the alerts that have fired until now.</summary>
+    /// <summary>Returns the labels of all alerts that have fired so far.</summary>
     private async Task<IReadOnlyList<IReadOnlyDictionary<string, string>>> FiredAsync(CancellationToken cancellationToken)
     {
         const string query = "last_over_time(ALERTS{alertstate=\"firing\"}[1h])";

@@ -7,13 +7,15 @@ using GitOpsOperator.Sandbox.Launch;
 
 namespace GitOpsOperator.Demo.Environments;
 
-/// <summary>A cluster that a demo runs on, by what any cluster has: a kubeconfig, and what its owner lets kubectl do.</summary>
-/// <param name="Kubectl">The program.</param>
-/// <param name="Kubeconfig">Its administrator's.</param>
-/// <param name="Image">The operator's image, as the cluster pulls it or its nodes have it.</param>
-/// <param name="SandboxImage">The sandbox's, in the same way.</param>
-/// <param name="KillAsync">Ends a pod, <c>namespace/name</c>, without a word of warning; null where kubectl must do, by which the pod is
-/// another one afterwards.</param>
+/// <summary>The settings for running a demo on any Kubernetes cluster through kubectl.</summary>
+/// <param name="Kubectl">The path of kubectl.</param>
+/// <param name="Kubeconfig">The path of an administrator's kubeconfig.</param>
+/// <param name="Image">The operator's image, which the cluster must be able to pull or must already have on its nodes.</param>
+/// <param name="SandboxImage">The sandbox's image, with the same requirement.</param>
+/// <param name="KillAsync">
+/// Kills the pod <c>namespace/name</c> with SIGKILL. If null, the demo force-deletes the pod with kubectl, and Kubernetes creates a new
+/// pod.
+/// </param>
 internal sealed record ClusterAccess(
     string Kubectl,
     string Kubeconfig,
@@ -22,17 +24,17 @@ internal sealed record ClusterAccess(
     Func<string, CancellationToken, Task>? KillAsync
 )
 {
-    /// <summary>The release of etcd that the example's cluster runs, as its nodes have no other; null where they can pull any.</summary>
+    /// <summary>The etcd release that the example cluster must use, or null if the nodes can pull any release.</summary>
     public string? Etcd { get; init; }
 }
 
 /// <summary>
-/// What a demo needs inside a cluster of anybody's: a client of etcd in a pod, and a git server that lies on this machine and is reached
-/// through that pod, so that nothing but the sandbox's image is needed there.
+/// Provides an etcd client pod and a Git server for a demo on any Kubernetes cluster. The Git server runs locally, and the client pod
+/// relays connections to it. The cluster therefore needs only the sandbox's image for both.
 /// </summary>
 internal sealed partial class ClusterEnvironment : IAsyncDisposable
 {
-    /// <summary>Of the client; the operator has its own, and the demo's document names <c>default</c>.</summary>
+    /// <summary>The namespace of the client pod. The operator has its own namespace, and the etcd cluster is in <c>default</c>.</summary>
     public const string Namespace = "gitops-operator-demo";
 
     public const int GitPort = 3000;
@@ -55,20 +57,21 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
 
     private ClusterEnvironment(ClusterAccess access, string folder, GitHttpServer git) => (_access, _folder, _git) = (access, folder, git);
 
-    /// <summary>The repository, from this machine.</summary>
+    /// <summary>The local URL of the repository.</summary>
     public Uri Git => new(_git.Address, "clusters.git");
 
-    /// <summary>The same as pods reach it.</summary>
+    /// <summary>The URL of the repository for pods.</summary>
     public static string GitInside => $"http://git.{Namespace}.svc:{GitPort}/clusters.git";
 
-    /// <summary>The folder that is served there.</summary>
+    /// <summary>The folder of the bare repository.</summary>
     public string Repository => Path.Combine(_folder, "git", "clusters.git");
 
-    /// <summary>How what happens to a pod on <see cref="KillAsync"/> is described.</summary>
+    /// <summary>A description of the effect of <see cref="KillAsync"/> for the demo's output.</summary>
     public string Killing => _access.KillAsync is null ? "deleted without grace" : "killed with SIGKILL";
 
-    /// <exception cref="DemoFailedException">The cluster has an operator or a cluster of that name already, which the demo would take for
-    /// its own.</exception>
+    /// <exception cref="DemoFailedException">
+    /// The cluster already has an operator or an etcd cluster with the demo's name. The demo would modify and delete it.
+    /// </exception>
     public static async Task<ClusterEnvironment> StartAsync(ClusterAccess access, string folder, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(folder);
@@ -95,7 +98,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
     public Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         ProgramRun.OutputAsync([_access.Kubectl, "--kubeconfig", _access.Kubeconfig, .. arguments], null, cancellationToken);
 
-    /// <param name="pod">As namespace/name.</param>
+    /// <param name="pod">The pod, as <c>namespace/name</c>.</param>
     public async Task KillAsync(string pod, CancellationToken cancellationToken)
     {
         if (_access.KillAsync is { } kill)
@@ -110,7 +113,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
         await KubectlAsync(["-n", @namespace, "delete", "pod", name, "--grace-period=0", "--force", "--wait=false"], cancellationToken);
     }
 
-    /// <summary>Ids and names of the cluster's members, by etcd's own word.</summary>
+    /// <summary>Returns the names and IDs of the members, as reported by etcd.</summary>
     public async Task<IReadOnlyList<string>> MembersAsync(CancellationToken cancellationToken)
     {
         var pod = (
@@ -129,7 +132,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
         ];
     }
 
-    /// <summary>Whether every acknowledged write is there, and a line that says how many; the client goes on meanwhile.</summary>
+    /// <summary>Returns whether etcd has every acknowledged write, and a summary line. The client keeps writing during the check.</summary>
     public async Task<(bool NothingLost, string Line)> VerifyAsync(CancellationToken cancellationToken)
     {
         var result = await AskClientAsync(cancellationToken);
@@ -138,8 +141,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
             : throw new DemoFailedException($"What was written could not be verified: {result.Error}{result.Output}");
     }
 
-    /// <summary>Gives the client what the operator has made for applications: it stands in the cluster's namespace, and the client in
-    /// another.</summary>
+    /// <summary>Copies the client certificate Secret from the etcd cluster's namespace to the client's namespace.</summary>
     public async Task GiveCertificatesAsync(CancellationToken cancellationToken)
     {
         var data = await KubectlAsync(["-n", "default", "get", "secret", ClientSecret, "-o", "jsonpath={.data}"], cancellationToken);
@@ -159,7 +161,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
         File.Delete(manifest);
     }
 
-    /// <summary>Waits for a write of the client that is acknowledged from now on.</summary>
+    /// <summary>Waits until etcd acknowledges a new write from the client.</summary>
     public async Task GoesOnWritingAsync(CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -191,7 +193,7 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
         }
     }
 
-    /// <summary>Removes the client and the demo's cluster with its volumes; the operator is removed by its own manifests.</summary>
+    /// <summary>Deletes the client and the demo's etcd cluster, including its volumes. The operator is removed separately.</summary>
     public async Task ClearAsync(CancellationToken cancellationToken)
     {
         await KubectlAsync(
@@ -274,8 +276,9 @@ internal sealed partial class ClusterEnvironment : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Keeps a program in the client's pod that listens there, and connects to the git server here whoever comes. It is started
-    /// anew when the way to it breaks.</summary>
+    /// <summary>
+    /// Runs a relay in the client pod that forwards connections to the local Git server. Restarts the relay if its kubectl session ends.
+    /// </summary>
     private async Task RelayAsync(CancellationToken cancellationToken)
     {
         await using var log = new StreamWriter(Path.Combine(_folder, "relay.log"));

@@ -1,23 +1,23 @@
 namespace GitOpsOperator.Demo.Environments;
 
-/// <summary>What an overlay over deploy/ says beyond the repository.</summary>
-/// <param name="LeaseDuration">In seconds; the renew deadline is 3 s less.</param>
+/// <summary>The settings of an overlay for deploy/, other than the repository.</summary>
+/// <param name="LeaseDuration">The lease duration in seconds. The renew deadline is 3 seconds shorter.</param>
 internal sealed record OverlayOptions(int Replicas = 2, int LeaseDuration = 15)
 {
-    /// <summary>The operator's image; null for the one that deploy/ names.</summary>
+    /// <summary>The operator's image, or null to use the image in deploy/.</summary>
     public string? Image { get; init; }
 
-    /// <summary>Further sections of the operator's configuration, as YAML.</summary>
+    /// <summary>Additional sections of the operator's configuration, as YAML.</summary>
     public string Settings { get; init; } = "";
 
-    /// <summary>A port that git is reached at besides those that deploy/'s network policy opens.</summary>
+    /// <summary>An additional egress port for Git in the operator's network policy, or null to leave the policy unchanged.</summary>
     public int? GitPort { get; init; }
 }
 
-/// <summary>deploy/ with the repository of a demo, as a user writes it.</summary>
+/// <summary>Writes a Kustomize overlay for deploy/ that configures the demo's repository, as a user would.</summary>
 internal static class DeployOverlay
 {
-    /// <param name="git">The repository, as pods reach it.</param>
+    /// <param name="git">The URL of the repository for pods.</param>
     /// <returns>The folder for <c>kubectl apply -k</c>.</returns>
     public static async Task<string> WriteAsync(
         string folder,
@@ -80,7 +80,8 @@ internal static class DeployOverlay
 
     private static string Patches(OverlayOptions options)
     {
-        // Patched, since kustomize's own field for images wants the name and the tag apart. It may have been loaded into the nodes by hand.
+        // A patch is used because Kustomize's images field needs the name and tag separately. IfNotPresent supports images that were loaded
+        // onto the nodes manually.
         var image = options.Image is { } name
             ? $$"""
                   - target: {kind: Deployment, name: gitops-operator}

@@ -4,8 +4,7 @@ using GitOpsOperator.Sandbox.Api;
 
 namespace GitOpsOperator.Demo.Environments;
 
-/// <summary>The rights that deploy/ grants to the operator, for one that runs beside the cluster instead of in a pod: its service account's
-/// token.</summary>
+/// <summary>Gives an operator that runs outside a pod the permissions from deploy/, by using a token of its service account.</summary>
 internal static partial class OperatorAccess
 {
     public const string Namespace = "gitops-operator-system";
@@ -23,7 +22,7 @@ internal static partial class OperatorAccess
         "alertmanager/rbac.yaml",
     ];
 
-    /// <summary>Applies what grants the rights, and makes of the administrator's kubeconfig one of the account.</summary>
+    /// <summary>Applies the RBAC manifests and writes a kubeconfig for the operator's service account.</summary>
     /// <param name="kubectl">Runs kubectl as the administrator.</param>
     /// <param name="deploy">The folder of the manifests.</param>
     public static async Task GrantAsync(
@@ -42,7 +41,9 @@ internal static partial class OperatorAccess
         await WriteKubeconfigAsync(kubectl, Account, administrator, target, cancellationToken);
     }
 
-    /// <summary>Makes of the administrator's kubeconfig one of a service account in <see cref="Namespace"/>.</summary>
+    /// <summary>
+    /// Writes a copy of the administrator's kubeconfig that authenticates as a service account in <see cref="Namespace"/>.
+    /// </summary>
     /// <param name="kubectl">Runs kubectl as the administrator.</param>
     public static async Task WriteKubeconfigAsync(
         Func<IReadOnlyList<string>, CancellationToken, Task<string>> kubectl,
@@ -60,7 +61,7 @@ internal static partial class OperatorAccess
         );
     }
 
-    /// <summary>The rules that the operator has not needed so far, one a line.</summary>
+    /// <summary>Returns the RBAC rules that the operator has not used so far.</summary>
     public static async Task<IReadOnlyList<string>> UnusedAsync(SandboxEnvironment environment, CancellationToken cancellationToken) =>
         JsonSerializer.Deserialize<string[]>(
             await environment.KubectlAsync(["get", "--raw", $"/sandbox/unused-rules/{Namespace}/{Account}"], cancellationToken)

@@ -1,6 +1,9 @@
 namespace GitOpsOperator.Demo.Environments;
 
-/// <summary>The service account that a Prometheus finds its targets with: as upstream, users make it themselves.</summary>
+/// <summary>
+/// Creates the service account that Prometheus uses for target discovery. As with prometheus-operator, users must create this account
+/// themselves.
+/// </summary>
 internal static class PrometheusAccess
 {
     private const string Yaml = """

@@ -9,12 +9,12 @@ using GitOpsOperator.Sandbox.Launch;
 
 namespace GitOpsOperator.Demo.Environments;
 
-/// <summary>Everything that runs during a demo: the sandbox, the operator in it, a client that writes.</summary>
+/// <summary>Manages the processes of a demo: the sandbox, the operator, and a client that writes to etcd.</summary>
 internal sealed class SandboxEnvironment : IAsyncDisposable
 {
     private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(60);
 
-    /// <summary>A real API server alone may take two minutes on a busy machine.</summary>
+    /// <summary>A real API server can take two minutes to start on a busy machine.</summary>
     private static readonly TimeSpan KubeStartDeadline = TimeSpan.FromSeconds(180);
 
     private const string ClientSecret = "orders-client-tls";
@@ -49,24 +49,24 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         GitInside = gitInside;
     }
 
-    /// <summary>Not the sandbox's own API server.</summary>
+    /// <summary>True if a real kube-apiserver replaces the sandbox's built-in API server.</summary>
     public bool HasRealKubernetes { get; }
 
-    /// <summary>Address of the git server, from outside the sandbox.</summary>
+    /// <summary>The URL of the repository from outside the sandbox.</summary>
     public Uri Git { get; }
 
-    /// <summary>The same repository as pods reach it.</summary>
+    /// <summary>The URL of the repository for pods.</summary>
     public string GitInside { get; }
 
     public string Kubectl => _kubectl;
 
-    /// <summary>The newest version of Prometheus that pods can run here; it moves with Debian's.</summary>
+    /// <summary>The newest Prometheus version that is available to pods. It depends on Debian's current package.</summary>
     public string NewestPrometheus => _images.Versions("prometheus")[^1];
 
-    /// <summary>The releases of etcd that pods can run here, oldest first.</summary>
+    /// <summary>The etcd releases that are available to pods, oldest first.</summary>
     public IReadOnlyList<string> EtcdReleases => _images.Versions("etcd");
 
-    /// <summary>Reaches the API server from outside the sandbox.</summary>
+    /// <summary>The path of the kubeconfig for use outside the sandbox.</summary>
     public string Kubeconfig => Path.Combine(SandboxFolder, "kubeconfig");
 
     /// <summary>Folder of the bare repository that is served at <see cref="Git"/>.</summary>
@@ -74,18 +74,18 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
 
     public string HistoryPath => Path.Combine(_folder, "history.jsonl");
 
-    /// <summary>Folder of what clients connect with; null while the cluster is plain text.</summary>
+    /// <summary>The folder of the client certificates, or null while clients connect without TLS.</summary>
     public string? Certificates { get; private set; }
 
-    /// <summary>Where clients connect.</summary>
+    /// <summary>The URL of the etcd cluster's client Service.</summary>
     public string ClientService => $"{(Certificates is null ? "http" : "https")}://orders-client.default.svc:2379";
 
-    /// <summary>What service accounts have asked of a real API server.</summary>
+    /// <summary>The audit log of the requests that service accounts have sent to a real API server.</summary>
     internal string KubeAuditFile => Path.Combine(SandboxFolder, SandboxOutside.KubeFolder, KubeServer.AuditFile);
 
     private string SandboxFolder => Path.Combine(_folder, "sandbox");
 
-    /// <param name="heard">Gets every line that the operator prints.</param>
+    /// <param name="heard">Receives each line of the operator's output.</param>
     public static async Task<SandboxEnvironment> StartAsync(
         EnvironmentOptions options,
         Action<string> heard,
@@ -174,7 +174,9 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     }
 
     /// <summary>Starts the operator inside the sandbox's network.</summary>
-    /// <param name="command">Starts its program in another way, such as in the root of its image.</param>
+    /// <param name="command">
+    /// An alternative command that starts the operator, for example in its image's root file system. Null runs the operator directly.
+    /// </param>
     public void StartOperator(IReadOnlyList<string>? command = null)
     {
         _operator = BackgroundProgram.Start(
@@ -184,20 +186,20 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         );
     }
 
-    /// <summary>Lets a browser on this machine reach the page of an operator, which listens inside the sandbox's network.</summary>
-    /// <param name="address">Where it listens there.</param>
-    /// <returns>Where the browser finds it, until this is disposed of.</returns>
+    /// <summary>Forwards a local port to the operator's web UI inside the sandbox's network.</summary>
+    /// <param name="address">The operator's listen address inside the sandbox.</param>
+    /// <returns>The local URL, which is valid until the environment is disposed.</returns>
     public Uri ShowPage(IPEndPoint address)
     {
         _page = SocketForwarder.Inwards(Running.ControlSocket, $"{address.Address}", address.Port);
 
-        // While no operator listens, a browser is told so by the closed connection.
+        // Forwarding errors are ignored. If the operator is not listening, the browser sees a closed connection.
         _ = _page.RunAsync(_ => { }, _stop.Token);
         return new($"http://127.0.0.1:{_page.LocalPort}/");
     }
 
-    /// <summary>Starts another operator beside the one that is kept here; whoever does so ends it.</summary>
-    /// <param name="configure">Makes its configuration of that of the first.</param>
+    /// <summary>Starts a second operator. The caller must stop it.</summary>
+    /// <param name="configure">Derives the second operator's configuration from the first operator's configuration.</param>
     internal async Task<BackgroundProgram> StartSecondOperatorAsync(
         Func<string, string> configure,
         Action<string> heard,
@@ -224,7 +226,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         await program.KillAsync();
     }
 
-    /// <summary>Describes the sandbox or operator process if it has exited by itself. Returns null otherwise.</summary>
+    /// <summary>Returns an error message if the sandbox or the operator has exited unexpectedly, and null otherwise.</summary>
     public string? FindUnexpectedExit()
     {
         if (_sandbox.ExitCode is { } sandbox)
@@ -235,12 +237,12 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         return _operator?.ExitCode is { } code ? $"the operator exited unexpectedly with code {code}" : null;
     }
 
-    /// <summary>Has clients connect over TLS from now on, with what the operator has made for them.</summary>
+    /// <summary>Switches clients to TLS, using the client certificate that the operator issued.</summary>
     public async Task TakeCertificatesAsync(CancellationToken cancellationToken) =>
         Certificates = await MountAsync(ClientSecret, cancellationToken);
 
-    /// <summary>Waits for a Secret of a client, and puts what it holds into a folder, as a pod would have it.</summary>
-    /// <returns>The folder.</returns>
+    /// <summary>Waits for a client certificate Secret and writes its files to a folder, like a volume mount.</summary>
+    /// <returns>The path of the folder.</returns>
     public async Task<string> MountAsync(string secret, CancellationToken cancellationToken)
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder, "certificates", secret)).FullName;
@@ -255,11 +257,11 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         return folder;
     }
 
-    /// <summary>Has clients connect in plain text again.</summary>
+    /// <summary>Switches clients back to connections without TLS.</summary>
     public void DropCertificates() => Certificates = null;
 
-    /// <summary>Starts a client, and returns once its first write is acknowledged.</summary>
-    /// <param name="endpoint">Where it connects; null: <see cref="ClientService"/>.</param>
+    /// <summary>Starts the writer and returns after its first write is acknowledged.</summary>
+    /// <param name="endpoint">The etcd endpoint, or null for <see cref="ClientService"/>.</param>
     public async Task StartWriterAsync(CancellationToken cancellationToken, string? endpoint = null)
     {
         _writer = BackgroundProgram.Start(
@@ -285,7 +287,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         }
     }
 
-    /// <exception cref="DemoFailedException">It had ended by itself, which it does only when it saw something impossible.</exception>
+    /// <exception cref="DemoFailedException">The writer has already exited, which means that it detected an inconsistency.</exception>
     public async Task StopWriterAsync(CancellationToken cancellationToken)
     {
         await ThrowIfWriterEndedAsync(cancellationToken);
@@ -293,7 +295,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         _writer = null;
     }
 
-    /// <summary>Ends the writer where one runs; gives the result of what it wrote, one line, and whether nothing was lost.</summary>
+    /// <summary>Stops the writer if it is running. Returns whether etcd has every acknowledged write, and a summary line.</summary>
     public async Task<(bool NothingLost, string Line)> VerifyAsync(CancellationToken cancellationToken)
     {
         if (_writer is not null)
@@ -312,8 +314,10 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
             : throw new DemoFailedException($"What was written could not be verified: {result.Error}{result.Output}");
     }
 
-    /// <summary>Waits until the clients' Service has a ready member behind it: until then nobody finds its name here.</summary>
-    /// <exception cref="DemoFailedException">It has none in time.</exception>
+    /// <summary>
+    /// Waits until the client Service has a ready endpoint. In the sandbox, the Service's name does not resolve before then.
+    /// </summary>
+    /// <exception cref="DemoFailedException">The wait timed out.</exception>
     public async Task UntilServedAsync(CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -339,7 +343,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     public Task<ProgramRun.Result> PlanAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         ProgramRun.RunAsync(Inside([_programs.Operator, "plan", .. arguments, "--config", Configuration]), null, cancellationToken);
 
-    /// <summary>What somebody does by hand, from outside the sandbox.</summary>
+    /// <summary>Runs kubectl as an administrator from outside the sandbox.</summary>
     public Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         ProgramRun.OutputAsync([_kubectl, "--kubeconfig", Kubeconfig, .. arguments], null, cancellationToken);
 
@@ -347,7 +351,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     public Task<string> ExecuteAsync(IReadOnlyList<string> command, CancellationToken cancellationToken) =>
         ProgramRun.OutputAsync(Inside(command), null, cancellationToken);
 
-    /// <summary>As <see cref="ExecuteAsync"/>, for a command whose exit code says something.</summary>
+    /// <summary>Like <see cref="ExecuteAsync"/>, but returns the exit code instead of throwing on failure.</summary>
     internal Task<ProgramRun.Result> RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken) =>
         ProgramRun.RunAsync(Inside(command), null, cancellationToken);
 
@@ -355,11 +359,11 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
 
     public Task WipeAsync(string pod, CancellationToken cancellationToken) => FaultAsync("wipe", pod, cancellationToken);
 
-    /// <param name="fault">As <c>gitops-sandbox fault</c> knows it.</param>
+    /// <param name="fault">A fault name that <c>gitops-sandbox fault</c> accepts.</param>
     public Task FaultAsync(string fault, string target, CancellationToken cancellationToken) =>
         ProgramRun.OutputAsync([_programs.Sandbox, "fault", fault, target, "--directory", SandboxFolder], null, cancellationToken);
 
-    /// <summary>Pods that a node starts from now on start so much later.</summary>
+    /// <summary>Delays the start of new pods on a node by the given number of seconds.</summary>
     public Task SlowStartAsync(string node, int seconds, CancellationToken cancellationToken) =>
         ProgramRun.OutputAsync(
             [_programs.Sandbox, "fault", "slow-start", node, "--seconds", $"{seconds}", "--directory", SandboxFolder],
@@ -367,7 +371,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
             cancellationToken
         );
 
-    /// <param name="from">An address, with a port where only that is meant.</param>
+    /// <param name="from">The address to block. Add a port to block only that port.</param>
     public Task PartitionAsync(string pod, string from, CancellationToken cancellationToken) =>
         ProgramRun.OutputAsync(
             [_programs.Sandbox, "fault", "partition", pod, "--from", from, "--directory", SandboxFolder],
@@ -375,13 +379,13 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
             cancellationToken
         );
 
-    /// <summary>Has the API server hold the next write of a resource, such as <c>configmaps/orders-record</c>.</summary>
+    /// <summary>Makes the API server pause the next write to a resource, such as <c>configmaps/orders-record</c>.</summary>
     public Task<HeldWrite> HoldAsync(HoldPoint point, string resource, CancellationToken cancellationToken)
     {
         return ControlClient.HoldAsync(Running.ControlSocket, point, resource, cancellationToken);
     }
 
-    /// <summary>What a container has printed.</summary>
+    /// <summary>Returns a container's log.</summary>
     public Task<string> LogAsync(string pod, string container, CancellationToken cancellationToken) =>
         File.ReadAllTextAsync(Path.Combine(SandboxFolder, "logs", "default", pod, $"{container}.log"), cancellationToken);
 
@@ -418,7 +422,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         }
     }
 
-    /// <summary>What the operator saw and decided, pass by pass.</summary>
+    /// <summary>Returns the path of the file in which the operator records the observation and decision of each reconcile pass.</summary>
     public static string RecordingIn(string folder) => Path.Combine(folder, "recording.jsonl");
 
     private static string RepositoryIn(string folder) => Path.Combine(folder, "git", "clusters.git");

@@ -3,9 +3,7 @@ using GitOpsOperator.Sandbox.Alerts;
 
 namespace GitOpsOperator.Demo.Steps;
 
-/// <summary>
-/// Alertmanagers that the Prometheus finds, declared in git like it, and a receiver that counts what it is notified of.
-/// </summary>
+/// <summary>Deploys Alertmanager from Git, together with a receiver that counts notifications.</summary>
 internal static class AlertmanagerSteps
 {
     private const string StatusPath = "status/default/alertmanager-main.yaml";
@@ -25,11 +23,13 @@ internal static class AlertmanagerSteps
 
         """;
 
-    /// <summary>Each replica gets its alerts again (10 s), and waits for their group (1 s) and for the others (10 s).</summary>
+    /// <summary>
+    /// The longest delay of a duplicate notification: the resend delay (10 s), the group wait (1 s) and the peer wait (10 s).
+    /// </summary>
     private static readonly TimeSpan Repeats = TimeSpan.FromSeconds(21);
 
     /// <summary>
-    /// Prometheus sends alerts to every Alertmanager that is there, and each of them is restarted; the receiver is notified once of each.
+    /// Restarts every Alertmanager replica while alerts fire, and checks that the receiver gets one notification for each alert.
     /// </summary>
     public static async Task RunAsync(DemoContext context, CancellationToken cancellationToken)
     {

@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Demo.Steps;
 
-/// <summary>All members but one lose what they have stored: the cluster goes on from that one, once a person has approved it.</summary>
+/// <summary>
+/// Wipes the data of all members except one. After an approval, the operator recovers the cluster from the remaining member.
+/// </summary>
 internal static partial class DisasterStep
 {
     public static async Task RunAsync(DemoContext context, CancellationToken cancellationToken)

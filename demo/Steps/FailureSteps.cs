@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Demo.Steps;
 
-/// <summary>What goes wrong by itself: a member lost with its data, an operator killed in the middle of its work.</summary>
+/// <summary>Injects failures: a member loses its data, and the operator is killed during a change.</summary>
 internal static class FailureSteps
 {
     public static async Task MemberWipedAsync(DemoContext context, CancellationToken cancellationToken)
@@ -24,7 +24,7 @@ internal static class FailureSteps
     {
         var commit = await context.CommitSizeAsync(3, 5, cancellationToken);
 
-        // An operator that is killed before it has written the Event of a step never writes it.
+        // Wait for the step's Event first, because a restarted operator does not write the Events of earlier steps.
         await context.UntilDoneAsync("AddLearner", cancellationToken);
         await context.Environment.KillOperatorAsync();
         context.Terminal.Say("The operator is dead (SIGKILL). It is started again, and looks at what is there.");

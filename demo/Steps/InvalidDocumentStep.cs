@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Demo.Steps;
 
-/// <summary>A document that cannot be meant: it is refused with its place, and the live cluster stays as it is.</summary>
+/// <summary>Commits an invalid manifest. The operator reports the error's location and leaves the live cluster unchanged.</summary>
 internal static class InvalidDocumentStep
 {
     public static async Task RunAsync(DemoContext context, CancellationToken cancellationToken)

@@ -1,6 +1,8 @@
 namespace GitOpsOperator.Demo.Steps;
 
-/// <summary>Somebody changes the live cluster by hand: the status branch says what and who, and it is reverted.</summary>
+/// <summary>
+/// Edits the live cluster with kubectl. The operator reverts the edit and reports the field and its manager on the status branch.
+/// </summary>
 internal static class ManualEditStep
 {
     private const string DriftPath = "drift/default/orders.md";

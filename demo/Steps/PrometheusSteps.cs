@@ -3,8 +3,7 @@ using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.Demo.Steps;
 
-/// <summary>A Prometheus beside the etcd cluster: declared in git like it, with monitors and rules as prometheus-operator's users have
-/// them.</summary>
+/// <summary>Deploys a Prometheus from Git that monitors the etcd cluster, using prometheus-operator's monitor and rule kinds.</summary>
 internal static class PrometheusSteps
 {
     public const string Pod = "prometheus-main-0";
@@ -64,7 +63,7 @@ internal static class PrometheusSteps
 
         """;
 
-    /// <summary>It finds the members by asking the API server; a rule joins by a commit, and no process is restarted.</summary>
+    /// <summary>Checks that Prometheus discovers the etcd members, and then adds a rule, which requires no restart.</summary>
     public static async Task RunAsync(DemoContext context, CancellationToken cancellationToken)
     {
         await PrometheusAccess.GrantAsync(context.Environment, cancellationToken);
@@ -92,7 +91,7 @@ internal static class PrometheusSteps
         context.Terminal.Good($"Prometheus says: orders:members_with_leader:sum = {value}; its process was not restarted");
     }
 
-    /// <summary>One rule that Prometheus could not read keeps nothing else out, and nothing else is touched.</summary>
+    /// <summary>Commits an invalid rule and checks that the operator excludes only that rule.</summary>
     public static async Task BadRuleAsync(DemoContext context, CancellationToken cancellationToken)
     {
         var bad = Rule.Replace("name: orders", "name: careless", StringComparison.Ordinal)
@@ -131,7 +130,7 @@ internal static class PrometheusSteps
         context.Terminal.Good($"git says: {expected}");
     }
 
-    /// <summary>The value of a query, once there is one.</summary>
+    /// <summary>Repeats a query until it has a result, and returns the value.</summary>
     private static async Task<string> UntilAsync(DemoContext context, string address, string query, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Demo.Steps;
 
-/// <summary>A size changed on a branch: what a reviewer reads before the merge, and what is done after it.</summary>
+/// <summary>Changes the cluster size on a branch, shows the plan that a reviewer would see, and merges the branch.</summary>
 internal static class PullRequestStep
 {
     private const string Branch = "another-size";
@@ -23,7 +23,7 @@ internal static class PullRequestStep
         context.Terminal.Say("The reviewer agrees, and merges.");
         await context.Clone.MergeAsync(Branch, cancellationToken);
 
-        // A status names the commit that last changed the document, which the merge itself does not.
+        // The status names the commit that last changed the manifest. This is the branch's commit, not the merge commit.
         await context.ConvergedAsync(proposed, to, cancellationToken);
         await context.AsPlannedAsync(cancellationToken);
     }

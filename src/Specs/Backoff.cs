@@ -1,12 +1,14 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>A pause that doubles with each failure in a row, from <paramref name="First"/> up to <paramref name="Max"/>.</summary>
+/// <summary>
+/// A retry delay that starts at <paramref name="First"/> and doubles with each consecutive failure, up to <paramref name="Max"/>.
+/// </summary>
 public readonly record struct Backoff(TimeSpan First, TimeSpan Max)
 {
-    /// <summary>From here on the doubled pause is longer than any maximum, and would not fit into its type.</summary>
+    /// <summary>With more doublings, the delay would exceed any maximum and could overflow.</summary>
     private const int MaxDoublings = 30;
 
-    /// <summary>Returns the pause after a number of failures in a row. There is none without a failure.</summary>
+    /// <summary>Returns the delay after the given number of consecutive failures, or zero if there were no failures.</summary>
     public TimeSpan After(int failures)
     {
         if (failures <= 0)

@@ -3,9 +3,9 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>A valid document that defines one cluster. Each domain derives its own with its spec.</summary>
-/// <param name="Location">Where the document starts.</param>
-/// <param name="BlobId">Git's id of the file that holds it.</param>
+/// <summary>A valid manifest that defines one cluster. Each domain derives a record that adds its own spec.</summary>
+/// <param name="Location">The location where the manifest starts.</param>
+/// <param name="BlobId">The Git blob ID of the file that contains the manifest.</param>
 public abstract record ClusterDocument(
     ClusterKey Key,
     SourceLocation Location,
@@ -14,30 +14,32 @@ public abstract record ClusterDocument(
     ImmutableSortedDictionary<string, string> Annotations
 )
 {
-    /// <summary>Carries the digests of changes that a person has approved, separated by commas or spaces.</summary>
+    /// <summary>The annotation that lists the digests of approved changes, separated by commas or spaces.</summary>
     public const string ApprovalAnnotation = "gitops-operator.dev/approve";
 
-    /// <summary>Pods are restarted for what, where the kind's own fields are somebody else's and have no <c>rolloutPolicy</c>: OnChange or
-    /// Always.</summary>
+    /// <summary>
+    /// The annotation that sets the rollout policy (<c>OnChange</c> or <c>Always</c>). It is for kinds that another project defines,
+    /// because their specs have no <c>rolloutPolicy</c> field.
+    /// </summary>
     public const string RolloutPolicyAnnotation = "gitops-operator.dev/rollout-policy";
 
-    /// <summary>Pods that were made before the time that it gives are restarted, one after the other.</summary>
+    /// <summary>The annotation that requests a rolling restart of the pods that were created before the given time.</summary>
     public const string RestartAnnotation = "gitops-operator.dev/restart";
 
     /// <summary>
-    /// Says that the cluster is to be deleted: its value is the cluster's incarnation, so that a tombstone that is copied or left behind
-    /// deletes no other cluster.
+    /// The annotation that requests deletion of the cluster. Its value identifies the cluster's incarnation, so a copied or forgotten
+    /// tombstone cannot delete another cluster.
     /// </summary>
     public const string TombstoneAnnotation = "gitops-operator.dev/tombstone";
 
     private const string OwnAnnotations = "metadata.annotations.gitops-operator.dev/";
 
-    /// <summary>Annotations that answer the live cluster instead of saying what it is to be.</summary>
+    /// <summary>Annotations that authorize an action on the live cluster. They are not part of the desired state.</summary>
     private static readonly string[] Answers = [ApprovalAnnotation, TombstoneAnnotation];
 
     private static readonly char[] Separators = [',', ' ', '\n', '\t'];
 
-    /// <summary>Null if the manifest was read directly from the followed folder.</summary>
+    /// <summary>The Kustomize, Flux or Argo CD origin of the manifest, or null if it was read directly from the followed folder.</summary>
     public ManifestOrigin? Origin { get; init; }
 
     /// <summary>
@@ -48,35 +50,36 @@ public abstract record ClusterDocument(
 
     public ManifestFiles Files => new(Location.Path, Origin?.Inputs);
 
-    /// <summary>Digests of data-affecting changes that the document approves.</summary>
+    /// <summary>The digests of the data-affecting changes that the manifest approves.</summary>
     public ImmutableArray<string> Approvals =>
         Annotations.TryGetValue(ApprovalAnnotation, out var digests)
             ? [.. digests.Split(Separators, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)]
             : [];
 
-    /// <summary>Pods that were made before are to be restarted. Null if the document does not ask for that.</summary>
+    /// <summary>Pods that were created before this time must be restarted. Null if the manifest requests no restart.</summary>
     public DateTimeOffset? RestartBefore => RestartTime.Parse(Annotations.GetValueOrDefault(RestartAnnotation));
 
     /// <summary>
-    /// What its repository may decide on. It holds also for what the document only selects, such as monitors that are in the cluster.
+    /// The policy of the manifest's repository. The policy also applies to selected resources, such as monitors that are stored in
+    /// Kubernetes.
     /// </summary>
     public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
 
     /// <summary>
-    /// What it says as written, by path (<c>spec.storage.size</c>), each value one line fit to be shown: for telling people how two
-    /// versions differ. Decisions are made on the typed spec.
+    /// The manifest's values as written, keyed by path (<c>spec.storage.size</c>). Each value is a single printable line. The values are
+    /// used to show how two versions differ. Planners use the typed spec instead.
     /// </summary>
     public virtual ImmutableSortedDictionary<string, string> Fields { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>
-    /// The fields that say what is desired of the cluster, with those of its parts. Two versions that agree in them want the same: reviews,
-    /// waves and the limit for bulk changes all go by them.
+    /// The fields that describe the desired state of the cluster, including the fields of its selected resources. Reviews, waves and the
+    /// bulk change limit compare these fields to detect a change.
     /// </summary>
     public IEnumerable<KeyValuePair<string, string>> DesiredFields => Fields.Where(entry => IsDesired(entry.Key));
 
     /// <summary>
-    /// Returns whether a field says what is desired of the cluster. Of labels and annotations only the operator's own do, such as where a
-    /// Prometheus takes its rules from.
+    /// Returns whether a field is part of the desired state. In <c>metadata</c>, only the operator's own annotations can be desired state,
+    /// such as the annotation that sets the rule source of a Prometheus.
     /// </summary>
     public static bool IsDesired(string path) =>
         !path.StartsWith("metadata", StringComparison.Ordinal)
@@ -85,26 +88,27 @@ public abstract record ClusterDocument(
             && !Answers.Any(answer => path.EndsWith(answer, StringComparison.Ordinal))
         );
 
-    /// <summary>Fields that stop or release one cluster.</summary>
+    /// <summary>The fields that suspend or resume a cluster.</summary>
     private static readonly string[] Switches = ["spec.suspend", "spec.paused"];
 
-    /// <summary>Returns whether a field only stops or releases the cluster.</summary>
+    /// <summary>Returns whether a field only suspends or resumes the cluster.</summary>
     public static bool IsSwitch(string path) => Switches.Contains(path);
 
-    /// <summary>Whether it says that nothing of the cluster may be changed.</summary>
+    /// <summary>True if the manifest suspends all changes to the cluster.</summary>
     public bool IsSwitchedOff => Switches.Any(path => Fields.GetValueOrDefault(path) == "true");
 
     /// <summary>
-    /// Returns the document as it is followed after an earlier one: parts that cannot be read now, such as a rule with a slip in it, are
-    /// as they were.
+    /// Returns the manifest to apply as the successor of an earlier version. Selected resources that are now invalid, such as a rule with a
+    /// typo, keep their earlier content.
     /// </summary>
     public virtual ClusterDocument After(ClusterDocument before) => this;
 
-    /// <summary>Returns the same document, sharing the memory of equal <see cref="Fields"/> with an earlier one.</summary>
+    /// <summary>Returns an equal manifest that shares unchanged <see cref="Fields"/> with an earlier version, to save memory.</summary>
     public virtual ClusterDocument ShareFieldsWith(ClusterDocument before) => this;
 
     /// <summary>
-    /// Returns the document with what a newer one says about the live cluster, such as an approval. What is desired stays as it is.
+    /// Returns this manifest with the approvals, the tombstone and other annotations that are not desired state taken from a newer version.
+    /// The desired state is unchanged.
     /// </summary>
     public ClusterDocument WithAnswersOf(ClusterDocument newer) =>
         this with
@@ -115,52 +119,55 @@ public abstract record ClusterDocument(
                 .ToImmutableSortedDictionary(),
         };
 
-    /// <summary>Returns whether it wants something else of the cluster than an earlier document.</summary>
+    /// <summary>Returns whether the desired state differs from an earlier version of the manifest.</summary>
     public bool DiffersFrom(ClusterDocument before) => !After(before).DesiredFields.SequenceEqual(before.DesiredFields);
 
     private static string PathOf(KeyValuePair<string, string> annotation) => $"metadata.annotations.{annotation.Key}";
 
-    /// <summary>Every image that its pods would run, with the field that names it, or would name it where the default is taken.</summary>
+    /// <summary>Every image that the pods would run, including default images, with the field that sets the image.</summary>
     public virtual IEnumerable<(string Field, string Image)> Images => [];
 
-    /// <summary>What it asks for its pods beyond what any pod may have.</summary>
+    /// <summary>The elevated privileges that the manifest requests for its pods.</summary>
     public virtual IEnumerable<PodPrivilege> Privileges => [];
 
-    /// <summary>The service account that its pods would run as, with the field that names it or would; null where it has no pods.</summary>
+    /// <summary>The service account of the pods and the field that sets it. Null if the kind has no pods.</summary>
     public virtual (string Field, string Name)? ServiceAccount => null;
 
-    /// <summary>The server whose data it takes over, with the field that names its URL. Null if it takes over none.</summary>
+    /// <summary>The URL of the server from which data is imported, and the field that sets it. Null if there is no import.</summary>
     public virtual (string Field, string Url)? ImportedServer => null;
 
     /// <summary>
-    /// The type of a Service that reaches it from outside of Kubernetes, with the field that says so. Null if there is none.
+    /// The type of the Service that exposes the cluster outside Kubernetes, and the field that sets it. Null if the cluster is not exposed.
     /// </summary>
     public virtual (string Field, string Type)? OpenService => null;
 
-    /// <summary>The namespaces that it names to select objects from, each with its field.</summary>
+    /// <summary>The namespaces from which the manifest selects resources, each with the field that names it.</summary>
     public virtual IEnumerable<(string Field, string Namespace)> SelectedNamespaces => [];
 
-    /// <summary>The namespaces that it names to find scrape targets in, each with its field. <c>*</c> stands for all.</summary>
+    /// <summary>
+    /// The namespaces in which the manifest discovers scrape targets, each with the field that names it. <c>*</c> means all namespaces.
+    /// </summary>
     public virtual IEnumerable<(string Field, string Namespace)> ScrapedNamespaces => [];
 
-    /// <summary>The files of documents that are parts of it, such as the monitors that a Prometheus may select.</summary>
+    /// <summary>The files of the resources that the cluster can select, such as the monitors of a Prometheus.</summary>
     public virtual IEnumerable<string> PartFiles => [];
 
-    /// <summary>Names of its StatefulSets, as far as they tell whether another cluster would have one of them.</summary>
+    /// <summary>The StatefulSet names that must be checked for collisions with the objects of other clusters.</summary>
     public virtual IEnumerable<string> SetNames => [];
 
-    /// <summary>It asks for volumes with data to be deleted.</summary>
+    /// <summary>True if the manifest requests the deletion of data volumes.</summary>
     public virtual bool DeletesVolumes => false;
 
-    /// <summary>What the names of its objects begin with, before a hyphen.</summary>
+    /// <summary>The name prefix of the cluster's Kubernetes objects, without the hyphen that follows it.</summary>
     public virtual string ObjectName => Key.Name;
 
     /// <summary>
-    /// Returns the object whose name is <see cref="ObjectName"/>, a hyphen and <paramref name="suffix"/>. Null if the cluster never has it.
+    /// Returns the object whose name consists of <see cref="ObjectName"/>, a hyphen and <paramref name="suffix"/>. Returns null if the
+    /// cluster never creates an object with that name.
     /// </summary>
     public virtual OwnObject? FindObject(string suffix) => null;
 
-    // Immutable dictionaries compare by reference; a document that says the same must be equal.
+    // Immutable dictionaries compare by reference, but manifests with the same content must be equal.
     public virtual bool Equals(ClusterDocument? other) =>
         other is not null
         && EqualityContract == other.EqualityContract

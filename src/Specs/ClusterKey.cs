@@ -3,11 +3,11 @@ namespace GitOpsOperator.Specs;
 /// <summary>Identifies one managed cluster: its domain (<c>etcd</c>, <c>prometheus</c>), namespace and name.</summary>
 public readonly record struct ClusterKey(string Domain, string Namespace, string Name) : IComparable<ClusterKey>
 {
-    /// <summary><c>etcd/NAME</c> in the default namespace, <c>etcd/NAMESPACE/NAME</c> elsewhere.</summary>
+    /// <summary>Returns <c>etcd/NAME</c> for the default namespace and <c>etcd/NAMESPACE/NAME</c> for any other namespace.</summary>
     public override string ToString() => Namespace == "default" ? $"{Domain}/{Name}" : $"{Domain}/{Namespace}/{Name}";
 
-    /// <summary>What <see cref="ToString"/> gives, with or without the default namespace.</summary>
-    /// <param name="namespace">Said beside the name, and then the same as in it; null where it was not.</param>
+    /// <summary>Parses the format of <see cref="ToString"/>. The text may also name the default namespace explicitly.</summary>
+    /// <param name="namespace">A separately specified namespace, or null. If the text also names a namespace, the two must match.</param>
     public static bool TryParse(string? text, out ClusterKey key, string? @namespace = null)
     {
         key = text?.Split('/') switch

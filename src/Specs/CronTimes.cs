@@ -3,15 +3,15 @@ using Cronos;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// The times of a cron expression as a CronJob of Kubernetes has them: one that restricts both the day of the month and the day of the week
-/// means days that are either. Cronos alone takes days that are both.
+/// Evaluates a cron expression as a Kubernetes CronJob does. If the expression restricts both the day of the month and the day of the week,
+/// a day must match either field. Cronos would require both fields to match.
 /// </summary>
 public sealed class CronTimes
 {
-    /// <summary>How many fields an expression has that is no macro.</summary>
+    /// <summary>The number of fields in an expression that is not a macro.</summary>
     public const int Fields = 5;
 
-    /// <summary>What to tell somebody whose text is no schedule.</summary>
+    /// <summary>The fix to suggest for an invalid schedule.</summary>
     public const string Advice = "give minute, hour, day, month and day of the week, such as \"0 3 * * *\"";
 
     private const string EveryMinute = "* * * * *";
@@ -19,11 +19,11 @@ public sealed class CronTimes
     private const int DayOfMonth = 2;
     private const int DayOfWeek = 4;
 
-    /// <summary>Comes when any of these does.</summary>
+    /// <summary>The schedule fires when any of these expressions matches.</summary>
     private readonly CronExpression[] _alternatives;
 
-    /// <param name="cron">As <see cref="Normalize"/> gives it.</param>
-    /// <exception cref="CronFormatException">It is no cron expression.</exception>
+    /// <param name="cron">An expression returned by <see cref="Normalize"/>.</param>
+    /// <exception cref="CronFormatException">The expression is invalid.</exception>
     public CronTimes(string cron)
     {
         var fields = Words(cron);
@@ -35,20 +35,24 @@ public sealed class CronTimes
         CronExpression Without(int field) => CronExpression.Parse(string.Join(' ', fields.Select((text, at) => at == field ? "*" : text)));
     }
 
-    /// <summary>Puts one blank between two fields.</summary>
+    /// <summary>Separates the fields with single spaces.</summary>
     public static string Normalize(string cron) => string.Join(' ', Words(cron));
 
     public static string[] Words(string text) => text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
 
     public static bool IsValid(string cron) => CronExpression.TryParse(Normalize(cron), out _);
 
-    /// <summary>Returns the first time after another one; null where there is none any more.</summary>
+    /// <summary>Returns the first occurrence after the given time, or null if the schedule never fires again.</summary>
     public DateTimeOffset? Next(DateTimeOffset after, TimeZoneInfo zone) =>
         _alternatives.Min(expression => expression.GetNextOccurrence(after, zone));
 
-    /// <summary>A macro of Cronos alone. Everything else that is taken comes once a minute at most, and so does this.</summary>
+    /// <summary>
+    /// Only Cronos has this macro. It is treated as once a minute, which is the highest frequency of any other valid schedule.
+    /// </summary>
     private static bool IsEverySecond(string cron) => cron.Equals("@every_second", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>A step of more than one, such as <c>*/2</c>, restricts as well.</summary>
+    /// <summary>
+    /// Returns whether a field excludes some values. A step greater than one, such as <c>*/2</c>, counts as a restriction.
+    /// </summary>
     private static bool IsRestricted(string field) => !field.Split(',').Any(part => part is "*" or "?" or "*/1" or "?/1");
 }

@@ -3,24 +3,24 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// Everything that one revision of a repository says. A cluster named by an error's <see cref="Finding.Subject"/>
-/// has no document here and stays as it last was.
+/// The manifests and findings of one revision of a repository. A cluster that is the <see cref="Finding.Subject"/> of an error has no
+/// manifest here and keeps its last accepted state.
 /// </summary>
-/// <param name="Documents">The clusters, each whole.</param>
+/// <param name="Documents">The cluster manifests, each assembled with its selected resources.</param>
 public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, ImmutableArray<Finding> Findings)
 {
-    /// <summary>Documents that are parts of clusters, such as a monitor that any number of Prometheus may select.</summary>
+    /// <summary>The resources that clusters can select, such as monitors. Several clusters can select the same resource.</summary>
     public ImmutableArray<ClusterDocument> Parts { get; init; } = [];
 
-    /// <summary>Estimated memory of its documents and findings.</summary>
+    /// <summary>The estimated memory use of the manifests and findings.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>Digests that any of the documents approves.</summary>
+    /// <summary>The digests that are approved in any of the manifests.</summary>
     public ImmutableArray<string> Approvals { get; } = [.. Documents.SelectMany(document => document.Approvals).Distinct()];
 
     /// <summary>
-    /// Whether git truly no longer defines this cluster. While any document cannot be told apart (broken before its name, a file
-    /// over a limit) it might be the one of any cluster, so absence proves nothing and everything stays as it was.
+    /// Returns whether the cluster was certainly removed from Git. Returns false while any manifest is unidentifiable, because that
+    /// manifest might define the cluster. Examples are a syntax error before the name and a file that exceeds a limit.
     /// </summary>
     public bool IsWithdrawn(ClusterKey cluster) =>
         !Documents.Any(document => document.Key == cluster)

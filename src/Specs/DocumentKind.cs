@@ -3,61 +3,64 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>A kind of document that defines clusters of one domain. Registering a domain is adding its kind to the module of its
-/// domain.</summary>
+/// <summary>A kind of manifest that belongs to one domain. A domain registers its kinds through its module.</summary>
 public abstract class DocumentKind
 {
     public const string Group = "gitops-operator.dev";
 
     public const string ClusterNoun = "cluster";
 
-    /// <summary><c>etcd</c>, as in <see cref="ClusterKey.Domain"/>.</summary>
+    /// <summary>The value of <see cref="ClusterKey.Domain"/> for this kind, such as <c>etcd</c>.</summary>
     public abstract string Domain { get; }
 
-    /// <summary>As in the document's <c>kind</c>.</summary>
+    /// <summary>The value of the manifest's <c>kind</c> field.</summary>
     public abstract string Name { get; }
 
     public virtual string Version => "v1alpha1";
 
-    /// <summary>The group before the slash of <c>apiVersion</c>: our own, unless the kind is another project's.</summary>
+    /// <summary>The API group in <c>apiVersion</c>. Kinds that another project defines override the operator's own group.</summary>
     public virtual string ApiGroup => Group;
 
-    /// <summary>How its clusters are shown as objects of Kubernetes; null where they are not.</summary>
+    /// <summary>The custom resource kind that shows the clusters in Kubernetes, or null if they are not shown there.</summary>
     public virtual ProjectedKind? Projected => null;
 
     public string ApiVersion => $"{ApiGroup}/{Version}";
 
-    /// <summary>Kinds of other projects that do the same work.</summary>
+    /// <summary>The equivalent kinds of other operators.</summary>
     public virtual ImmutableArray<RelatedKind> Related => [];
 
-    /// <summary>Helm charts that install manifests of this kind, and that the migration guide covers.</summary>
+    /// <summary>The Helm charts that install manifests of this kind and are covered by the migration guide.</summary>
     public virtual ImmutableArray<string> HelmCharts => [];
 
-    /// <summary>How <c>metadata</c> is read.</summary>
+    /// <summary>The validation settings for <c>metadata</c>.</summary>
     public virtual MetadataStyle MetadataStyle => MetadataStyle.Cluster;
 
-    /// <summary>The rules that this kind has beside <see cref="DocumentRules"/>.</summary>
+    /// <summary>The validation rules of this kind in addition to <see cref="DocumentRules"/>.</summary>
     public abstract ImmutableArray<Rule> Rules { get; }
 
-    /// <summary>Whether a document of this kind is a cluster. If not, it is a part of clusters of other kinds and managed through
-    /// them.</summary>
+    /// <summary>
+    /// True if a manifest of this kind defines a cluster. False if it defines a resource that is managed through clusters of other kinds.
+    /// </summary>
     public virtual bool DefinesCluster => true;
 
     /// <summary>The singular noun under which summaries count manifests of this kind. Its plural must end in a plain "s".</summary>
     public virtual string SummaryNoun => DefinesCluster ? ClusterNoun : "resource";
 
-    /// <summary>Whether a document of this kind only asks something of the cluster of its name, which another document defines.</summary>
+    /// <summary>
+    /// True if a manifest of this kind only requests an action for the cluster with the same name. Another manifest defines that cluster.
+    /// </summary>
     public virtual bool IsRequest => false;
 
     /// <summary>
-    /// All kinds of its API group, where that is another project's. Any other name is a slip, or newer than this operator.
+    /// All kinds in the API group, if the group belongs to another project. Any other kind is either misspelled or newer than this
+    /// operator.
     /// </summary>
     public virtual ImmutableArray<string> KindsOfGroup => [];
 
-    /// <summary>Makes the cluster whole where other documents are part of it.</summary>
-    /// <param name="all">Every valid document of the revision.</param>
-    /// <param name="broken">What has a document that cannot be used.</param>
-    /// <param name="unread">Where more documents may be.</param>
+    /// <summary>Combines a cluster's manifest with the other manifests that belong to the cluster.</summary>
+    /// <param name="all">All valid manifests of the revision.</param>
+    /// <param name="broken">The keys of the invalid manifests.</param>
+    /// <param name="unread">The unreadable files, which may contain more manifests.</param>
     public virtual ClusterDocument Assemble(
         ClusterDocument document,
         IReadOnlyCollection<ClusterDocument> all,
@@ -65,10 +68,10 @@ public abstract class DocumentKind
         UnreadFiles unread
     ) => document;
 
-    /// <summary>What is wrong only beside other documents, each of which is right by itself.</summary>
-    /// <param name="all">Every document that can be used.</param>
+    /// <summary>Returns the problems that arise only in combination with other manifests.</summary>
+    /// <param name="all">All manifests that passed their own validation.</param>
     public virtual IEnumerable<Finding> FindingsBeside(ClusterDocument document, IReadOnlyCollection<ClusterDocument> all) => [];
 
-    /// <summary>Reads <c>spec</c>. What it answers counts only where it had no error to report.</summary>
+    /// <summary>Reads <c>spec</c>. The caller discards the result if any error was reported.</summary>
     public abstract ClusterDocument? Read(Metadata? metadata, Fields spec);
 }

@@ -6,8 +6,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// What the documents of one repository may decide on. A document outside of it is a finding, and its cluster stays as it last was: whoever
-/// may write to a repository has the rights of that repository, not those of the operator.
+/// Restricts the manifests of one repository, so that write access to the repository does not grant all of the operator's permissions. A
+/// manifest that violates the policy is rejected, and its cluster keeps its last accepted state.
 /// </summary>
 public sealed record DocumentPolicy
 {
@@ -16,57 +16,62 @@ public sealed record DocumentPolicy
 
     public static readonly DocumentPolicy Everything = new();
 
-    /// <summary>Namespaces, <c>*</c> standing for any number of characters. Default: all.</summary>
+    /// <summary>The allowed namespaces. <c>*</c> matches any number of characters. The default allows all namespaces.</summary>
     public ImmutableArray<string> Namespaces { get; init; } = ["*"];
 
-    /// <summary>Namespaces that the operator sees at all, whatever repository it is. Empty: all.</summary>
+    /// <summary>The namespaces to which the operator itself is limited, regardless of the repository. Empty means all namespaces.</summary>
     public ImmutableArray<string> VisibleNamespaces { get; init; } = [];
 
-    /// <summary>Kinds by name, <c>*</c> as above.</summary>
+    /// <summary>The names of the allowed kinds. <c>*</c> is a wildcard.</summary>
     public ImmutableArray<string> Kinds { get; init; } = ["*"];
 
     /// <summary>
-    /// Registries (<c>registry.example.com:5000</c>) and what lies below a path in them (<c>gcr.io/etcd-development</c>); <c>*</c> for
-    /// all. An image without a registry is one of <c>docker.io</c>, as container runtimes read it.
+    /// The allowed registries (<c>registry.example.com:5000</c>) or paths within registries (<c>gcr.io/etcd-development</c>). <c>*</c>
+    /// allows all images. As in container runtimes, an image without a registry belongs to <c>docker.io</c>.
     /// </summary>
     public ImmutableArray<string> Images { get; init; } = ["*"];
 
     /// <summary>
-    /// What pods may have of <see cref="PodPrivileges.Names"/>, <c>*</c> as above. Null where nobody has said, as where a document is read
-    /// without the operator's configuration: then it is told and not refused.
+    /// The allowed pod privileges from <see cref="PodPrivileges.Names"/>. <c>*</c> is a wildcard. Null if the setting is unknown, for
+    /// example when a manifest is validated without the operator's configuration. A privilege then causes a warning instead of an error.
     /// </summary>
     public ImmutableArray<string>? Privileges { get; init; }
 
-    /// <summary>Service accounts that pods may run as, <c>*</c> as above.</summary>
+    /// <summary>The service accounts that pods may run as. <c>*</c> is a wildcard.</summary>
     public ImmutableArray<string> ServiceAccounts { get; init; } = ["*"];
 
     /// <summary>
-    /// Servers whose data documents may take over (<c>importFrom</c>), as <c>HOST</c> or <c>HOST:PORT</c>, <c>*</c> as above. The operator
-    /// itself calls them. Null where nobody has said: then any, but none for a document that is not merged yet.
+    /// The servers that the operator may contact for <c>importFrom</c>, as <c>HOST</c> or <c>HOST:PORT</c>. <c>*</c> is a wildcard. If
+    /// null, merged manifests may use any server, and the operator contacts no server for an unmerged manifest.
     /// </summary>
     public ImmutableArray<string>? ImportFrom { get; init; }
 
-    /// <summary>Types of Services by which clusters may be reached from outside of Kubernetes, <c>*</c> as above. Default: all.</summary>
+    /// <summary>
+    /// The Service types that may expose clusters outside Kubernetes. <c>*</c> is a wildcard. The default allows all types.
+    /// </summary>
     public ImmutableArray<string> OpenServices { get; init; } = ["*"];
 
-    /// <summary>Documents may ask for volumes to be deleted. Default: they may.</summary>
+    /// <summary>True if manifests may request the deletion of volumes. The default is true.</summary>
     public bool VolumeDeletion { get; init; } = true;
 
-    /// <summary>Returns whether a document of this kind may stand for this namespace at all.</summary>
+    /// <summary>Returns whether the repository may define this kind in this namespace.</summary>
     public bool Allows(string kind, string @namespace) => Matches(Kinds, kind) && Reaches(@namespace);
 
-    /// <summary>Returns whether documents may use what is in a namespace.</summary>
+    /// <summary>Returns whether manifests may use the objects in a namespace.</summary>
     public bool Reaches(string @namespace) => Matches(Namespaces, @namespace) && Sees(@namespace);
 
-    /// <summary>Returns whether the operator may call a server that is to be taken over, or that such a server lists.</summary>
-    /// <param name="isMerged">Whether the document is in the followed branch. Anybody who may push a branch can propose one.</param>
+    /// <summary>Returns whether the operator may contact an import source, or a server that the import source lists.</summary>
+    /// <param name="isMerged">
+    /// True if the manifest is on the followed branch. Unmerged manifests are less trusted, because any user who can push a branch can
+    /// propose one.
+    /// </param>
     public bool MayCall(string url, bool isMerged) =>
         ImportFrom is not { } allowed
             ? isMerged
             : Uri.TryCreate(url, UriKind.Absolute, out var server)
                 && (Matches(allowed, server.IdnHost) || Matches(allowed, $"{server.IdnHost}:{server.Port}"));
 
-    /// <param name="kind">The name of the document's kind.</param>
+    /// <param name="kind">The name of the manifest's kind.</param>
     internal IEnumerable<Finding> Findings(ClusterDocument document, string kind)
     {
         if (!Matches(Kinds, kind))
@@ -212,7 +217,7 @@ public sealed record DocumentPolicy
     {
         var name = Shown.Quoted(document.Key.Namespace);
 
-        // A document that was recalled from the cluster has no fields.
+        // A manifest that was restored from the state stored in Kubernetes has no fields.
         var isMissing = document.Fields.ContainsKey("metadata.name") && !document.Fields.ContainsKey("metadata.namespace");
         return isMissing ? $"is missing, and the default {name}" : name;
     }
@@ -256,13 +261,13 @@ public sealed record DocumentPolicy
             );
     }
 
-    /// <summary>A host without a port does not stand for the same host at another port.</summary>
+    /// <summary>An allowed host without a port must not match the same host with a port.</summary>
     private static bool IsPort(string image, string allowed) =>
         !allowed.Contains('/', StringComparison.Ordinal) && image.AsSpan(allowed.Length) is [':', ..];
 
     /// <summary>
-    /// As the distribution's reference grammar reads a name: the first part is a host only with a dot, a port or a capital, or as
-    /// localhost.
+    /// Adds the default registry to an image name. In the image reference grammar, the first component is a registry only if it is
+    /// <c>localhost</c> or contains a dot, a port or an uppercase letter.
     /// </summary>
     private static string WithRegistry(string image)
     {

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs.Reading;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// Turns the files of one revision into clusters and findings. Nothing in a file makes it throw. Keep one per repository: a file that
-/// did not change since the last read is not parsed again.
+/// Converts the files of one revision into clusters and findings. Invalid content never causes an exception. Use one instance for each
+/// repository, because the reader caches unchanged files between reads.
 /// </summary>
 public sealed class DocumentReader
 {
@@ -14,13 +14,13 @@ public sealed class DocumentReader
     private readonly DocumentPolicy _policy;
     private readonly FileReader _files;
 
-    // Only the files of the last read, so it grows with the repository and not with its history.
+    // The cache holds only the files of the last read, so it does not grow with the repository's history.
     private ImmutableDictionary<(string Path, string BlobId), FileContent> _lastRead = ImmutableDictionary<
         (string Path, string BlobId),
         FileContent
     >.Empty;
 
-    /// <param name="policy">What the repository may decide on; null: everything.</param>
+    /// <param name="policy">The repository's policy, or null for the default policy.</param>
     public DocumentReader(IEnumerable<DocumentKind> kinds, ReadingLimits? limits = null, DocumentPolicy? policy = null)
     {
         _limits = limits ?? new();
@@ -29,7 +29,6 @@ public sealed class DocumentReader
         _files = new(_kinds, _limits);
     }
 
-    /// <summary>What the repository may decide on.</summary>
     public DocumentPolicy Policy => _policy;
 
     /// <summary>Returns whether the policy allows the kind and the namespace of a cluster.</summary>
@@ -50,9 +49,11 @@ public sealed class DocumentReader
 
     public static bool IsJsonFile(string path) => path.EndsWith(".json", StringComparison.OrdinalIgnoreCase);
 
-    /// <param name="files">Files that are not YAML or JSON are skipped, unless the user or a kustomization has named them.</param>
-    /// <param name="refused">Paths of files and folders that could not be read, and are not among these.</param>
-    /// <param name="skipped">Those of the refused that are no error, such as a linked README.</param>
+    /// <param name="files">
+    /// The files to read. Files other than YAML and JSON are skipped unless the user or a kustomization names them.
+    /// </param>
+    /// <param name="refused">The paths of unreadable files and folders, which are missing from <c>files</c>.</param>
+    /// <param name="skipped">The paths in <c>refused</c> that do not count as errors, such as a symbolic link to a README.</param>
     public DesiredState Read(
         IReadOnlyCollection<SourceFile> files,
         IReadOnlyCollection<string>? refused = null,
@@ -60,8 +61,8 @@ public sealed class DocumentReader
         IReadingMeter? meter = null
     ) => Read(files, refused ?? [], skipped ?? [], meter, isKept: true);
 
-    /// <summary>Reads a variation of the last read, such as a pull request. It shares that read's files, which stay.</summary>
-    /// <returns>The state. Its bytes are those of the files that differ.</returns>
+    /// <summary>Reads a variant of the last revision, such as a pull request. Uses the cache but does not update it.</summary>
+    /// <returns>The desired state. Its memory estimate covers only the files that were not cached.</returns>
     public DesiredState ReadBeside(
         IReadOnlyCollection<SourceFile> files,
         IReadOnlyCollection<string> refused,
@@ -134,7 +135,7 @@ public sealed class DocumentReader
             : new(unread.Union(cut), [.. files.Select(file => file.Path)], [.. skipped, .. cut.Except(unread)]);
     }
 
-    /// <summary>Adds findings on what the repository may not decide. They are computed once for as long as the file is unchanged.</summary>
+    /// <summary>Adds policy violations to a file's findings. The result is cached until the file changes.</summary>
     private FileContent Judge(FileContent content) =>
         content with
         {
@@ -155,7 +156,7 @@ public sealed class DocumentReader
         var defining = documents.Where(document => document is { Key: not null, IsRequest: false });
         foreach (var same in defining.GroupBy(document => document.Key!.Value))
         {
-            // A definition that is broken counts too: the valid one may be the one that was meant to go.
+            // An invalid definition also counts as a duplicate, because the author may have intended to remove the valid one.
             var places = same.Select(document => document.Location).ToArray();
             var described = same.Select(Describe).ToArray();
             for (var i = 0; places.Length > 1 && i < places.Length; i++)
@@ -205,7 +206,7 @@ public sealed class DocumentReader
             Bytes = bytes,
         };
 
-        // Each document meets all others in these two, so they can cost far more than the files did.
+        // FindBeside and Assemble compare each manifest with every other manifest, so they can use much more memory than parsing does.
         Finding[] FindBeside(ClusterDocument document)
         {
             Finding[] found = [.. Kind(document).FindingsBeside(document, valid)];

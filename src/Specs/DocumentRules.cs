@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>The rules for documents of every kind; each kind has its own beside its reader.</summary>
+/// <summary>The validation rules that apply to manifests of every kind. Each kind can define additional rules.</summary>
 public static class DocumentRules
 {
     public static readonly Rule TooManyFiles = new(

@@ -2,13 +2,13 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>What is done where the live cluster was changed and git was not.</summary>
+/// <summary>Specifies how the operator handles changes to the live cluster that were not made through Git.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<DriftMode>))]
 public enum DriftMode
 {
-    /// <summary>Live is brought back to what git says.</summary>
+    /// <summary>The operator restores the state that Git defines.</summary>
     Correct,
 
-    /// <summary>It is reported and left; changes of git are still carried out.</summary>
+    /// <summary>The operator reports drift but does not correct it. Changes in Git are still applied.</summary>
     Report,
 }

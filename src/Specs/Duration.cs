@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>Durations as Kubernetes' users write them: <c>500ms</c>, <c>10s</c>, <c>5m</c>, <c>1h30m</c>, <c>90d</c>.</summary>
+/// <summary>Parses and formats durations such as <c>500ms</c>, <c>10s</c>, <c>5m</c>, <c>1h30m</c> and <c>90d</c>.</summary>
 public static partial class Duration
 {
     public static bool TryParse(string text, out TimeSpan duration)

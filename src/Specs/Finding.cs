@@ -6,14 +6,11 @@ public enum FindingSeverity
     Error,
 }
 
-/// <summary>
-/// Something wrong in a document, addressed to the person who wrote it: where, which field, what is wrong,
-/// what is allowed and by which rule.
-/// </summary>
-/// <param name="Field">Path of the field, such as <c>spec.storage.size</c>; empty where the finding is about the whole document.</param>
-/// <param name="Message">What is wrong and what is allowed, as one line.</param>
-/// <param name="Rule">Stable kebab-case id, for searching the documentation.</param>
-/// <param name="Subject">The cluster that the document would define, where it could be recognised.</param>
+/// <summary>A validation error or warning, written for the author of a manifest.</summary>
+/// <param name="Field">The path of the field, such as <c>spec.storage.size</c>. Empty if the finding applies to the whole manifest.</param>
+/// <param name="Message">A single line that describes the problem and the fix.</param>
+/// <param name="Rule">The stable kebab-case rule ID, which users can search for in the documentation.</param>
+/// <param name="Subject">The cluster that the manifest defines, or null if the cluster could not be identified.</param>
 public sealed record Finding(
     FindingSeverity Severity,
     SourceLocation Location,
@@ -23,10 +20,10 @@ public sealed record Finding(
     ClusterKey? Subject = null
 )
 {
-    /// <summary>What the document describes could not be told, so something that is missing now may be meant by it.</summary>
+    /// <summary>True if the manifest could not be identified. It might then define a resource that appears to be missing.</summary>
     public bool IsOfUnknownDocument => Subject is null && (Severity == FindingSeverity.Error || Rule == DocumentRules.UnknownKind.Id);
 
-    /// <summary>As a line of a log.</summary>
+    /// <summary>Formats the finding as a log line.</summary>
     public override string ToString() =>
         LogLine.Sanitize(
             $"{Location}: {(Severity == FindingSeverity.Error ? "error" : "warning")}: "

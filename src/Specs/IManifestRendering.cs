@@ -2,7 +2,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>Connects the content of a <see cref="SourceFile"/> that Kustomize, Flux or Argo CD selected or built to its sources.</summary>
+/// <summary>Links a <see cref="SourceFile"/> that was selected or built through Kustomize, Flux or Argo CD to its source files.</summary>
 public interface IManifestRendering
 {
     ManifestOrigin Origin { get; }

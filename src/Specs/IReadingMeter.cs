@@ -1,11 +1,13 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>Hears what reading a revision costs. Each method throws to end the reading, and the reader then keeps nothing of it.</summary>
+/// <summary>
+/// Tracks the cost of reading a revision. Either method can throw to abort the read, and the reader then discards the revision.
+/// </summary>
 public interface IReadingMeter
 {
-    /// <summary>Called after each step of the work, with the estimated bytes that the step has added.</summary>
+    /// <summary>Called after each step of the read with the estimated number of bytes that the step added.</summary>
     void Spend(long bytes);
 
-    /// <summary>Called with the result, before the reader keeps its files.</summary>
+    /// <summary>Called with the result before the reader caches the files.</summary>
     void Finish(DesiredState state);
 }

@@ -3,10 +3,10 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// What a policy refuses of a document that was recalled from the cluster, sorted by what may not be done because of it. It was accepted
-/// under an earlier policy, or somebody has edited it there.
+/// Groups the policy violations of a manifest that is stored in Kubernetes by the action that they block. A stored manifest can violate the
+/// policy if the policy has changed or a user has edited the stored copy.
 /// </summary>
-/// <param name="kind">The name of the document's kind.</param>
+/// <param name="kind">The name of the manifest's kind.</param>
 public sealed class PolicyViolations(DocumentPolicy policy, string kind, ClusterDocument document)
 {
     private readonly ImmutableArray<Finding> _errors =
@@ -14,16 +14,16 @@ public sealed class PolicyViolations(DocumentPolicy policy, string kind, Cluster
         .. policy.Findings(document, kind).Where(finding => finding.Severity == FindingSeverity.Error),
     ];
 
-    /// <summary>Why the repository may not define the cluster at all. Null if it may.</summary>
+    /// <summary>The violation that forbids the repository to define the cluster, or null.</summary>
     public Finding? Cluster => Find(DocumentRules.KindNotAllowed, DocumentRules.NamespaceNotAllowed);
 
-    /// <summary>Why no pod may be made from the document. Null if pods may.</summary>
+    /// <summary>The violation that forbids creating pods from the manifest, or null.</summary>
     public Finding? Pods => Find(DocumentRules.PrivilegeNotAllowed, DocumentRules.ServiceAccountNotAllowed, DocumentRules.ImageNotAllowed);
 
-    /// <summary>Why the cluster may not be opened to the outside. Null if it may, or is not to be.</summary>
+    /// <summary>The violation that forbids exposing the cluster outside Kubernetes. Null if exposure is allowed or not requested.</summary>
     public Finding? OpenService => Find(DocumentRules.ServiceNotAllowed);
 
-    /// <summary>Why volumes may not be deleted. Null if they may, or are not to be.</summary>
+    /// <summary>The violation that forbids deleting volumes. Null if deletion is allowed or not requested.</summary>
     public Finding? VolumeDeletion => Find(DocumentRules.DeletionNotAllowed);
 
     private Finding? Find(params Rule[] rules) => _errors.FirstOrDefault(error => rules.Any(rule => rule.Id == error.Rule));

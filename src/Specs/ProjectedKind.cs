@@ -1,12 +1,14 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>The kind of Kubernetes' objects that show the clusters of one domain to whoever reads there.</summary>
-/// <param name="Domain">As in <see cref="ClusterKey.Domain"/>.</param>
-/// <param name="Name">As in the objects' <c>kind</c>.</param>
-/// <param name="Plural">How URLs name it.</param>
+/// <summary>The custom resource kind that shows the clusters of one domain to Kubernetes users.</summary>
+/// <param name="Domain">The value of <see cref="ClusterKey.Domain"/> for these clusters.</param>
+/// <param name="Name">The value of the resources' <c>kind</c> field.</param>
+/// <param name="Plural">The plural resource name in API URLs.</param>
 public sealed record ProjectedKind(string Domain, string Name, string Plural)
 {
-    /// <summary>Always our own: objects of another project's kinds would be taken for wishes by that project's controllers.</summary>
+    /// <summary>
+    /// The group is always the operator's own, because another project's controllers would reconcile objects in their group.
+    /// </summary>
     public const string Group = DocumentKind.Group;
 
     public const string Version = "v1alpha1";

@@ -8,8 +8,8 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// A quantity of Kubernetes (<c>1Gi</c>, <c>500m</c>, <c>1e3</c>): compared by value (<c>1000m</c> equals <c>1</c>), printed as written.
-/// See https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/.
+/// A Kubernetes quantity, such as <c>1Gi</c>, <c>500m</c> or <c>1e3</c>. Quantities are compared by value (<c>1000m</c> equals <c>1</c>)
+/// and printed as written. See https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/.
 /// </summary>
 [JsonConverter(typeof(QuantityJsonConverter))]
 public readonly partial record struct Quantity : IComparable<Quantity>
@@ -30,10 +30,10 @@ public readonly partial record struct Quantity : IComparable<Quantity>
 
     public bool IsPositive => _nanos.Sign > 0;
 
-    /// <summary>The value as a floating-point number, the nearest there is.</summary>
+    /// <summary>The nearest floating-point value.</summary>
     public double Approximate => (double)_nanos / 1e9;
 
-    /// <summary>So many times 2^20.</summary>
+    /// <summary>Creates a quantity from a number of mebibytes (2^20 bytes).</summary>
     public static Quantity OfMebibytes(long count) =>
         new(string.Create(CultureInfo.InvariantCulture, $"{count}Mi"), count * (BigInteger)(1 << 20) * NanosPerUnit);
 

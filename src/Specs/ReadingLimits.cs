@@ -1,27 +1,29 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>What a repository may ask of the reader. Whoever can push can write anything, so each is checked before the work is
-/// done.</summary>
+/// <summary>
+/// Limits the resources that reading a repository can use. Repository content is untrusted, so the reader checks each limit before it does
+/// the corresponding work.
+/// </summary>
 public sealed record ReadingLimits
 {
     public int Files { get; init; } = 20_000;
 
-    /// <summary>Bytes of all YAML files together.</summary>
+    /// <summary>The maximum total size of all YAML files.</summary>
     public long TotalBytes { get; init; } = 64 << 20;
 
     public int FileBytes { get; init; } = 1 << 20;
 
     public int DocumentsPerFile { get; init; } = 1_000;
 
-    /// <summary>Mappings and lists inside each other.</summary>
+    /// <summary>The maximum nesting depth of mappings and lists.</summary>
     public int Depth { get; init; } = 32;
 
-    /// <summary>Keys and values of one document. Only aliases make more of a file that is not too large.</summary>
+    /// <summary>The maximum number of keys and values in one document, counted with aliases expanded.</summary>
     public int NodesPerDocument { get; init; } = 100_000;
 
-    /// <summary>Memory that one document takes with its aliases written out, as estimated.</summary>
+    /// <summary>The maximum estimated memory use of one document in bytes, with aliases expanded.</summary>
     public long MemoryPerDocument { get; init; } = 64 << 20;
 
-    /// <summary>Findings shown for one document; the rest is counted.</summary>
+    /// <summary>The maximum number of findings to show for one document. Additional findings are only counted.</summary>
     public int FindingsPerDocument { get; init; } = 50;
 }

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>Documents of another project that does the same work: whoever comes from there would wonder that nothing happens.</summary>
-/// <param name="Project">As its users call it.</param>
-/// <param name="WayOver">Where it is written how to come from there, as the end of a sentence.</param>
+/// <summary>
+/// Describes the equivalent kinds of another operator. This operator ignores them, but warns users who might expect them to be applied.
+/// </summary>
+/// <param name="Project">The common name of the other project.</param>
+/// <param name="WayOver">A clause that refers to the migration instructions. It ends the warning.</param>
 public sealed record RelatedKind(string Group, ImmutableArray<string> Kinds, string Project, string WayOver);

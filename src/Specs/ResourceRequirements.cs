@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Specs;
 
-/// <summary>Requests and limits of a container by resource name (<c>cpu</c>, <c>memory</c>, …), as Kubernetes has them.</summary>
+/// <summary>The requests and limits of a container, keyed by resource name, such as <c>cpu</c> or <c>memory</c>.</summary>
 public sealed record ResourceRequirements(
     ImmutableSortedDictionary<string, Quantity> Requests,
     ImmutableSortedDictionary<string, Quantity> Limits
@@ -13,7 +13,7 @@ public sealed record ResourceRequirements(
         ImmutableSortedDictionary<string, Quantity>.Empty
     );
 
-    // Immutable dictionaries compare by reference; a spec that says the same must be equal.
+    // Immutable dictionaries compare by reference, but specs with the same content must be equal.
     public bool Equals(ResourceRequirements? other) =>
         other is not null && Requests.SequenceEqual(other.Requests) && Limits.SequenceEqual(other.Limits);
 

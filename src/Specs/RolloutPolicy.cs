@@ -1,12 +1,14 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>For what running pods are restarted.</summary>
+/// <summary>Specifies which changes restart running pods.</summary>
 public enum RolloutPolicy
 {
-    /// <summary>For what git asks, and nothing else. Another version of this operator restarts nothing: how it renders the same wish is
-    /// applied with the next one.</summary>
+    /// <summary>
+    /// Only changes in Git restart pods. If a new operator version renders the same manifest differently, the difference is applied with
+    /// the next change in Git.
+    /// </summary>
     OnChange,
 
-    /// <summary>Also where this version of the operator renders the same wish differently.</summary>
+    /// <summary>Pods are also restarted if a new operator version renders the same manifest differently.</summary>
     Always,
 }

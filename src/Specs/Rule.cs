@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>Something that documents are held to.</summary>
-/// <param name="Id">Stable kebab-case id, shown in brackets at the end of a finding.</param>
-/// <param name="Meaning">One line for the documentation.</param>
+/// <summary>A validation rule for manifests.</summary>
+/// <param name="Id">The stable kebab-case ID, which is shown in brackets at the end of a finding.</param>
+/// <param name="Meaning">A one-line description for the documentation.</param>
 public sealed record Rule(string Id, string Meaning);

@@ -1,17 +1,17 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>An object of a cluster that another cluster may have as well, because of its name.</summary>
-/// <param name="Severity">Of what is told, where it stops one of them. A warning where the object is there only in some cases.</param>
+/// <summary>A Kubernetes object of one cluster whose name can collide with an object of another cluster.</summary>
+/// <param name="Severity">The severity of a collision. Use <c>Warning</c> if the object exists only in some cases.</param>
 /// <param name="AskedForBy">
-/// The field of its owner that asks for it, which then has to change. Null where every such cluster has it: then the other one needs
-/// another name.
+/// The field that causes the owner to create the object, and that the user must change. Null if the owner always creates the object. The
+/// other cluster must then be renamed.
 /// </param>
 public sealed record OwnObject(FindingSeverity Severity, string? AskedForBy = null);
 
 /// <summary>
-/// Finds clusters that would have an object in common: member 0 of an etcd cluster <c>prometheus-main</c> has the StatefulSet of a
-/// Prometheus <c>main-0</c>, and what a Prometheus <c>main</c> keeps in a Secret is the configuration of a Prometheus
-/// <c>main-confirmed</c>. Whoever came second would stop the other one.
+/// Finds clusters whose object names collide, because one cluster would block the other. For example, member 0 of the etcd cluster
+/// <c>prometheus-main</c> has the same StatefulSet name as the Prometheus <c>main-0</c>. Similarly, a Secret of the Prometheus <c>main</c>
+/// has the same name as the configuration of the Prometheus <c>main-confirmed</c>.
 /// </summary>
 internal static class SharedNames
 {
@@ -35,7 +35,7 @@ internal static class SharedNames
     {
         if (document.Key.Domain != owner.Key.Domain)
         {
-            // Nothing says which of them was there first.
+            // The manifests do not show which cluster existed first, so both are reported.
             const string Advice = "give one of them another name";
             yield return Report(shared.Severity, document, owner, name, "metadata.name", Advice);
             yield return Report(shared.Severity, owner, document, name, "metadata.name", Advice);
@@ -50,7 +50,7 @@ internal static class SharedNames
         }
     }
 
-    /// <param name="at">The document that has to change.</param>
+    /// <param name="at">The manifest that must be changed.</param>
     private static Finding Report(
         FindingSeverity severity,
         ClusterDocument at,

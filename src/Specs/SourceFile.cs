@@ -1,15 +1,16 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>One file as read from the repository, before anything is known about its content.</summary>
-/// <param name="Path">Relative to the repository's root, with forward slashes.</param>
-/// <param name="BlobId">Git's id of the content: the same id means the same bytes, so it keys the parse cache.</param>
+/// <summary>An unparsed file from the repository.</summary>
+/// <param name="Path">The path relative to the repository root, with forward slashes.</param>
+/// <param name="BlobId">The Git blob ID. Equal IDs imply equal content, so the parse cache uses the ID as a key.</param>
 public sealed record SourceFile(string Path, string BlobId, ReadOnlyMemory<byte> Content)
 {
-    /// <summary>Somebody has named this very file, so that it is read whatever its name ends in.</summary>
+    /// <summary>True if the file was named explicitly. It is then read regardless of its extension.</summary>
     public bool IsNamed { get; init; }
 
     /// <summary>
-    /// Null for a file that is read as it is. Kustomize's output has one entry for each manifest, so several entries can share a path.
+    /// The Kustomize, Flux or Argo CD context, or null if the file is read directly. Kustomize's output has one entry for each manifest, so
+    /// several entries can share a path.
     /// </summary>
     public IManifestRendering? Rendering { get; init; }
 

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>A place in a document of the repository. Line and column count from 1, as editors do.</summary>
+/// <summary>A position in a file of the repository. Line and column numbers start at 1.</summary>
 public readonly record struct SourceLocation(string Path, int Line, int Column)
 {
     public override string ToString() => $"{Path}:{Line}:{Column}";

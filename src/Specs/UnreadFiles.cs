@@ -3,25 +3,29 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs;
 
 /// <summary>
-/// Files of a revision whose documents cannot all be told apart: of another encoding, a pointer of Git LFS, a misspelt kind. What was in
-/// one of them before may still be meant.
+/// The files of a revision that may contain unidentified manifests. Causes include a wrong encoding, a Git LFS pointer and a misspelled
+/// kind. A resource that was previously defined in one of these files must not be treated as removed.
 /// </summary>
-/// <param name="unread">Paths of such files, and of folders that were not read; the root's is empty.</param>
-/// <param name="present">Paths of all files of the revision.</param>
-/// <param name="skipped">Those of the unread that count only for what was at or below them, such as a linked README.</param>
+/// <param name="unread">The paths of these files and of unreadable folders. An empty path means the root folder.</param>
+/// <param name="present">The paths of all files in the revision.</param>
+/// <param name="skipped">
+/// The unread paths that protect only the resources previously defined at or below them. An example is a symbolic link to a README.
+/// </param>
 public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHashSet<string> present, ImmutableHashSet<string> skipped)
     : IEquatable<UnreadFiles>
 {
     public static readonly UnreadFiles None = new([], [], []);
 
-    /// <summary>Nothing could be read.</summary>
+    /// <summary>The value for a revision that is completely unreadable.</summary>
     public static readonly UnreadFiles All = new([""], [], []);
 
     public bool IsEmpty => unread.IsEmpty;
 
-    /// <summary>Returns whether a document that is missing now may be in one of them.</summary>
-    /// <param name="path">The file that it was in; null where nobody knows, empty where it was in none.</param>
-    /// <param name="before">The files that such documents were in.</param>
+    /// <summary>Returns whether a missing manifest might be in one of the unread files.</summary>
+    /// <param name="path">
+    /// The file that last contained the manifest. Null if the file is unknown, and empty if the manifest did not come from a file.
+    /// </param>
+    /// <param name="before">The files that previously contained manifests of this kind.</param>
     public bool MayContain(string? path, IReadOnlySet<string> before)
     {
         if (IsEmpty || path is "")
@@ -29,13 +33,13 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
             return false;
         }
 
-        // A file that was renamed and damaged at once is one that nobody knows yet.
+        // If a commit both renames and damages a file, the file appears as a new unread path.
         var isAnyNew = unread.Any(file => !before.Contains(file) && !skipped.Contains(file));
         return path is null || IsUnread(path) || (!present.Contains(path) && isAnyNew);
     }
 
-    /// <summary>Adds documents to those of now, as they last were, whose own cannot be read any more.</summary>
-    /// <param name="broken">Documents that have an error.</param>
+    /// <summary>Returns the current manifests, plus the previous version of each manifest that is now invalid or unreadable.</summary>
+    /// <param name="broken">The keys of the manifests that have errors.</param>
     public ImmutableArray<T> Keep<T>(ImmutableArray<T> now, ImmutableArray<T> before, IReadOnlyCollection<ClusterKey> broken)
         where T : ClusterDocument
     {
@@ -50,7 +54,7 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
         return [.. now.Concat(kept).OrderBy(one => one.Key)];
     }
 
-    /// <summary>Returns the documents that cannot be used, with those that <see cref="Keep"/> has added.</summary>
+    /// <summary>Returns the keys of the invalid manifests, plus the keys of the manifests that <see cref="Keep"/> added.</summary>
     public static ImmutableArray<ClusterKey> AddKept<T>(ImmutableArray<ClusterKey> broken, ImmutableArray<T> now, ImmutableArray<T> kept)
         where T : ClusterDocument => [.. broken.Union(kept.Select(one => one.Key).Except(now.Select(one => one.Key))).Order()];
 

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace GitOpsOperator.Specs.Configuration;
 
-/// <summary>A piece of a program's configuration in YAML. Mappings keep the order in which their keys were added.</summary>
+/// <summary>A node in a program's YAML configuration. Mappings keep their keys in insertion order.</summary>
 public abstract class ConfigNode
 {
     public static implicit operator ConfigNode(string text) => new ConfigScalar(text, isText: true);
@@ -16,7 +16,7 @@ public abstract class ConfigNode
         new ConfigScalar(value.ToString("R", CultureInfo.InvariantCulture), isText: false);
 }
 
-/// <param name="isText">Whether it is text even where it looks like a number or a boolean.</param>
+/// <param name="isText">True if the value is a string, even if it looks like a number or a boolean.</param>
 public sealed class ConfigScalar(string text, bool isText) : ConfigNode
 {
     public string Text { get; } = text;
@@ -66,7 +66,7 @@ public sealed class ConfigMapping : ConfigNode, IEnumerable<KeyValuePair<string,
 
     public void Add(string key, ConfigNode value) => _entries.Add(new(key, value));
 
-    /// <summary>The same with another value of a key, which keeps its place. A key that is missing is added.</summary>
+    /// <summary>Returns a copy with a new value for the key. An existing key keeps its position, and a new key is appended.</summary>
     public ConfigMapping With(string key, ConfigNode value)
     {
         var changed = new ConfigMapping();

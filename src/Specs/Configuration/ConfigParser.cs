@@ -6,19 +6,20 @@ using YamlEvents = GitOpsOperator.Specs.Yaml.YamlEvents;
 
 namespace GitOpsOperator.Specs.Configuration;
 
-/// <summary>Reads configurations that users write in a program's own words, such as those in Secrets.</summary>
+/// <summary>Parses configurations that users write in a program's native format, for example in a Secret.</summary>
 public static class ConfigParser
 {
-    /// <summary>A Secret holds 1 MiB; aliases could make far more of it.</summary>
+    /// <summary>A Secret holds at most 1 MiB, but YAML aliases can expand to a much larger tree.</summary>
     private const int MaxNodes = 200_000;
     private const int MaxLevels = 64;
 
-    /// <summary>The stream and its document count as levels, too, and so does the innermost value.</summary>
+    /// <summary>The extra nesting levels for the stream, its document and the innermost value.</summary>
     private const int LevelsAround = 3;
 
-    /// <returns>Null for a text that says nothing.</returns>
+    /// <returns>The root node, or null if the text contains no YAML document.</returns>
     /// <exception cref="InvalidDataException">
-    /// It cannot be read: the message says why and where, as what follows the name of the text, and nothing of what it holds.
+    /// The text is invalid. The message completes a sentence that starts with the name of the configuration. It reports the cause and
+    /// location, and never quotes the content.
     /// </exception>
     public static ConfigNode? Parse(string text)
     {
@@ -37,9 +38,9 @@ public static class ConfigParser
     }
 
     /// <summary>
-    /// YamlDotNet calls itself for each level, also to compare keys that are no text, and a stack that is full ends the process.
+    /// Rejects deep nesting and non-scalar keys. YamlDotNet handles both recursively, and a stack overflow would terminate the process.
     /// </summary>
-    /// <exception cref="YamlException">It is not well-formed.</exception>
+    /// <exception cref="YamlException">The text is not well-formed YAML.</exception>
     private static void EnsureShallow(string text)
     {
         var events = new YamlEvents(text);
@@ -111,7 +112,7 @@ public static class ConfigParser
 
                 return items;
             case YamlScalarNode scalar:
-                // Without quotes it is written back without: the program then reads what the author wrote.
+                // Unquoted scalars are written back unquoted, so that the program infers the type that the author intended.
                 return new ConfigScalar(
                     scalar.Value ?? "",
                     isText: scalar.Style is not ScalarStyle.Plain || scalar.Value is { Length: > 0 } text && !IsOneToken(text)
@@ -134,7 +135,7 @@ public static class ConfigParser
             return;
         }
 
-        // The mapping's own keys win over inherited ones, and earlier mappings of a list over later ones.
+        // The mapping's own keys override merged keys. In a list of merged mappings, the earlier mapping takes precedence.
         var merged = value is ConfigSequence list ? list.OfType<ConfigMapping>() : [.. new[] { value }.OfType<ConfigMapping>()];
         foreach (var (inherited, inheritedValue) in merged.SelectMany(one => one))
         {
@@ -145,11 +146,12 @@ public static class ConfigParser
         }
     }
 
-    /// <summary>Recognises the merge key. In quotes it is a key like any other.</summary>
+    /// <summary>Returns whether the key is YAML's merge key. A quoted <c>&lt;&lt;</c> is an ordinary key.</summary>
     private static bool IsMerge(YamlNode key) => key is YamlScalarNode { Value: "<<", Style: ScalarStyle.Plain };
 
     /// <summary>
-    /// Short and of plain letters, so that it means by itself what it meant where it stood: a number, a boolean, null, a word.
+    /// Returns whether the text is a short, simple token, such as a number, a boolean, null or a word. These tokens have the same meaning
+    /// in any YAML context.
     /// </summary>
     private static bool IsOneToken(string text) =>
         text.Length < 32

@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Specs.Configuration;
 
 /// <summary>
-/// Writes a configuration as plain YAML: block style, two spaces, text in double quotes only where another reading is possible. Equal trees
-/// are equal bytes, so a digest of the text tells whether anything changed.
+/// Writes a configuration as block-style YAML with two-space indentation. Strings are double-quoted only if they could be misread. Equal
+/// trees produce identical bytes, so a digest of the output detects changes.
 /// </summary>
 public static partial class ConfigWriter
 {
@@ -26,7 +26,7 @@ public static partial class ConfigWriter
         }
     }
 
-    /// <summary>What stands after <c>key:</c>. Items of a list stand below their key without further indent.</summary>
+    /// <summary>Writes the value that follows <c>key:</c>. List items have the same indentation as their key.</summary>
     private static void WriteValue(StringBuilder text, ConfigNode value, int indent)
     {
         switch (value)
@@ -106,12 +106,13 @@ public static partial class ConfigWriter
         return quoted.Append('"').ToString();
     }
 
-    /// <summary>No sign that YAML gives a meaning at the start of a scalar, and nothing but printable ASCII.</summary>
+    /// <summary>Matches printable ASCII text that does not start with a YAML indicator character.</summary>
     [GeneratedRegex(@"\A[A-Za-z0-9_./$(+\\;^~<=-][\x20-\x7e]*\z", RegexOptions.CultureInvariant)]
     private static partial Regex Plain();
 
     /// <summary>
-    /// Null, a boolean, a number, a time or an operator to YAML 1.1 or 1.2. Wider than either: quotes too many do no harm.
+    /// Matches text that YAML 1.1 or 1.2 could read as null, a boolean, a number, a timestamp or an operator. The pattern is deliberately
+    /// broad, because unnecessary quotes are harmless.
     /// </summary>
     [GeneratedRegex(
         @"\A(?:~|null|Null|NULL|[yYnN]|yes|Yes|YES|no|No|NO|on|On|ON|off|Off|OFF|true|True|TRUE|false|False|FALSE"

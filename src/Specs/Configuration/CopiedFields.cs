@@ -2,10 +2,10 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Specs.Configuration;
 
-/// <summary>Puts fields of a document into a configuration, under another name.</summary>
+/// <summary>Copies manifest fields into a program's configuration under different keys.</summary>
 public static class CopiedFields
 {
-    /// <summary>As written: mappings by their keys, since what stands there is a map and no struct.</summary>
+    /// <summary>Copies a value. Mappings are sorted by key, because they represent maps and have no field order.</summary>
     public static ConfigNode Copy(SpecNode value)
     {
         if (value.IsMapping)
@@ -48,12 +48,12 @@ public static class CopiedFields
         }
     }
 
-    /// <summary>Text, numbers, lists and maps: an empty text, zero and an empty list are as good as absent.</summary>
+    /// <summary>Returns false for an absent value, an empty string, zero, false, and an empty list or map.</summary>
     public static bool HasNonEmptyValue(SpecNode value) =>
         value.Exists
         && (value.IsMapping || value.IsList ? value.Count > 0 : value.Text != "" && value.WholeNumber != 0 && value.Boolean != false);
 
-#pragma warning disable CA1308 // The words of configurations are in lower case.
+#pragma warning disable CA1308 // Configuration files use lowercase values.
     public static string Lower(string text) => text.ToLowerInvariant();
 #pragma warning restore CA1308
 }

@@ -4,8 +4,8 @@ using System.Globalization;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// What a table says below a field of this operator's own: its meaning, its bounds, and the words of its findings. The head of
-/// <c>src/Domains/Etcd/Spec/fields.txt</c> explains each.
+/// The description, limits and error messages that a field table lists for one of the operator's own fields. The header of
+/// <c>src/Domains/Etcd/Spec/fields.txt</c> documents each detail.
 /// </summary>
 public sealed record FieldDetails
 {
@@ -41,7 +41,7 @@ public sealed record FieldDetails
 
     public bool IsOptionalInSchema { get; init; }
 
-    /// <summary>Adds one line of a table.</summary>
+    /// <summary>Returns a copy that includes one more detail line from a field table.</summary>
     internal FieldDetails With(string line) =>
         line.Split(' ', 2) switch
         {

@@ -2,8 +2,10 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>What the fields of structures may hold, by type; <c>fields.txt</c> explains its own form. A domain lays a table of its own over
-/// Kubernetes'.</summary>
+/// <summary>
+/// A schema that lists the fields of each structure type. The header of <c>fields.txt</c> documents the format. Each domain extends the
+/// Kubernetes table with its own types.
+/// </summary>
 public sealed class FieldTable
 {
     private const string DetailIndent = "    ";
@@ -14,7 +16,7 @@ public sealed class FieldTable
 
     private FieldTable(ImmutableDictionary<string, ImmutableArray<FieldDefinition>> types) => _types = types;
 
-    /// <summary>Kubernetes' own types.</summary>
+    /// <summary>The table of built-in Kubernetes types.</summary>
     public static FieldTable Kubernetes => OfKubernetes.Value;
 
     public ImmutableArray<FieldDefinition> GetFields(string type) => _types[type];
@@ -23,9 +25,9 @@ public sealed class FieldTable
 
     public IEnumerable<string> Names => _types.Keys;
 
-    /// <summary>The table in a resource of the assembly that <paramref name="owner"/> is part of.</summary>
-    /// <param name="below">Types that it may use beside its own; null: none.</param>
-    /// <param name="formats">Kinds of text that it may name beside Kubernetes' own.</param>
+    /// <summary>Loads a table from an embedded resource in the assembly of <paramref name="owner"/>.</summary>
+    /// <param name="below">The base table to extend, or null for a standalone table.</param>
+    /// <param name="formats">The string formats that the table can use in addition to the Kubernetes formats.</param>
     public static FieldTable Embedded(Type owner, string resource, FieldTable? below = null, params ReadOnlySpan<TextFormat> formats)
     {
         using var stream =
@@ -66,7 +68,7 @@ public sealed class FieldTable
         return new(types.ToImmutable());
     }
 
-    /// <summary>Returns the lines of a table; one that is indented further than a detail continues the line before.</summary>
+    /// <summary>Splits a table into logical lines. A line that is indented further than a detail continues the previous line.</summary>
     private static string[] JoinContinued(string table) =>
         table.ReplaceLineEndings("\n").TrimEnd().Replace($"\n{DetailIndent}  ", " ", StringComparison.Ordinal).Split('\n');
 

@@ -2,25 +2,25 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>What may stand in a field.</summary>
+/// <summary>The type of a field's value.</summary>
 public abstract record FieldType
 {
     private FieldType() { }
 
-    /// <param name="Allowed">The only texts that are taken; empty where any is.</param>
+    /// <param name="Allowed">The accepted values. If the list is empty, any string is accepted.</param>
     public sealed record Text(ImmutableArray<string> Allowed) : FieldType;
 
-    /// <summary>Text of a form that the domain's table names, such as a duration.</summary>
+    /// <summary>A string in a named format, such as a duration.</summary>
     public sealed record Formatted(TextFormat Format) : FieldType;
 
-    /// <summary>A number, a boolean and the like.</summary>
+    /// <summary>A primitive value, such as a number or a boolean.</summary>
     public sealed record Simple(SimpleType Type) : FieldType;
 
     public sealed record ListOf(FieldType Item) : FieldType;
 
     public sealed record MapOf(FieldType Value) : FieldType;
 
-    /// <param name="Name">Of a type in a <see cref="FieldTable"/>.</param>
+    /// <param name="Name">The name of a type in a <see cref="FieldTable"/>.</param>
     public sealed record Structure(string Name) : FieldType;
 }
 
@@ -36,44 +36,46 @@ public enum SimpleType
     /// <summary>Text or an integer, such as a port.</summary>
     Scalar,
 
-    /// <summary>As Kubernetes writes them, zero or more.</summary>
+    /// <summary>A Kubernetes quantity that is not negative.</summary>
     Quantity,
 
-    /// <summary>Anything; nobody looks inside.</summary>
+    /// <summary>Any value. Its content is not validated.</summary>
     Any,
 
-    /// <summary>A <see cref="Specs.Duration"/> within a range. Only in fields of this operator's own.</summary>
+    /// <summary>A <see cref="Specs.Duration"/> within a range. Supported only in the operator's own fields.</summary>
     Duration,
 
-    /// <summary>A quantity of bytes above zero. Only in fields of this operator's own.</summary>
+    /// <summary>A positive quantity of bytes. Supported only in the operator's own fields.</summary>
     Bytes,
 }
 
-/// <summary>A kind of text.</summary>
-/// <param name="Name">As tables name it.</param>
-/// <param name="IsValid">Whether a text is one.</param>
-/// <param name="Allowed">What to give instead, as an imperative: <c>give a duration such as 30s</c>.</param>
+/// <summary>A string format that field tables can use as a type.</summary>
+/// <param name="Name">The name of the format in field tables.</param>
+/// <param name="IsValid">Returns whether a string has this format.</param>
+/// <param name="Allowed">The fix for an invalid value, as an imperative: <c>give a duration such as 30s</c>.</param>
 public sealed record TextFormat(string Name, Func<string, bool> IsValid, string Allowed)
 {
-    /// <summary>An empty text is taken for none, as Kubernetes does where a field may be absent.</summary>
+    /// <summary>True if an empty string is accepted. Kubernetes treats an empty string in an optional field as absent.</summary>
     public bool TakesEmpty { get; init; } = true;
 
-    /// <summary>A number is taken as the text that it is written in. Only in fields of this operator's own.</summary>
+    /// <summary>True if a number is accepted and read as its literal text. Supported only in the operator's own fields.</summary>
     public bool TakesNumbers { get; init; }
 
-    /// <summary>Words the finding from the text and the field's advice, where <see cref="FieldDetails.Fault"/> cannot.</summary>
+    /// <summary>
+    /// Builds the error message from the invalid value and the field's advice. If null, <see cref="FieldDetails.Fault"/> is used.
+    /// </summary>
     public Func<string, string, string>? Explain { get; init; }
 }
 
-/// <param name="Default">As JSON: what the API server puts where the field is absent.</param>
+/// <param name="Default">The API server's default value as JSON, or null if the field has no default.</param>
 public sealed record FieldDefinition(string Name, FieldType Type, bool IsRequired, string? Default)
 {
     public FieldDetails Details { get; init; } = FieldDetails.None;
 
-    /// <summary>What to give in a field of this operator's own, as an imperative.</summary>
+    /// <summary>The fix for an invalid value in one of the operator's own fields, as an imperative.</summary>
     public string Advice => Details.Advice ?? (Type as FieldType.Formatted)?.Format.Allowed ?? "";
 }
 
-/// <summary>What to tell about a field that stands in a document and has no effect.</summary>
-/// <param name="Severity">An error where the document must not be carried out without it.</param>
+/// <summary>The finding to report when a manifest sets a field that has no effect.</summary>
+/// <param name="Severity">Use <c>Error</c> if the manifest must not be applied while the field is ignored.</param>
 public sealed record FieldAdvice(Rule Rule, string Message, FindingSeverity Severity = FindingSeverity.Warning);

@@ -3,13 +3,14 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// Lists whose entries Kubernetes tells apart by some of their fields. Objects are applied on the server, which refuses two entries that
-/// have the same.
+/// Detects duplicates in lists whose entries Kubernetes identifies by key fields. The operator uses server-side apply, which rejects
+/// duplicate keys.
 /// </summary>
 internal static class KeyedLists
 {
     /// <summary>
-    /// The keys of each list field. Containers and their variables are merged by name, and volumes are checked with their mounts.
+    /// The key fields of each list. Containers and environment variables are not listed, because they are merged by name. Volumes are
+    /// checked together with their mounts.
     /// </summary>
     private static readonly Dictionary<string, string[]> Keys = new(StringComparer.Ordinal)
     {
@@ -19,8 +20,8 @@ internal static class KeyedLists
         ["volumeMounts"] = ["mountPath"],
     };
 
-    /// <summary>Returns each entry that has the key of an earlier one, with the fields that make the key.</summary>
-    /// <param name="path">Of the list, as findings name it.</param>
+    /// <summary>Returns each entry that repeats the key of an earlier entry, together with the names of the key fields.</summary>
+    /// <param name="path">The field path of the list.</param>
     public static IEnumerable<(int Index, YamlNode Entry, string Key)> Repeated(YamlSequence list, string path)
     {
         if (!Keys.TryGetValue(path[(path.LastIndexOf('.') + 1)..], out var fields))

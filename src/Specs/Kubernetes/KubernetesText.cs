@@ -6,13 +6,13 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>Forms that Kubernetes demands of text in its own structures.</summary>
+/// <summary>The string formats that Kubernetes requires in its built-in types.</summary>
 internal static partial class KubernetesText
 {
     private const string HostAllowed =
         "give at most 253 lower-case letters, digits, hyphens and dots, with a letter or digit around each dot";
 
-    /// <summary>Kubernetes takes 253, and the operator keeps some files under a name with five letters more.</summary>
+    /// <summary>Kubernetes allows 253 characters, but the operator adds five characters to the names of some files.</summary>
     private const int LongestKey = 253 - 5;
 
     public static readonly ImmutableArray<TextFormat> Formats =
@@ -32,7 +32,7 @@ internal static partial class KubernetesText
         new("search", IsSearchDomain, "give a domain such as svc.cluster.local") { TakesEmpty = false },
     ];
 
-    /// <summary>Reads <c>ADDRESS/BITS</c>. The address may have more bits set than that.</summary>
+    /// <summary>Parses a CIDR range (<c>ADDRESS/BITS</c>). The address may have bits set beyond the prefix.</summary>
     public static bool TryReadRange(string text, out IPAddress address, out int bits)
     {
         address = IPAddress.None;
@@ -58,7 +58,7 @@ internal static partial class KubernetesText
         return name.Length <= 63 && LabelName().IsMatch(name) && (name.Length == text.Length || IsHost(text[..^(name.Length + 1)]));
     }
 
-    /// <summary>The short forms that .NET takes, such as <c>10.1</c>, are none for Kubernetes.</summary>
+    /// <summary>.NET accepts abbreviated addresses such as <c>10.1</c>, but Kubernetes rejects them.</summary>
     private static bool IsAddress(string text) =>
         IPAddress.TryParse(text, out var address)
         && !text.Contains('%', StringComparison.Ordinal)

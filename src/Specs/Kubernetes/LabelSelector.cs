@@ -2,16 +2,18 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>A selector of Kubernetes upon labels. An empty one matches everything; none at all is the caller's to judge.</summary>
+/// <summary>
+/// A Kubernetes label selector. An empty selector matches all objects. The caller decides how to treat an absent selector.
+/// </summary>
 public readonly record struct LabelSelector(SpecNode Selector)
 {
-    /// <summary>The labels that it asks for.</summary>
+    /// <summary>The label keys that the selector refers to.</summary>
     public IEnumerable<string> Labels =>
         Selector["matchLabels"]
             .SortedFields.Select(entry => entry.Key)
             .Concat(Selector["matchExpressions"].Items.Select(expression => expression["key"].Text ?? ""));
 
-    /// <summary>Null where the labels match, else the first condition that they fail.</summary>
+    /// <summary>Returns the first condition that the labels do not satisfy, or null if the labels match.</summary>
     public string? Mismatch(IReadOnlyDictionary<string, string> labels)
     {
         foreach (var (label, desired) in Selector["matchLabels"].SortedFields)
@@ -34,7 +36,7 @@ public readonly record struct LabelSelector(SpecNode Selector)
                 "NotIn" => (value is null || !values.Contains(value), $"{label} not in ({string.Join(", ", values)})"),
                 "Exists" => (value is not null, $"{label} is set"),
                 "DoesNotExist" => (value is null, $"{label} is not set"),
-                // Kubernetes refuses any other, so nothing can be selected by it.
+                // Kubernetes rejects unknown selector operators, so they never match.
                 _ => (false, $"{label} {operation}, which is no operator of Kubernetes"),
             };
             if (!matches)

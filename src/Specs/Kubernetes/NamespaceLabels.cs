@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// What the API server itself labels every namespace with (https://kubernetes.io/docs/reference/labels-annotations-taints/). No other label
-/// of a namespace is known without asking.
+/// The label that the API server sets on every namespace (https://kubernetes.io/docs/reference/labels-annotations-taints/). Any other
+/// namespace label must be read from the API server.
 /// </summary>
 public static class NamespaceLabels
 {
@@ -10,10 +10,10 @@ public static class NamespaceLabels
 
     public static IReadOnlyDictionary<string, string> Known(string @namespace) => new Dictionary<string, string> { [Name] = @namespace };
 
-    /// <summary>Returns whether a selector of namespaces asks for no label but these.</summary>
+    /// <summary>Returns whether a namespace selector can be evaluated from the namespace's name only.</summary>
     public static bool Suffice(LabelSelector selector) => selector.Labels.All(label => label == Name);
 
-    /// <summary>Returns the namespaces that a selector of namespaces asks for by name.</summary>
+    /// <summary>Returns the namespaces that a namespace selector selects by name.</summary>
     public static IEnumerable<string> ListNamed(SpecNode selector) =>
         selector["matchExpressions"]
             .Items.Where(expression => expression["key"].Text == Name && expression["operator"].Text == "In")

@@ -5,12 +5,12 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>Checks a single value in a field of this operator's own by its line in the table.</summary>
+/// <summary>Validates a scalar in one of the operator's own fields against its definition in the field table.</summary>
 internal static class OwnScalar
 {
     /// <summary>
-    /// Writes the value; null where it is absent or cannot be used. A text that is not taken is reported and written all the same, so that
-    /// rules about several fields see that it is there.
+    /// Writes the value, or null if it is absent or unusable. An invalid string is reported but still written, so that cross-field rules
+    /// can detect that the field is set.
     /// </summary>
     public static void Write(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
     {

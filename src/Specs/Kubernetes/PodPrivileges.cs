@@ -2,20 +2,20 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>Something that a document asks for its pods, and that reaches beyond them.</summary>
+/// <summary>An elevated privilege that a manifest requests for its pods.</summary>
 /// <param name="Name">One of <see cref="PodPrivileges.Names"/>.</param>
-/// <param name="Field">Where it is asked for: <c>spec.containers[0].securityContext.privileged</c>.</param>
-/// <param name="Value">What is asked for, as it is shown.</param>
+/// <param name="Field">The field that requests the privilege, such as <c>spec.containers[0].securityContext.privileged</c>.</param>
+/// <param name="Value">The requested value, for use in messages.</param>
 public sealed record PodPrivilege(string Name, string Field, string Value);
 
 /// <summary>
-/// What gives a pod power over its node or over other pods: all that Kubernetes' Pod Security Standard "baseline" forbids
-/// (https://kubernetes.io/docs/concepts/security/pod-security-standards/#baseline), and the two priorities by which a pod displaces any
-/// other.
+/// Finds settings that give a pod control over its node or other pods. These are the settings that the baseline Pod Security Standard
+/// forbids (https://kubernetes.io/docs/concepts/security/pod-security-standards/#baseline), and the two system priority classes, which can
+/// preempt any other pod.
 /// </summary>
 public static class PodPrivileges
 {
-    /// <summary>As which a pod runs that names none.</summary>
+    /// <summary>The service account of a pod that does not specify one.</summary>
     public const string DefaultServiceAccount = "default";
 
     private const string AppArmorAnnotation = "container.apparmor.security.beta.kubernetes.io/";
@@ -64,10 +64,10 @@ public static class PodPrivileges
     private static readonly ImmutableArray<string> HostNamespaces = ["hostNetwork", "hostPID", "hostIPC"];
     private static readonly ImmutableArray<string> ContainerLists = ["containers", "initContainers"];
 
-    /// <summary>How the kubelet asks.</summary>
+    /// <summary>The handlers of probes and hooks that accept a <c>host</c> field.</summary>
     private static readonly ImmutableArray<string> Ways = ["httpGet", "tcpSocket"];
 
-    /// <summary>When it asks.</summary>
+    /// <summary>The probes and lifecycle hooks of a container.</summary>
     private static readonly ImmutableArray<string> Hooks =
     [
         "livenessProbe",
@@ -77,7 +77,7 @@ public static class PodPrivileges
         "lifecycle.preStop",
     ];
 
-    /// <summary>Each privilege, with what it is.</summary>
+    /// <summary>Maps the name of each privilege to its description.</summary>
     public static readonly ImmutableSortedDictionary<string, string> Names = ImmutableSortedDictionary.CreateRange<string, string>([
         new("appArmor", "freedom from the runtime's AppArmor profile"),
         new("capabilities", "Linux capabilities beyond those that a container has"),
@@ -93,9 +93,9 @@ public static class PodPrivileges
         new("systemPriority", "a priority by which any other pod is displaced"),
     ]);
 
-    /// <summary>All that a part of a PodSpec asks for.</summary>
-    /// <param name="pod">With the names of a PodSpec's fields, of which any may be absent.</param>
-    /// <param name="path">Where it stands in the document.</param>
+    /// <summary>Returns the privileges that a partial PodSpec requests.</summary>
+    /// <param name="pod">A mapping of PodSpec fields. Any field can be absent.</param>
+    /// <param name="path">The path of the mapping in the manifest.</param>
     public static IEnumerable<PodPrivilege> Find(SpecNode pod, string path) =>
         [
             .. HostNamespaces.SelectMany(field => IfTrue("hostNamespaces", pod[field], $"{path}.{field}")),
@@ -115,7 +115,9 @@ public static class PodPrivileges
             ),
         ];
 
-    /// <summary>What annotations of a pod ask for, as before Kubernetes 1.30.</summary>
+    /// <summary>
+    /// Returns the privileges that pod annotations request. Before Kubernetes 1.30, AppArmor was configured with annotations.
+    /// </summary>
     public static IEnumerable<PodPrivilege> OfAnnotations(SpecNode annotations, string path) =>
         annotations
             .Fields.Where(annotation =>
@@ -158,7 +160,7 @@ public static class PodPrivileges
         ];
     }
 
-    /// <summary>What the security context of a pod and that of a container have in common.</summary>
+    /// <summary>Checks the fields that pod and container security contexts have in common.</summary>
     private static IEnumerable<PodPrivilege> OfContext(SpecNode context, string path) =>
         [
             .. IfTrue("privileged", context["windowsOptions"]["hostProcess"], $"{path}.windowsOptions.hostProcess"),
@@ -172,7 +174,7 @@ public static class PodPrivileges
     private static IEnumerable<PodPrivilege> IfTrue(string name, SpecNode node, string path) =>
         node.Boolean == true ? [new(name, path, "true")] : [];
 
-    /// <summary>An empty text is as good as none.</summary>
+    /// <summary>An empty string counts as absent.</summary>
     private static IEnumerable<PodPrivilege> IfGiven(string name, SpecNode node, string path) =>
         node.ScalarText is { Length: > 0 } text ? [new(name, path, text)] : [];
 

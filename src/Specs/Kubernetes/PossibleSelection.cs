@@ -3,13 +3,13 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// The documents that a cluster selects by labels, as far as git tells. Labels of namespaces are known only in Kubernetes: a document that
-/// would be selected with the right ones counts as selected, so that no change of it goes unseen.
+/// Determines from Git which resources a cluster might select by label. Namespace labels are not available in Git. A resource therefore
+/// counts as selected if the result depends on those labels, so that its changes are not missed.
 /// </summary>
 public static class PossibleSelection
 {
-    /// <param name="selector">Selects documents by their labels. If it is missing, nothing is selected.</param>
-    /// <param name="namespaces">Selects namespaces by their labels. If it is missing, only <paramref name="home"/> is looked into.</param>
+    /// <param name="selector">The label selector for resources. An absent selector matches no resources.</param>
+    /// <param name="namespaces">The label selector for namespaces. An absent selector matches only <paramref name="home"/>.</param>
     /// <param name="home">The cluster's own namespace.</param>
     public static bool Includes(SpecNode selector, SpecNode namespaces, string home, ClusterDocument document)
     {
@@ -27,8 +27,11 @@ public static class PossibleSelection
         return !NamespaceLabels.Suffice(byNamespace) || byNamespace.Mismatch(NamespaceLabels.Known(document.Key.Namespace)) is null;
     }
 
-    /// <summary>Joins the fields of a cluster's own document and those of its parts, each with the part's name before it.</summary>
-    /// <param name="parts">By kind and name, such as <c>PrometheusRule monitoring/main</c>.</param>
+    /// <summary>
+    /// Combines the fields of a cluster's manifest with the fields of its selected resources. Each resource's fields are prefixed with its
+    /// name.
+    /// </summary>
+    /// <param name="parts">The selected resources, keyed by kind and name, such as <c>PrometheusRule monitoring/main</c>.</param>
     public static ImmutableSortedDictionary<string, string> Join(
         ImmutableSortedDictionary<string, string> own,
         IEnumerable<KeyValuePair<string, ClusterDocument>> parts

@@ -3,12 +3,12 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>Quantities, and the <c>resources</c> of a container as Kubernetes has them.</summary>
+/// <summary>Reads Kubernetes quantities and the <c>resources</c> field of a container.</summary>
 public static class ResourcesReader
 {
     private static readonly string[] Known = ["cpu", "memory", "ephemeral-storage"];
 
-    /// <param name="ofBytes">It counts bytes, so a fraction of one is a slip of the pen.</param>
+    /// <param name="ofBytes">True if the quantity is a number of bytes. A fraction of a byte is then reported as a typo.</param>
     internal static Quantity? ReadQuantity(Fields fields, string name, bool ofBytes, bool zeroAllowed)
     {
         if (fields.NumberOrText(name, QuantityFault.Allowed) is not { } text)
@@ -71,7 +71,7 @@ public static class ResourcesReader
         return read.ToImmutable();
     }
 
-    /// <summary>A device plugin's resource has a domain (<c>vendor.example/device</c>), and huge pages have their size.</summary>
+    /// <summary>Also accepts device plugin resources (<c>vendor.example/device</c>) and huge pages (<c>hugepages-SIZE</c>).</summary>
     private static bool IsResource(string name) =>
         Known.Contains(name) || name.Contains('/', StringComparison.Ordinal) || name.StartsWith("hugepages-", StringComparison.Ordinal);
 }

@@ -3,10 +3,10 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>What Kubernetes refuses of selectors, and of what says where pods may run.</summary>
+/// <summary>Validates selectors and scheduling constraints as the API server does.</summary>
 internal static class SchedulingFaults
 {
-    /// <returns>Null where the type is none of these.</returns>
+    /// <returns>The validation errors, or null if this class does not handle the type.</returns>
     public static IEnumerable<StructureFault>? Find(string type, YamlMapping structure, string path) =>
         type switch
         {
@@ -25,7 +25,9 @@ internal static class SchedulingFaults
             _ => null,
         };
 
-    /// <summary>The API server judges these selectors; those of monitors and rules are the operator's own business.</summary>
+    /// <summary>
+    /// Returns whether the API server validates the selector. Only the operator evaluates the selectors for monitors and rules.
+    /// </summary>
     private static bool IsOfKubernetes(string path) =>
         path.Contains("ffinity", StringComparison.Ordinal)
         || path.Contains("ephemeral.volumeClaimTemplate", StringComparison.Ordinal)

@@ -4,15 +4,15 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// A place in a document's <c>spec</c>. Documents of prometheus-operator are kept as they were written and not copied field by field into
-/// records: they have thousands of fields, most of which only pass through. A field that is absent is a node that does not
-/// <see cref="Exists"/>, so a path of absent fields can be walked without a check at each step.
+/// An untyped value in a manifest's <c>spec</c>. The prometheus-operator kinds have thousands of fields that are mostly passed through, so
+/// they are not mapped to records. For an absent field, the indexer returns a node whose <see cref="Exists"/> is false. Callers can
+/// therefore chain lookups without null checks.
 /// </summary>
 public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
 {
     private readonly JsonElement _element = element;
 
-    /// <summary>False where the field is absent or null, which mean the same to Kubernetes.</summary>
+    /// <summary>False if the field is absent or null. Kubernetes treats both cases the same.</summary>
     public bool Exists => _element.ValueKind is not (JsonValueKind.Undefined or JsonValueKind.Null);
 
     public bool IsMapping => _element.ValueKind == JsonValueKind.Object;
@@ -26,13 +26,13 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
     public SpecNode this[string field] =>
         _element.ValueKind == JsonValueKind.Object && _element.TryGetProperty(field, out var value) ? new(value) : default;
 
-    /// <summary>Null where it is no text.</summary>
+    /// <summary>The string value, or null if the node is not a string.</summary>
     public string? Text => IsText ? _element.GetString() : null;
 
-    /// <summary>Text that says something: null where it is empty.</summary>
+    /// <summary>The string value, or null if the node is not a string or is empty.</summary>
     public string? NonEmptyText => Text is { Length: > 0 } text ? text : null;
 
-    /// <summary>A scalar as it is written, whatever its type; null for mappings, lists and absent fields.</summary>
+    /// <summary>The text of a scalar of any type. Null for mappings, lists and absent fields.</summary>
     public string? ScalarText =>
         _element.ValueKind switch
         {
@@ -43,10 +43,10 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
             _ => null,
         };
 
-    /// <summary>Null where it is no integer of 64 bits.</summary>
+    /// <summary>The integer value, or null if the node is not a 64-bit integer.</summary>
     public long? WholeNumber => IsNumber && _element.TryGetInt64(out var value) ? value : null;
 
-    /// <summary>Null where it is no boolean.</summary>
+    /// <summary>The boolean value, or null if the node is not a boolean.</summary>
     public bool? Boolean =>
         _element.ValueKind switch
         {
@@ -55,7 +55,7 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
             _ => null,
         };
 
-    /// <summary>A quantity (<c>500m</c>, <c>1.5</c>) as a number; null where it is none.</summary>
+    /// <summary>The numeric value of a quantity (<c>500m</c>, <c>1.5</c>), or null if the node is not a quantity.</summary>
     public double? Quantity
     {
         get
@@ -77,22 +77,22 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
             _ => 0,
         };
 
-    /// <summary>The items of a list; none where it is no list.</summary>
+    /// <summary>The items of a list. Empty if the node is not a list.</summary>
     public IEnumerable<SpecNode> Items => IsList ? _element.EnumerateArray().Select(item => new SpecNode(item)) : [];
 
-    /// <summary>The items of a list of texts; what is no text is left out.</summary>
+    /// <summary>The string items of a list. Items of other types are skipped.</summary>
     public IEnumerable<string> Texts => Items.Select(item => item.Text).OfType<string>();
 
-    /// <summary>The fields of a mapping as written; none where it is no mapping.</summary>
+    /// <summary>The fields of a mapping in their original order. Empty if the node is not a mapping.</summary>
     public IEnumerable<KeyValuePair<string, SpecNode>> Fields =>
         IsMapping ? _element.EnumerateObject().Select(entry => KeyValuePair.Create(entry.Name, new SpecNode(entry.Value))) : [];
 
-    /// <summary>The fields of a mapping by name: what a map in a document means has no order.</summary>
+    /// <summary>The fields of a mapping, sorted by name, because the order of map keys in a manifest is not significant.</summary>
     public IEnumerable<KeyValuePair<string, SpecNode>> SortedFields => Fields.OrderBy(entry => entry.Key, StringComparer.Ordinal);
 
     /// <summary>
-    /// Nothing is said: absent, or a mapping of nothing but such mappings. A Go program cannot tell these apart in a struct that it holds
-    /// by value, so upstream treats them alike.
+    /// True if the node is absent or is a mapping that contains only blank nodes. Go cannot distinguish these cases in a non-pointer struct
+    /// field, so prometheus-operator treats them the same.
     /// </summary>
     public bool IsBlank => !Exists || (IsMapping && Fields.All(entry => entry.Value.IsBlank));
 
@@ -102,7 +102,7 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
         return new(document.RootElement.Clone());
     }
 
-    /// <summary>The same mapping with other values of some fields.</summary>
+    /// <summary>Returns a copy of the mapping with the given fields replaced.</summary>
     public SpecNode With(JsonObject fields)
     {
         var changed = JsonNode.Parse(ToString())!.AsObject();
@@ -120,7 +120,7 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
 
     public override int GetHashCode() => Exists ? ToString().Length : 0;
 
-    /// <summary>As JSON; empty where it is absent.</summary>
+    /// <summary>Returns the node as JSON, or an empty string if the node is absent.</summary>
     public override string ToString() => Exists ? _element.GetRawText() : "";
 
     public static bool operator ==(SpecNode left, SpecNode right) => left.Equals(right);

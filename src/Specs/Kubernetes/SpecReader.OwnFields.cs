@@ -5,18 +5,18 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-// Fields that this operator defines itself: their findings have the advice and the rule that the table gives as FieldDetails.
+// Reads the fields that this operator defines. Their findings use the advice and the rule from FieldDetails.
 public sealed partial class SpecReader
 {
-    /// <summary>The rules that the table names by their ids.</summary>
+    /// <summary>The rules that the field table refers to by ID.</summary>
     public ImmutableArray<Rule> Rules { get; init; } = [];
 
-    /// <summary>Returns what to write instead of an unknown field, by the type of its mapping and its name; null: nothing known.</summary>
+    /// <summary>Returns a hint for an unknown field from the type of its mapping and its name, or null if no hint is available.</summary>
     public Func<string, string, string?>? HintAtOwnField { get; init; }
 
     /// <summary>
-    /// Opens a spec of this operator's own. Each of its fields is read, with all below it, when it is first asked for, so that a rule can
-    /// depend on whether those before it have errors. <see cref="Close"/> reads the rest.
+    /// Starts reading the spec of one of the operator's own kinds. Each field and its children are read on first access, so a rule can
+    /// depend on whether earlier fields have errors. <see cref="Close"/> reads the remaining fields.
     /// </summary>
     public SpecSection Open(Fields spec, string type)
     {
@@ -40,7 +40,7 @@ public sealed partial class SpecReader
         }
     }
 
-    /// <summary>Reads the fields that nobody has asked for, and reports unknown ones.</summary>
+    /// <summary>Reads the fields that were not accessed, and reports unknown fields.</summary>
     public void Close(SpecSection spec)
     {
         foreach (var field in table.GetFields(spec.Type))
@@ -70,7 +70,7 @@ public sealed partial class SpecReader
         ReportUnknown(fields, type);
     }
 
-    /// <summary>Always writes one value: null where the field is absent or cannot be used.</summary>
+    /// <summary>Writes exactly one value, which is null if the field is absent or unusable.</summary>
     private void OwnField(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule ruleAbove)
     {
         var rule = field.Details.RuleId is { } id ? Rules.Single(known => known.Id == id) : ruleAbove;
@@ -124,7 +124,7 @@ public sealed partial class SpecReader
         }
         else
         {
-            // The names in a map decide what they may hold, so code reads its entries.
+            // The valid values in a map depend on its keys, so the caller validates the entries.
             json.WriteRawValue("{}");
         }
     }
@@ -148,7 +148,7 @@ public sealed partial class SpecReader
         json.WriteEndArray();
     }
 
-    /// <summary>Returns the items of a list; none where it is absent or has a finding as a whole.</summary>
+    /// <summary>Returns the items of a list. The result is empty if the list is absent or invalid as a whole.</summary>
     private static List<YamlNode> GetItems(Fields fields, FieldDefinition field, bool ofMappings, Rule rule)
     {
         var node = fields.Mapping[field.Name];
@@ -175,7 +175,9 @@ public sealed partial class SpecReader
         && !excepted.Contains(text.Text)
         && !(text.Plain && CoreSchema.IsAmbiguous(text.Text));
 
-    /// <summary>A number without a value has that finding alone; a text or a mapping without one is missing.</summary>
+    /// <summary>
+    /// A null number already has its own error, so it is not also reported as missing. A null string or mapping counts as missing.
+    /// </summary>
     private static bool IsMissing(Fields fields, FieldDefinition field) =>
         field.Type is FieldType.Simple or FieldType.Formatted { Format.TakesNumbers: true }
             ? fields.Mapping[field.Name] is null

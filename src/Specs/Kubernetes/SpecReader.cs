@@ -6,13 +6,13 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// Reads a structure by a table of its fields: checks types, puts in the defaults that the API server would put, and reports fields that
-/// nobody knows and those that have no effect.
+/// Validates a structure against a field table and applies the API server's defaults. Reports wrong types, unknown fields and fields that
+/// have no effect.
 /// </summary>
-/// <param name="table">The types that may be read.</param>
-/// <param name="advise">What to tell about a field at a path, as findings name it; null where nothing.</param>
-/// <param name="unknown">What a field is that the table does not know; it is passed over either way.</param>
-/// <param name="isPatch">It is laid over something else: null takes a field away, and no defaults are put in.</param>
+/// <param name="table">The definitions of the types to read.</param>
+/// <param name="advise">Returns the finding to report for a field path, or null if the field needs no finding.</param>
+/// <param name="unknown">The severity for unknown fields. These fields are skipped regardless of the severity.</param>
+/// <param name="isPatch">True if the structure is a patch. In a patch, null removes a field, and defaults are not applied.</param>
 public sealed partial class SpecReader(
     FindingList findings,
     FieldTable table,
@@ -23,7 +23,7 @@ public sealed partial class SpecReader(
 {
     private static readonly string[] BytesAt = [".memory", ".storage", ".ephemeral-storage", ".sizeLimit"];
 
-    /// <summary>What an unknown field at a path is known from, as the end of a message; null: nothing known.</summary>
+    /// <summary>Returns a hint for an unknown field that belongs to another kind, or null. The hint ends the error message.</summary>
     public Func<string, string?>? WordsOfOthers { get; init; }
 
     public SpecNode Read(YamlMapping spec, string type) => Write(json => Structure(json, spec, type, "spec"));
@@ -102,8 +102,10 @@ public sealed partial class SpecReader(
         json.WriteEndObject();
     }
 
-    /// <summary>Always writes one value, so that what follows is read and told of too; where it was wrong the document is refused
-    /// anyway.</summary>
+    /// <summary>
+    /// Writes exactly one value, even for invalid input, so that validation can continue with the remaining fields. The placeholder is
+    /// harmless, because a manifest with an error is rejected.
+    /// </summary>
     private void Value(Utf8JsonWriter json, YamlNode node, FieldType type, string path)
     {
         switch (type, node)
@@ -306,12 +308,12 @@ public sealed partial class SpecReader(
                 or YamlMapping { Entries.Count: 0 }
                 or YamlSequence { Items.Count: 0 };
 
-    /// <summary>Returns whether a resource is counted in bytes, as all of Kubernetes' own are except processors.</summary>
+    /// <summary>Returns whether a quantity is measured in bytes. This applies to all built-in resources except CPU.</summary>
     private static bool IsOfBytes(string path) => BytesAt.Any(name => path.EndsWith(name, StringComparison.Ordinal));
 
     private static bool IsAbsent(YamlNode? node) => node is null or YamlScalar { Type: ScalarType.Null };
 
-    /// <summary>64 bits, as upstream's fields have at most.</summary>
+    /// <summary>Accepts 64-bit integers, which are the widest integers in the upstream types.</summary>
     private static bool IsInteger(YamlScalar scalar) =>
         scalar.Type == ScalarType.Integer
         && !CoreSchema.IsAmbiguous(scalar.Text)

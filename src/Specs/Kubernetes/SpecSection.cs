@@ -4,8 +4,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// A mapping that <see cref="SpecReader"/> has checked by its table: its values, and the places to report rules about several fields at.
-/// Asking for a field that the table lacks throws.
+/// A mapping that <see cref="SpecReader"/> has validated. It provides the values and source locations that cross-field rules need.
+/// Accessing a field that is not in the field table throws an exception.
 /// </summary>
 public sealed class SpecSection : Fields
 {
@@ -20,10 +20,10 @@ public sealed class SpecSection : Fields
         Type = type;
     }
 
-    /// <summary>The name of its type in the table.</summary>
+    /// <summary>The name of the mapping's type in the field table.</summary>
     public string Type { get; }
 
-    /// <summary>The value of a field; it does not exist where the field is absent or has the wrong type.</summary>
+    /// <summary>The value of a field. <c>Exists</c> is false if the field is absent or has the wrong type.</summary>
     public SpecNode this[string name] => _read(GetDefinition(name));
 
     public string GetAdvice(string name) => GetDefinition(name).Advice;
@@ -34,11 +34,11 @@ public sealed class SpecSection : Fields
 
     public Quantity? GetQuantity(string name) => this[name].Text is { } text && Quantity.TryParse(text, out var value) ? value : null;
 
-    /// <summary>Returns the member of an enumeration that a field names as the code spells it; null for any other text.</summary>
+    /// <summary>Returns the enum member whose name exactly matches the field's value, or null if no member matches.</summary>
     public T? GetChoice<T>(string name)
         where T : struct, Enum => this[name].Text is { } text && Enum.GetNames<T>().Contains(text) ? Enum.Parse<T>(text) : null;
 
-    /// <summary>Returns the mapping in a field; null where there is none.</summary>
+    /// <summary>Returns a nested mapping, or null if the field does not contain a mapping.</summary>
     public SpecSection? GetSection(string name) =>
         this[name] is { IsMapping: true } value ? Create(Mapping[name]!, PathOf(name), GetDefinition(name).Type, value) : null;
 
@@ -52,10 +52,10 @@ public sealed class SpecSection : Fields
         }
     }
 
-    /// <summary>Returns a map whose entries the caller checks; null where there is none.</summary>
+    /// <summary>Returns a map whose entries the caller must validate, or null if the field does not contain a map.</summary>
     public Fields? GetEntries(string name) => this[name].IsMapping ? new((YamlMapping)Mapping[name]!, PathOf(name), Findings) : null;
 
-    /// <summary>Returns the items of a list that the caller checks, each with its path.</summary>
+    /// <summary>Returns the items of a list with their paths. The caller must validate the items.</summary>
     public IEnumerable<(YamlNode Item, string Path)> GetItems(string name) =>
         this[name].IsList ? ((YamlSequence)Mapping[name]!).Items.Select((item, index) => (item, $"{PathOf(name)}[{index}]")) : [];
 

@@ -3,13 +3,13 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>
-/// Lays a part of a pod over the whole, as Kubernetes' strategic merge does
-/// (https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/strategic-merge-patch.md): mappings are
-/// joined, null takes a field away, and of lists whose entries have names of their own each is joined with its namesake.
+/// Applies a strategic merge patch to a pod
+/// (https://github.com/kubernetes/community/blob/master/contributors/devel/sig-api-machinery/strategic-merge-patch.md). Mappings are
+/// merged, and null removes a field. In lists that have a merge key, entries with the same key are merged.
 /// </summary>
 public static class StrategicMerge
 {
-    /// <summary>The lists of a pod whose entries have names of their own, and by which field; every other list is replaced whole.</summary>
+    /// <summary>The merge key of each list in a pod. Lists without a merge key are replaced completely.</summary>
     private static readonly Dictionary<string, string> MergeKeys = new(StringComparer.Ordinal)
     {
         ["containers"] = "name",
@@ -24,7 +24,7 @@ public static class StrategicMerge
         ["volumeDevices"] = "devicePath",
     };
 
-    /// <summary>Changes <paramref name="onto"/> and gives it.</summary>
+    /// <summary>Modifies <paramref name="onto"/> in place and returns it.</summary>
     public static JsonObject Apply(JsonObject onto, JsonObject patch)
     {
         foreach (var (field, value) in patch)

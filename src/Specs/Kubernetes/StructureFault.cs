@@ -2,13 +2,13 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>What Kubernetes refuses of a structure although each field has its type.</summary>
-/// <param name="Field">Of the structure.</param>
-/// <param name="At">Where it stands, or where it is missing.</param>
-/// <param name="Message">What is wrong, and what to do.</param>
+/// <summary>A validation error in a structure whose fields have the correct types, but that the API server would reject.</summary>
+/// <param name="Field">The name of the invalid field.</param>
+/// <param name="At">The invalid value, or the enclosing structure if the field is missing.</param>
+/// <param name="Message">The problem and its fix.</param>
 internal readonly record struct StructureFault(string Field, YamlNode At, string Message, Rule Rule)
 {
-    /// <summary>A value that is not taken.</summary>
+    /// <summary>Creates an error for an invalid value.</summary>
     public static StructureFault Value(YamlMapping structure, string field, string message) =>
         new(field, structure[field] ?? structure, message, DocumentRules.FieldValue);
 

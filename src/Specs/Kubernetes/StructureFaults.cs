@@ -3,10 +3,10 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>Checks structures as the API server does (<c>pkg/apis/core/validation</c>), where a table of fields cannot say it.</summary>
+/// <summary>Implements the API server's checks (<c>pkg/apis/core/validation</c>) that a field table cannot express.</summary>
 internal static class StructureFaults
 {
-    /// <param name="type">Of the structure in the table.</param>
+    /// <param name="type">The name of the structure's type in the field table.</param>
     public static IEnumerable<StructureFault> Find(string type, YamlMapping structure, string path) =>
         type switch
         {
@@ -40,7 +40,7 @@ internal static class StructureFaults
             );
 
     /// <summary>Reports a field whose text is invalid. Absent and empty fields are not reported.</summary>
-    /// <param name="noun">What the field contains, such as <c>path</c>.</param>
+    /// <param name="noun">The noun for the field's content in the message, such as <c>path</c>.</param>
     public static IEnumerable<StructureFault> OfText(
         YamlMapping structure,
         string field,

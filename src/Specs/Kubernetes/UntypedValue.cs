@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>YAML as JSON where no table says what must stand there: each scalar is what YAML 1.2 takes it for.</summary>
+/// <summary>Converts YAML without a schema to JSON. The type of each scalar is inferred according to YAML 1.2.</summary>
 public static class UntypedValue
 {
     public static void Write(Utf8JsonWriter json, YamlNode node)

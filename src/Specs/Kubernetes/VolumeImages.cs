@@ -4,8 +4,8 @@ namespace GitOpsOperator.Specs.Kubernetes;
 public static class VolumeImages
 {
     /// <summary>Lists the images of a pod's volumes, each with the field that names it.</summary>
-    /// <param name="pod">Settings of a pod.</param>
-    /// <param name="path">Where these are in the document, such as <c>spec</c>.</param>
+    /// <param name="pod">The pod settings.</param>
+    /// <param name="path">The path of the pod settings in the manifest, such as <c>spec</c>.</param>
     public static IEnumerable<(string Field, string Image)> Find(SpecNode pod, string path)
     {
         foreach (var (index, volume) in pod["volumes"].Items.Index())

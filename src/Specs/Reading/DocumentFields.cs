@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>What a document says, field by field, for showing how two versions of it differ.</summary>
+/// <summary>Flattens a manifest into field paths and values, which are used to show how two versions differ.</summary>
 public static class DocumentFields
 {
     public static ImmutableSortedDictionary<string, string> Flatten(YamlMapping root)

@@ -3,9 +3,9 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>Finds the kind that a document names and has it read.</summary>
-/// <param name="documentLimit">Documents that one list may hold.</param>
-/// <param name="rendering">Null if the file is read as it is.</param>
+/// <summary>Determines the kind of a manifest and passes the manifest to that kind's reader.</summary>
+/// <param name="documentLimit">The maximum number of manifests in one list.</param>
+/// <param name="rendering">The Kustomize, Flux or Argo CD context, or null if the file is read directly.</param>
 public sealed class DocumentInterpreter(
     ImmutableArray<DocumentKind> kinds,
     DocumentRecognizer recognizer,
@@ -13,17 +13,17 @@ public sealed class DocumentInterpreter(
     IManifestRendering? rendering = null
 )
 {
-    /// <summary>Characters of an exception's message that a finding has.</summary>
+    /// <summary>The maximum number of characters that a finding quotes from an exception message.</summary>
     private const int LongestFault = 200;
 
-    /// <summary>The document, or those that it lists, each with what is wrong in it.</summary>
+    /// <summary>Returns the manifest with its findings. For a list, returns each item with its own findings.</summary>
     public IEnumerable<(ReadDocument Document, FindingList Findings)> Read(YamlDocument yaml, SourceLocation partStart, string blobId)
     {
         if (yaml.Root is not YamlMapping root)
         {
             if (yaml.IsWhole)
             {
-                // What cannot be a document of ours is not judged by our rules either.
+                // A document that is not a mapping cannot be a manifest, so the operator's validation rules do not apply.
                 yaml.Findings.Clear();
                 yaml.Findings.Warn(
                     yaml.Root!.Location,
@@ -115,14 +115,14 @@ public sealed class DocumentInterpreter(
         return read is null ? null : read with { Fields = DocumentFields.Flatten(document.Mapping) };
     }
 
-    /// <summary>Has the kind read <c>spec</c>. Whatever it throws is an error of this document alone.</summary>
+    /// <summary>Calls the kind's reader for <c>spec</c>. An exception becomes a validation error that affects only this manifest.</summary>
     private static ClusterDocument? ReadSpec(Fields document, DocumentKind kind, Metadata? metadata, Fields spec)
     {
         try
         {
             return kind.Read(metadata, spec);
         }
-#pragma warning disable CA1031 // One document must not keep the others of its repository from being read.
+#pragma warning disable CA1031 // A failure in one manifest must not prevent reading the other manifests.
         catch (Exception fault)
 #pragma warning restore CA1031
         {
@@ -222,8 +222,7 @@ public sealed class DocumentInterpreter(
                 $"{Shown.Quoted(apiVersion)} has no {kindName}; write {string.Join(" or ", ofName.Select(known => known.ApiVersion))}",
                 DocumentRules.UnknownVersion
             );
-            // The kind is certain and the document has its error, so reading on can only help: the cluster is known and all is told at
-            // once.
+            // Only the version is wrong. Reading continues to identify the cluster and to report all errors in one pass.
             return ofName[0];
         }
 

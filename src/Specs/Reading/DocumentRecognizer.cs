@@ -5,10 +5,13 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>Tells by group and kind whose a document is, as early as can be: what is not ours is not judged.</summary>
+/// <summary>
+/// Determines from the API group and kind whether a manifest is meant for this operator. It decides as early as possible, so that the
+/// manifests of other tools are not validated.
+/// </summary>
 public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kinds)
 {
-    /// <summary>The core group of Kubernetes, in which lists of objects of any kind are, too.</summary>
+    /// <summary>The <c>apiVersion</c> of the Kubernetes core group, which includes the generic <c>List</c> kind.</summary>
     private const string Core = "v1";
 
     private readonly ImmutableArray<string> _ownNames = [.. kinds.Where(kind => kind.ApiGroup == DocumentKind.Group).Select(k => k.Name)];
@@ -16,7 +19,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     private readonly ImmutableArray<RelatedKind> _related = [.. kinds.SelectMany(kind => kind.Related)];
 
     /// <summary>
-    /// Whether more than a foreign <c>apiVersion</c> has to be read of a text: it names something that would be told of, or holds a list.
+    /// Returns whether the reader must also read <c>kind</c> after an unrelated <c>apiVersion</c>. This is necessary if the text might
+    /// contain a list or a kind that causes a warning.
     /// </summary>
     public bool NeedsKind(string text) =>
         text.Contains("List", StringComparison.Ordinal)
@@ -24,8 +28,8 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         || _related.Any(related => text.Contains(related.Group, StringComparison.Ordinal));
 
     /// <summary>
-    /// Whether a document that broke off is none of ours all the same: it names another group, and nothing of ours anywhere. Of a text that
-    /// names no group nobody can say what it was before it was damaged.
+    /// Returns whether a malformed document certainly belongs to another tool. The text must have an <c>apiVersion</c> and must not mention
+    /// the operator's groups or kinds. Without an <c>apiVersion</c>, the text could be a damaged manifest of this operator.
     /// </summary>
     public bool IsForeign(string text) =>
         ApiVersion().IsMatch(text)
@@ -34,9 +38,10 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
         && !kinds.Any(kind => text.Contains(kind.ApiGroup, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>
-    /// Nothing to do with us, as far as was read. In a group of another project only the kinds that are registered concern us.
+    /// Returns whether the fields read so far show that the manifest belongs to another tool. In another project's API group, the operator
+    /// reads only the registered kinds.
     /// </summary>
-    /// <param name="needsKind">As <see cref="NeedsKind"/> says of the document's text.</param>
+    /// <param name="needsKind">The result of <see cref="NeedsKind"/> for the manifest's text.</param>
     public bool IsForeign(YamlMapping root, bool needsKind)
     {
         if (root["apiVersion"] is not YamlScalar version || IsOurs(version.Text) || LooksLikeOurs(version.Text))
@@ -54,7 +59,7 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
             && kinds.All(kind => kind.ApiGroup != GroupOf(version.Text) || !IsMeant(kind, name));
     }
 
-    /// <summary>A slip in the kind would otherwise make an object disappear from git without a word.</summary>
+    /// <summary>Also matches a misspelled kind. Otherwise, the operator would silently treat the resource as removed from Git.</summary>
     private bool IsMeant(DocumentKind kind, string name) =>
         kind.Name == name
         || (
@@ -62,7 +67,9 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
             && NearestName.Find(name, [kind.Name]) is not null
         );
 
-    /// <summary>What to tell of a foreign document that people may take for ours; null where nothing.</summary>
+    /// <summary>
+    /// Returns a warning for another tool's manifest that users might expect this operator to read. Returns null otherwise.
+    /// </summary>
     public (string Message, Rule Rule)? Notice(YamlMapping root)
     {
         var group = GroupOf(TextOf(root, "apiVersion"));
@@ -94,10 +101,10 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
             : null;
     }
 
-    /// <summary>A list of objects as <c>kubectl get -o yaml</c> writes it.</summary>
+    /// <summary>Returns whether the document is a list of objects, such as the output of <c>kubectl get -o yaml</c>.</summary>
     public bool IsList(YamlMapping root) => IsList(TextOf(root, "apiVersion"), TextOf(root, "kind"));
 
-    /// <summary>A slip in the group's name would otherwise make a cluster disappear from git without a word.</summary>
+    /// <summary>Detects a misspelled API group. Otherwise, the operator would silently treat the cluster as removed from Git.</summary>
     public static bool LooksLikeOurs(string apiVersion) =>
         GroupOf(apiVersion) is { Length: < 60 } group
         && group != DocumentKind.Group
@@ -110,7 +117,9 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
 
     public static string GroupOf(string apiVersion) => apiVersion.IndexOf('/') is >= 0 and var slash ? apiVersion[..slash] : apiVersion;
 
-    /// <summary>A kind of ours in a group of Kubernetes itself, which has none of that name.</summary>
+    /// <summary>
+    /// Returns whether one of the operator's kinds is used with a built-in Kubernetes API group, where it does not exist.
+    /// </summary>
     public bool IsMisplaced(string apiVersion, string kind) =>
         _ownNames.Contains(kind)
         && (

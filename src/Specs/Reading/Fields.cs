@@ -4,8 +4,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>
-/// One mapping of a document: reports findings at its fields, and takes single values out of it by their YAML type. A field is known once
-/// it was asked for; <see cref="Close"/> reports the rest. Which fields a spec has, and what they may hold, is in its kind's table.
+/// Reads typed values from one mapping of a manifest and reports findings for its fields. Reading a field marks it as known, and
+/// <see cref="Close"/> reports all other fields as unknown. The field table of each kind defines the fields of its spec.
 /// </summary>
 public class Fields(YamlMapping mapping, string path, FindingList findings)
 {
@@ -74,7 +74,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
 
     public string? Text(string name, string allowed) => Scalar(name, allowed) is { } scalar ? TextOf(scalar, PathOf(name), allowed) : null;
 
-    /// <summary>As written, where numbers are as good as text: versions and quantities, which their own syntax checks.</summary>
+    /// <summary>Returns a number or string as written. Used for versions and quantities, which have their own syntax checks.</summary>
     public string? NumberOrText(string name, string allowed)
     {
         if (Scalar(name, allowed) is not { } scalar)
@@ -91,7 +91,9 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
         return null;
     }
 
-    /// <summary>Null where it is absent, has no value, or is something else (which is a finding).</summary>
+    /// <summary>
+    /// Returns a nested mapping, or null if the field is absent or null. Any other type is reported as an error and returns null.
+    /// </summary>
     public Fields? Nested(string name, string allowed)
     {
         _known.Add(name);
@@ -107,7 +109,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
         }
     }
 
-    /// <summary>Null where it is absent, has no value, or is something else (which is a finding).</summary>
+    /// <summary>Returns a list, or null if the field is absent or null. Any other type is reported as an error and returns null.</summary>
     public YamlSequence? List(string name, string allowed)
     {
         _known.Add(name);
@@ -143,11 +145,13 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
         }
     }
 
-    /// <summary>Fields that may stand there and mean nothing here.</summary>
+    /// <summary>Marks fields as known without reading them.</summary>
     public void Ignore(IEnumerable<string> names) => _known.UnionWith(names);
 
-    /// <param name="wordsOfOthers">What a field is called here that is known from elsewhere, as the end of a message; null: nothing
-    /// known.</param>
+    /// <summary>Reports the fields that were neither read nor ignored as unknown.</summary>
+    /// <param name="wordsOfOthers">
+    /// Returns a hint for a field name that users may know from another project, or null. The hint ends the error message.
+    /// </param>
     public void Close(Func<string, string?>? wordsOfOthers = null)
     {
         foreach (var entry in mapping.Entries.Where(entry => !_known.Contains(entry.Key.Text)))

@@ -3,36 +3,36 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>What one file says, apart from all others: the same bytes at the same path always say the same.</summary>
+/// <summary>The manifests and findings of one file. The result depends only on the file's path and content.</summary>
 public sealed record FileContent(ImmutableArray<ReadDocument> Documents, ImmutableArray<Finding> Findings)
 {
-    /// <summary>Estimated memory of it.</summary>
+    /// <summary>The estimated memory use of the manifests and findings.</summary>
     public long Bytes { get; init; }
 }
 
-/// <param name="Key">The cluster it is about; null where that could not be told.</param>
-/// <param name="Valid">Null where it has an error.</param>
+/// <param name="Key">The cluster that the manifest refers to, or null if the cluster could not be identified.</param>
+/// <param name="Valid">The parsed manifest, or null if it has an error.</param>
 public sealed record ReadDocument(ClusterKey? Key, SourceLocation Location, ClusterDocument? Valid)
 {
-    /// <summary>As <see cref="DocumentKind.IsRequest"/> says: another document may have the same key.</summary>
+    /// <summary>The value of <see cref="DocumentKind.IsRequest"/>. A request can have the same key as another manifest.</summary>
     public bool IsRequest { get; init; }
 }
 
 public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits limits)
 {
-    /// <summary>As https://github.com/git-lfs/git-lfs/blob/main/docs/spec.md begins it.</summary>
+    /// <summary>The start of a Git LFS pointer file (https://github.com/git-lfs/git-lfs/blob/main/docs/spec.md).</summary>
     private const string LargeFilePointer = "version https://git-lfs.github.com/spec/";
 
-    /// <summary>As git-crypt begins what it has encrypted.</summary>
+    /// <summary>The start of a file that git-crypt has encrypted.</summary>
     private static ReadOnlySpan<byte> Encrypted => "\0GITCRYPT\0"u8;
 
-    /// <summary>Documents of others may be as large as they like.</summary>
+    /// <summary>The size rules, which are not reported for the documents of other tools.</summary>
     private static readonly string[] Limits = [DocumentRules.TooDeep.Id, DocumentRules.TooManyNodes.Id];
 
     private readonly DocumentRecognizer _recognizer = new(kinds);
     private readonly ManifestFilter _filter = new(kinds);
 
-    /// <param name="spend">Gets the bytes that are kept of each document, and throws to end the reading.</param>
+    /// <param name="spend">Receives the retained bytes for each document. It can throw to abort the read.</param>
     public FileContent Read(SourceFile file, Action<long>? spend = null)
     {
         if (file.Path.EnumerateRunes().Any(rune => !Shown.IsVisible(rune)))
@@ -132,7 +132,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
                 }
             }
 
-            // Of a document that cannot be used only the findings stay.
+            // Only the findings of an invalid manifest are retained in memory.
             var isKept = documents.Skip(firstDocument).Any(document => document.Valid is not null);
             var kept = (isKept ? size : 0) + findings.Skip(firstFinding).Sum(MemoryEstimate.ForFinding);
             spend?.Invoke(kept);
@@ -156,7 +156,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             ? [new(FindingSeverity.Warning, (root["kind"] ?? root).Location, "kind", notice.Message, notice.Rule.Id)]
             : [];
 
-    /// <summary>Broken, and yet no reason to hold anything back: it names nothing of ours.</summary>
+    /// <summary>Downgrades a syntax error in another tool's document to a warning, so that it does not block any cluster.</summary>
     private static Finding NotOurs(Finding first) =>
         first with
         {

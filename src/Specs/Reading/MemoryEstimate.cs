@@ -3,27 +3,27 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>
-/// Estimates the bytes that documents take once they are read. Their text says little about that: aliases repeat values, and a line of
-/// ten characters can be a finding of hundreds.
+/// Estimates the memory use of parsed manifests in bytes. File size is a poor estimate, because aliases repeat values and a short line can
+/// produce a long finding.
 /// </summary>
 public static class MemoryEstimate
 {
     private const int PerDocument = 1500;
 
-    /// <summary>A value in the typed spec, and its entry in <see cref="ClusterDocument.Fields"/>.</summary>
+    /// <summary>The overhead of a value in the typed spec and of its entry in <see cref="ClusterDocument.Fields"/>.</summary>
     private const int PerValue = 220;
 
     private const int PerEntry = 120;
 
-    /// <summary>Keys are shortened in the paths of fields.</summary>
+    /// <summary>Long keys are truncated in field paths.</summary>
     private const int LongestKey = 100;
 
-    /// <summary>Returns the bytes of a valid document with this content, with its aliases written out.</summary>
+    /// <summary>Returns the estimated size of a valid manifest after its aliases are expanded.</summary>
     public static long ForDocument(YamlNode? root) => PerDocument + ForNode(root, pathLength: 0);
 
     public static long ForFinding(Finding finding) => PerEntry + ForText(finding.Message.Length + finding.Field.Length);
 
-    /// <summary>Returns the bytes of entries whose values are kept elsewhere.</summary>
+    /// <summary>Returns the estimated size of field entries, excluding their values, which are shared with other manifests.</summary>
     public static long ForPaths(IEnumerable<string> paths) => paths.Sum(path => PerEntry + ForText(path.Length));
 
     private static long ForNode(YamlNode? node, int pathLength) =>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>The part of a document that is the same for every kind.</summary>
+/// <summary>The identity, labels and annotations that manifests of every kind have.</summary>
 public sealed record Metadata(
     ClusterKey Key,
     SourceLocation Location,

@@ -5,7 +5,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>Reads <c>metadata</c>, and tells which cluster even a broken document is about.</summary>
+/// <summary>Reads <c>metadata</c> and identifies the cluster of a manifest, even if the manifest is invalid.</summary>
 public static partial class MetadataReader
 {
     public const string DefaultNamespace = "default";
@@ -17,7 +17,8 @@ public static partial class MetadataReader
         "a namespace is 1 to 63 lower-case letters, digits and hyphens, starts and ends with a letter or digit";
 
     /// <summary>
-    /// The cluster that the document means, or null where that is open: then nobody may conclude anything from a cluster's absence.
+    /// Returns the cluster that the manifest refers to, or null if the cluster is uncertain. After a null result, callers must not assume
+    /// that a missing cluster was removed.
     /// </summary>
     public static ClusterKey? Subject(YamlMapping root, DocumentKind kind)
     {
@@ -30,7 +31,7 @@ public static partial class MetadataReader
             return null;
         }
 
-        // Without the end of metadata a namespace might have followed.
+        // If metadata is incomplete, the unread part might contain a namespace.
         var space = metadata["namespace"] switch
         {
             null or YamlScalar { Type: ScalarType.Null } => metadata.IsWhole ? DefaultNamespace : null,
@@ -104,7 +105,7 @@ public static partial class MetadataReader
         return pairs.ToImmutable();
     }
 
-    /// <summary>Holds a label or annotation of any object to Kubernetes' syntax, and to what is the operator's own.</summary>
+    /// <summary>Validates a label or annotation of any object against the Kubernetes syntax and the operator's reserved prefix.</summary>
     public static void CheckPair(Fields pairs, YamlScalar key, string value, bool isLabel)
     {
         if (isLabel)
@@ -200,8 +201,8 @@ public static partial class MetadataReader
         }
     }
 
-    /// <summary>Kubernetes checks keys of annotations in this form, so that their domain may have capitals.</summary>
-#pragma warning disable CA1308 // It is the form that is checked.
+    /// <summary>Kubernetes lowercases annotation keys before it validates them, so their prefix may contain uppercase letters.</summary>
+#pragma warning disable CA1308 // Kubernetes validates the lowercase form.
     private static string InLowerCase(string key) => key.ToLowerInvariant();
 #pragma warning restore CA1308
 

@@ -3,11 +3,13 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>What <c>metadata</c> of a kind may hold.</summary>
-/// <param name="Noun">What a document of the kind defines, for messages.</param>
-/// <param name="NameAllowed">What a name may be, for messages.</param>
-/// <param name="IgnoredFields">Of <c>metadata</c>: what the cluster itself writes and an export brings along.</param>
-/// <param name="IgnoredRootFields">Beside <c>metadata</c> and <c>spec</c>.</param>
+/// <summary>The validation settings for the <c>metadata</c> of a kind.</summary>
+/// <param name="Noun">The noun that messages use for a resource of this kind.</param>
+/// <param name="NameAllowed">The description of valid names that messages use.</param>
+/// <param name="IgnoredFields">
+/// The <c>metadata</c> fields to ignore, because Kubernetes sets them and exported manifests contain them.
+/// </param>
+/// <param name="IgnoredRootFields">The top-level fields to ignore, such as <c>status</c>.</param>
 public sealed partial record MetadataStyle(
     string Noun,
     int MaxNameLength,
@@ -17,11 +19,13 @@ public sealed partial record MetadataStyle(
     ImmutableArray<string> IgnoredRootFields
 )
 {
-    /// <summary>Annotations that only this kind has, with the values that they take.</summary>
+    /// <summary>The annotations that are specific to this kind, with their accepted values.</summary>
     public ImmutableSortedDictionary<string, ImmutableArray<string>> OwnAnnotations { get; init; } =
         ImmutableSortedDictionary<string, ImmutableArray<string>>.Empty;
 
-    /// <summary>What the API server fills in; generators and exports write it into files, where it says nothing.</summary>
+    /// <summary>
+    /// The fields that the API server sets. Generated and exported manifests often contain them, but they have no effect in Git.
+    /// </summary>
     public static readonly ImmutableArray<string> WrittenByTheCluster =
     [
         "creationTimestamp",
@@ -34,8 +38,10 @@ public sealed partial record MetadataStyle(
         "uid",
     ];
 
-    /// <summary>40, so that every name derived from it (<c>data-NAME-7-0</c>, <c>NAME-client</c>) fits where Kubernetes takes 63
-    /// characters.</summary>
+    /// <summary>
+    /// Limits cluster names to 40 characters, so that derived names such as <c>data-NAME-7-0</c> and <c>NAME-client</c> fit the Kubernetes
+    /// limit of 63 characters.
+    /// </summary>
     public static readonly MetadataStyle Cluster = new(
         "cluster",
         40,
@@ -45,7 +51,7 @@ public sealed partial record MetadataStyle(
         ["status"]
     );
 
-    /// <summary>An object that no other name is derived from.</summary>
+    /// <summary>The settings for resources whose names are not used to derive other names.</summary>
     public static readonly MetadataStyle Object = new(
         "object",
         253,
@@ -57,7 +63,7 @@ public sealed partial record MetadataStyle(
 
     public bool IsName(string text) => text.Length <= MaxNameLength && NamePattern.IsMatch(text);
 
-    // A letter first, since the name begins the names of Services, which Kubernetes takes only so (RFC 1035).
+    // The cluster name is the prefix of Service names, which must start with a letter (RFC 1035).
     [GeneratedRegex(@"\A[a-z](?:[-a-z0-9]*[a-z0-9])?\z", RegexOptions.CultureInvariant)]
     private static partial Regex ClusterName();
 

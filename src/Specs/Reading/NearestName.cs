@@ -2,10 +2,10 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>The known name that a misspelt one was meant to be.</summary>
+/// <summary>Suggests a known name for a misspelled name.</summary>
 public static class NearestName
 {
-    /// <summary>Null where nothing is near enough to be worth a guess: at most a third of the letters may be wrong.</summary>
+    /// <summary>Returns the closest known name, or null if no name is close enough. At most a third of the characters may differ.</summary>
     public static string? Find(string name, IReadOnlyCollection<string> known)
     {
         if (name.Length > 60)
@@ -29,13 +29,13 @@ public static class NearestName
         return distance <= Math.Max(1, Math.Min(name.Length, nearest.Length) / 3) ? nearest : null;
     }
 
-    /// <summary>For the end of a message: <c>; did you mean x?</c> or the allowed names.</summary>
+    /// <summary>Returns a hint for the end of a message: either a suggestion for the intended name or the list of valid names.</summary>
     public static string Hint(string name, IReadOnlyCollection<string> known) =>
         Find(name, known) is { } nearest
             ? $"did you mean \"{nearest}\"?"
             : $"known are {string.Join(", ", known.Order(StringComparer.Ordinal))}";
 
-    /// <summary>Insertions, deletions, changes and swaps of neighbours that turn one into the other.</summary>
+    /// <summary>Returns the edit distance, counting insertions, deletions, substitutions and swaps of adjacent characters.</summary>
     [SuppressMessage("Performance", "CA1814:Prefer jagged arrays over multidimensional", Justification = "The table is a rectangle.")]
     public static int Distance(string left, string right)
     {

@@ -2,15 +2,15 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>What is wrong with a quantity, wherever one stands.</summary>
+/// <summary>Validates quantities in any field.</summary>
 internal static class QuantityFault
 {
     public const string Allowed = "give a quantity such as 500m, 2, 512Mi or 1.5Gi";
 
     private static readonly Quantity Kibibyte = Quantity.TryParse("1Ki", out var quantity) ? quantity : default;
 
-    /// <param name="ofBytes">It counts bytes, so a fraction of one is a slip of the pen.</param>
-    /// <returns>Null where nothing is.</returns>
+    /// <param name="ofBytes">True if the quantity is a number of bytes. A fraction of a byte is then reported as a typo.</param>
+    /// <returns>The validation error, or null if the quantity is valid.</returns>
     public static (string Message, Rule Rule)? Find(string text, bool ofBytes, bool zeroAllowed, out Quantity quantity)
     {
         if (!Quantity.TryParse(text, out quantity))
@@ -45,8 +45,8 @@ internal static class QuantityFault
         return null;
     }
 
-    /// <param name="resource">Its name, such as <c>memory</c>.</param>
-    /// <returns>Null where Kubernetes takes a pod that asks for so much.</returns>
+    /// <param name="resource">The name of the resource, such as <c>memory</c>.</param>
+    /// <returns>The validation error, or null if the request does not exceed the limit.</returns>
     public static (string Message, Rule Rule)? OfRequest(string resource, Quantity request, Quantity limit) =>
         request > limit
             ? ($"{resource} asks for {request}, above its limit of {limit}; Kubernetes takes no such pod", DocumentRules.RequestAboveLimit)

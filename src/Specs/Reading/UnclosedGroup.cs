@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>
-/// Whether parentheses or brackets of a regular expression do not match: what RE2 and every other syntax agree on. The rest is for the
-/// program to say that takes it.
+/// Detects unbalanced parentheses and brackets in a regular expression, which are invalid in RE2 and other dialects. The program that uses
+/// the expression validates the remaining syntax.
 /// </summary>
 public static class UnclosedGroup
 {
@@ -20,7 +20,7 @@ public static class UnclosedGroup
                     i++;
                     break;
                 case '[' when !inClass:
-                    // A bracket that comes first, or first after ^, stands for itself.
+                    // A closing bracket is a literal if it directly follows "[" or "[^".
                     inClass = true;
                     i += i + 1 < regex.Length && regex[i + 1] == '^' ? 1 : 0;
                     i += i + 1 < regex.Length && regex[i + 1] == ']' ? 1 : 0;

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Specs.Reading;
 /// </summary>
 internal static partial class UnresolvedVariables
 {
-    /// <summary>Each variable costs a search of the whole manifest.</summary>
+    /// <summary>The number of checks is limited, because each variable requires a search of the whole manifest.</summary>
     private const int MaxChecked = 30;
 
     /// <summary>Kubernetes and shells expand their own variables in these fields of a container.</summary>

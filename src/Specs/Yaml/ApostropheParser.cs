@@ -4,12 +4,12 @@ using YamlDotNet.Core.Events;
 namespace GitOpsOperator.Specs.Yaml;
 
 /// <summary>
-/// YamlDotNet's parser, extended by <c>\'</c> in double quotes. YAML has no such escape, but go-yaml reads it as an apostrophe
-/// (scannerc.go), and so do kubectl, Prometheus and Alertmanager. People's rules have it.
+/// Extends YamlDotNet's parser to accept <c>\'</c> in double-quoted strings. This escape is invalid YAML, but go-yaml reads it as an
+/// apostrophe (scannerc.go). kubectl, Prometheus and Alertmanager therefore accept it, and existing rule files use it.
 /// </summary>
 /// <remarks>
-/// Only the parser knows what is inside double quotes. So each such backslash is replaced by a placeholder of the same length before the
-/// text is parsed, and each scalar then drops it or gets its backslash back.
+/// Only the parser can determine whether text is inside double quotes. The backslash is therefore replaced with a placeholder character
+/// before parsing. Afterward, the placeholder is removed from double-quoted scalars and changed back to a backslash in other scalars.
 /// </remarks>
 internal sealed class ApostropheParser : IParser
 {
@@ -36,7 +36,9 @@ internal sealed class ApostropheParser : IParser
         return hasMore;
     }
 
-    /// <summary>Returns a character that the text has neither as it is nor as an escape. Null if it has them all.</summary>
+    /// <summary>
+    /// Returns a placeholder that does not occur in the text, either literally or as an escape. Returns null if all candidates occur.
+    /// </summary>
     private static char? FindPlaceholder(string text)
     {
         for (var candidate = FirstPlaceholder; candidate <= LastPlaceholder; candidate++)
@@ -69,7 +71,7 @@ internal sealed class ApostropheParser : IParser
                 characters[at] = placeholder;
             }
 
-            // The escaped character begins no escape, even if it is a backslash.
+            // Skip the escaped character, so that an escaped backslash does not start another escape.
             at++;
         }
 

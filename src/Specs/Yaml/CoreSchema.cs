@@ -13,7 +13,9 @@ public enum ScalarType
     Number,
 }
 
-/// <summary>What a plain scalar is by YAML 1.2's core schema (https://yaml.org/spec/1.2.2/#1032-tag-resolution).</summary>
+/// <summary>
+/// Resolves the type of a plain scalar according to the YAML 1.2 core schema (https://yaml.org/spec/1.2.2/#1032-tag-resolution).
+/// </summary>
 public static partial class CoreSchema
 {
     public static ScalarType TypeOf(string text) =>
@@ -28,12 +30,12 @@ public static partial class CoreSchema
         };
 
     /// <summary>
-    /// Text here, but a boolean or another number to kubectl, which reads YAML 1.1: <c>on</c>, <c>010</c>. Times such as <c>08:00</c> are
-    /// text to both.
+    /// Returns whether kubectl, which uses YAML 1.1, would read the scalar differently. Examples are <c>on</c> and <c>010</c>. Both parsers
+    /// read times such as <c>08:00</c> as strings.
     /// </summary>
     public static bool IsAmbiguous(string text) => text.Length <= 100 && Ambiguous().IsMatch(text);
 
-    /// <summary>The value of a scalar whose type is <see cref="ScalarType.Integer"/>.</summary>
+    /// <summary>Returns the value of a scalar whose type is <see cref="ScalarType.Integer"/>.</summary>
     public static BigInteger IntegerOf(string text) =>
         text switch
         {

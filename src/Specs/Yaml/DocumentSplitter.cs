@@ -1,15 +1,15 @@
 namespace GitOpsOperator.Specs.Yaml;
 
 /// <summary>
-/// Cuts a file at its document markers, so that a document that is broken leaves the others of its file readable. By YAML 1.2.2, 9.1.2
-/// no document, not even a block scalar in it, can hold a line that starts with a marker, so the cut is exact.
+/// Splits a file at its document markers, so that a syntax error in one document does not affect other documents. The split is exact,
+/// because YAML 1.2.2 (section 9.1.2) forbids a marker at the start of a content line, even in a block scalar.
 /// </summary>
 public static class DocumentSplitter
 {
-    /// <param name="FirstLine">Counted from 1.</param>
+    /// <param name="FirstLine">The line number at which the document starts, counted from 1.</param>
     public readonly record struct Part(string Text, int FirstLine);
 
-    /// <summary>Counts before anything is copied, so that a file of a million markers costs one pass.</summary>
+    /// <summary>Counts the documents in one pass without copying them, so that a file with a million markers is cheap to reject.</summary>
     public static int Count(string file)
     {
         var count = 0;
@@ -57,7 +57,7 @@ public static class DocumentSplitter
             }
             else if (!hasContent)
             {
-                // Directives and comments ahead of a marker belong to the document after it.
+                // Directives and comments before a marker belong to the document that follows the marker.
                 var trimmed = text.Trim();
                 hasContent = trimmed.Length > 0 && trimmed[0] is not ('#' or '%');
             }

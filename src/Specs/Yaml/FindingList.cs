@@ -1,9 +1,11 @@
 namespace GitOpsOperator.Specs.Yaml;
 
-/// <summary>Collects what is wrong in one document. The subject is known only at the end, so it is put on all of them together.</summary>
+/// <summary>
+/// Collects the findings of one manifest. The cluster is identified last, so <c>Take</c> sets the subject of all findings.
+/// </summary>
 public sealed class FindingList
 {
-    /// <summary>As SOPS begins each value that it has encrypted.</summary>
+    /// <summary>The prefix of a value that SOPS has encrypted.</summary>
     private const string Encrypted = "ENC[AES256_GCM,";
 
     private readonly List<Finding> _findings = [];
@@ -13,7 +15,9 @@ public sealed class FindingList
     public void Error(SourceLocation location, string field, string message, Rule rule) =>
         Add(FindingSeverity.Error, location, field, message, rule);
 
-    /// <summary>An error about a value; where it is a template, or encrypted, that is the error.</summary>
+    /// <summary>
+    /// Reports an invalid value. If the value is encrypted or is a template expression, reports that cause instead of the given message.
+    /// </summary>
     public void ErrorOf(YamlNode? value, SourceLocation location, string field, string message, Rule rule)
     {
         var text = (value as YamlScalar)?.Text ?? "";
@@ -46,7 +50,6 @@ public sealed class FindingList
     public void Add(FindingSeverity severity, SourceLocation location, string field, string message, Rule rule) =>
         _findings.Add(new(severity, location, field, message, rule.Id));
 
-    /// <summary>Takes over what was found elsewhere.</summary>
     public void Add(Finding finding) => _findings.Add(finding);
 
     public void Clear() => _findings.Clear();
@@ -60,8 +63,8 @@ public sealed class FindingList
         }
     }
 
-    /// <summary>Takes out what was found from one place to before another, both of this file.</summary>
-    /// <param name="end">Null: to the end.</param>
+    /// <summary>Removes and returns the findings within a range of the file.</summary>
+    /// <param name="end">The exclusive end of the range, or null for the end of the file.</param>
     public FindingList Extract(SourceLocation start, SourceLocation? end)
     {
         var taken = new FindingList();
@@ -76,7 +79,7 @@ public sealed class FindingList
 
     public IEnumerable<Finding> Take(ClusterKey? subject, int limit)
     {
-        // Errors first where not all are shown: a warning must not push out the reason of a refusal.
+        // If the list is truncated, errors take priority, so that warnings cannot hide the reason for a rejection.
         var shown = _findings.Count <= limit ? _findings : [.. _findings.OrderByDescending(finding => finding.Severity).Take(limit)];
         foreach (var finding in shown)
         {
@@ -100,7 +103,7 @@ public sealed class FindingList
         }
     }
 
-    /// <summary>The path of a field below another, safe to print whatever the document calls it.</summary>
+    /// <summary>Appends a field name to a path. Unusual names are quoted and escaped so that the path is safe to print.</summary>
     public static string Below(string path, string name)
     {
         var shown =

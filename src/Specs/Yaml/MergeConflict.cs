@@ -1,12 +1,12 @@
 namespace GitOpsOperator.Specs.Yaml;
 
-/// <summary>The marks that git leaves in a file whose two versions it could not merge, committed by mistake.</summary>
+/// <summary>Detects Git merge conflict markers that were committed by mistake.</summary>
 internal static class MergeConflict
 {
     private const string Ours = "<<<<<<< ";
     private const string Theirs = ">>>>>>> ";
 
-    /// <summary>The first one's line, counted from 1, and what to do; null where there is none.</summary>
+    /// <summary>Returns the line of the first marker (counted from 1) and an error message, or null if the text has no markers.</summary>
     public static (int Line, string Explanation)? In(string text)
     {
         var number = 0;

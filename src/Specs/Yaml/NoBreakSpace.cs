@@ -1,20 +1,28 @@
 namespace GitOpsOperator.Specs.Yaml;
 
-/// <summary>U+00A0, which comes with text copied from a web page. It looks like a space, and YAML reads it as a letter.</summary>
+/// <summary>
+/// Detects no-break spaces (U+00A0), which often occur in text copied from web pages. They look like spaces, but YAML does not treat them
+/// as whitespace.
+/// </summary>
 internal static class NoBreakSpace
 {
     public const string Explanation = "a no-break space (U+00A0) looks like a space and is read as a letter; replace it with a space";
 
     private const char Character = '\u00A0';
 
-    /// <summary>How many lines later the parser may notice the error.</summary>
+    /// <summary>The maximum number of lines between the character and the parser error that it causes.</summary>
     private const int Near = 2;
 
-    /// <summary>Returns whether a text without quotes has one where YAML would have needed or dropped a space.</summary>
+    /// <summary>
+    /// Returns whether unquoted text has a no-break space at a position where YAML would require or trim a regular space.
+    /// </summary>
     public static bool IsMisread(ReadOnlySpan<char> plain) => FindMisread(plain) >= 0;
 
-    /// <summary>Finds the one that most likely broke a document at a line. Null if there is none in it or shortly before it.</summary>
-    /// <param name="line">Counted from 1, as the result is.</param>
+    /// <summary>
+    /// Finds the no-break space that probably caused a syntax error. Returns null unless one occurs on or shortly before the line of the
+    /// error.
+    /// </summary>
+    /// <param name="line">The line of the error. Lines and columns are counted from 1.</param>
     public static (int Line, int Column)? FindBefore(string text, int line)
     {
         var number = 0;

@@ -4,8 +4,8 @@ using System.Text;
 namespace GitOpsOperator.Specs.Yaml;
 
 /// <summary>
-/// Text of a document, made fit for a message of one line: findings go to terminals, commits and pull requests, where line breaks,
-/// escape sequences and direction marks would let a document forge what the operator says.
+/// Escapes and shortens manifest text for single-line messages. Findings appear in terminals, commits and pull requests. Without escaping,
+/// a manifest could forge operator output with line breaks, escape sequences or bidirectional marks.
 /// </summary>
 public static class Shown
 {

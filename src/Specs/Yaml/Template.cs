@@ -3,32 +3,32 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Specs.Yaml;
 
 /// <summary>
-/// Text that another tool was to replace before a commit: <c>{{ .Values.size }}</c> of Helm, <c>{% if … %}</c> of Jinja and its like,
-/// <c>${SIZE}</c> of envsubst. It is looked for only where something is wrong, since alerts and relabelling hold such text for good.
+/// Detects unrendered template expressions, such as <c>{{ .Values.size }}</c> (Helm), <c>{% if … %}</c> (Jinja) and <c>${SIZE}</c>
+/// (envsubst). It is used only to explain errors, because valid alerts and relabeling rules contain similar text.
 /// </summary>
 public static partial class Template
 {
-    /// <summary>Characters of a value that are looked at.</summary>
+    /// <summary>The maximum number of characters to inspect in a value.</summary>
     private const int Longest = 1000;
 
     private const string Explanation = "a template, and templates are not rendered here; commit what it renders to";
 
-    /// <summary>Null where the value holds none.</summary>
+    /// <summary>Returns an error message for the first template expression in the value, or null if the value has no expression.</summary>
     public static string? Explain(string value) =>
         Expression().Match(value) is { Success: true } found ? $"{Shown.Shorten(found.Value)} is {Explanation}" : null;
 
-    /// <summary>The same for a value that begins at <paramref name="start"/> without quotes, which YAML reads as mappings.</summary>
+    /// <summary>Like <c>Explain</c>, but for an unquoted value at <paramref name="start"/>, which YAML parses as nested mappings.</summary>
     public static string? ExplainAt(string text, int start)
     {
-        // Each value of a long line asks for the rest of it.
+        // This method runs for every mapping on a line, so the length limit avoids quadratic time on long lines.
         var line = text.AsSpan(start, Math.Min(Longest, text.Length - start));
         return line.StartsWith("{{", StringComparison.Ordinal) || line.StartsWith("{%", StringComparison.Ordinal)
             ? Explain(FirstLine(line))
             : null;
     }
 
-    /// <summary>The template that most likely broke a document at a line: the one that stands there, or shortly before it.</summary>
-    /// <param name="line">Counted from 1.</param>
+    /// <summary>Finds the template expression that probably caused a syntax error, on or shortly before the line of the error.</summary>
+    /// <param name="line">The line of the error, counted from 1.</param>
     public static (int Line, int Column, string Explanation)? Before(string text, int line)
     {
         const int Near = 2;
@@ -60,7 +60,7 @@ public static partial class Template
     )]
     private static partial Regex Expression();
 
-    /// <summary>At the beginning of a line, of an item or of a value.</summary>
+    /// <summary>Matches a template expression at the start of a line, a list item or a value.</summary>
     [GeneratedRegex(@"\A\s*(?:-\s+)*(?:[^\s""'#:{}]+:\s+)?(?<template>(?:\{\{|\{%|<%).*)\z", RegexOptions.CultureInvariant)]
     private static partial Regex Unquoted();
 }

@@ -3,8 +3,9 @@ using YamlDotNet.Core.Events;
 
 namespace GitOpsOperator.Specs.Yaml;
 
-/// <summary>One document as a tree, as far as it could be read: what stood before a break often still tells which cluster it was
-/// about.</summary>
+/// <summary>
+/// The tree of one YAML document. After a syntax error, the partial tree is kept because it often identifies the cluster.
+/// </summary>
 public sealed class YamlDocument
 {
     private readonly string _path;
@@ -32,18 +33,20 @@ public sealed class YamlDocument
         _events = new(part.Text);
     }
 
-    /// <summary>Null for a document without content.</summary>
+    /// <summary>The root node, or null if the document is empty.</summary>
     public YamlNode? Root { get; private set; }
 
-    /// <summary>It was read no further than needed to see that it is none of ours.</summary>
+    /// <summary>True if parsing stopped early because the document belongs to another tool.</summary>
     public bool IsForeign { get; private set; }
 
-    /// <summary>Its end was read; false where it broke off or was too large.</summary>
+    /// <summary>True if the document was parsed to its end. False after a syntax error or an exceeded limit.</summary>
     public bool IsWhole { get; private set; }
 
     public FindingList Findings { get; } = new();
 
-    /// <param name="isForeign">Asked after each entry of the top mapping; true ends the reading, and with it any complaint.</param>
+    /// <param name="isForeign">
+    /// Called after each top-level entry. If it returns true, parsing stops, and the rest of the document is not validated.
+    /// </param>
     public static YamlDocument Read(string path, DocumentSplitter.Part part, ReadingLimits limits, Func<YamlMapping, bool> isForeign)
     {
         var document = new YamlDocument(path, part, limits, isForeign);
@@ -67,10 +70,10 @@ public sealed class YamlDocument
     /// <summary>Replaces the tree with an edited copy.</summary>
     public void ReplaceRoot(YamlNode root) => Root = root;
 
-    /// <summary>Reports why the text is no YAML: by a cause that people recognize, else in the parser's words.</summary>
+    /// <summary>Reports a syntax error. Names a common cause if one is detected, and otherwise uses the parser's message.</summary>
     private void ExplainBreak(YamlException broken)
     {
-        // YamlDotNet tells of a tab at the start of the mapping around it.
+        // YamlDotNet reports a tab at the start of the enclosing mapping instead of at the tab's position.
         var tab = broken.Message.Contains("tab", StringComparison.Ordinal) ? YamlText.IndentingTab(_text) : null;
         var place = tab ?? broken.Start;
         if (MergeConflict.In(_text) is var (marked, conflict))
@@ -116,7 +119,7 @@ public sealed class YamlDocument
         );
     }
 
-    /// <summary>Names the first one alone: text from a web page has one in each line.</summary>
+    /// <summary>Warns only about the first no-break space, because text copied from a web page has one on every line.</summary>
     private void WarnOfNoBreakSpace(Scalar scalar, SourceLocation location)
     {
         if (!_hasNoBreakSpace && scalar.Style == ScalarStyle.Plain && NoBreakSpace.IsMisread(scalar.Value))
@@ -141,7 +144,7 @@ public sealed class YamlDocument
         }
     }
 
-    /// <param name="attach">Called before the children are read, so that the tree holds what was read when they break off.</param>
+    /// <param name="attach">Adds the node to its parent before the children are read, so that a syntax error leaves a partial tree.</param>
     private YamlNode ReadNode(int depth, Action<YamlNode> attach)
     {
         var current = _events.Current;
@@ -162,7 +165,7 @@ public sealed class YamlDocument
             return ReadContent(current, depth, location, attach);
         }
 
-        // Until its end is read the anchor stands for nothing: a structure that holds itself has no end.
+        // The anchor is undefined until its node is complete. Otherwise, a node that refers to itself would expand without limit.
         var name = anchored.Anchor.Value;
         _anchors.Remove(name);
         var before = _nodes;
@@ -192,7 +195,8 @@ public sealed class YamlDocument
             case MappingStart:
                 return ReadMapping(depth, location, attach);
             default:
-                // YamlDotNet itself lets some slips through and pairs keys and values wrongly after them: ": a: b", or "x"*y.
+                // YamlDotNet accepts some invalid input, such as ": a: b" or "x"*y, and then pairs the following keys and values
+                // incorrectly.
                 throw new SyntaxErrorException(
                     current.Start,
                     current.End,
@@ -201,8 +205,9 @@ public sealed class YamlDocument
         }
     }
 
-    /// <summary>What an alias stands for, counted as if it were written out: nine lines of aliases can mean a thousand million
-    /// values.</summary>
+    /// <summary>
+    /// Resolves an alias and counts its expanded size against the limits. Nine lines of aliases can expand to a billion values.
+    /// </summary>
     private YamlNode Resolve(string name, int depth, SourceLocation location)
     {
         _hasAliases = true;
@@ -235,11 +240,11 @@ public sealed class YamlDocument
         return !_stopped;
     }
 
-    /// <summary>Some tools write <c>!!merge &lt;&lt;</c>, which says nothing more than <c>&lt;&lt;</c>.</summary>
+    /// <summary>Some tools write <c>!!merge &lt;&lt;</c>, which is equivalent to <c>&lt;&lt;</c>.</summary>
     private static bool IsMergeKey(NodeEvent node) =>
         node is Scalar { Value: "<<", Style: ScalarStyle.Plain } && node.Tag.Value == "tag:yaml.org,2002:merge";
 
-    /// <returns>True: what the value would be is then open.</returns>
+    /// <returns>Always true, because the value of a tagged node cannot be determined.</returns>
     private bool RefuseTag(NodeEvent node, SourceLocation location)
     {
         var tag = node.Tag.IsNonSpecific ? "!" : node.Tag.Value.Replace("tag:yaml.org,2002:", "!!", StringComparison.Ordinal);
@@ -254,7 +259,8 @@ public sealed class YamlDocument
         _events.Advance();
         while (!_stopped && _events.Current is not SequenceEnd)
         {
-            // Each item of a list is a document of its own, with a limit of its own, unless aliases make little text mean much.
+            // Each item of a Kubernetes list has its own node limit. If the list uses aliases, the items share one limit to bound the
+            // expansion.
             _nodes = depth == 1 && _field is ["items"] && !_hasAliases ? 0 : _nodes;
             _field.Add($"[{sequence.Items.Count}]");
             sequence.Items.Add(ReadNode(depth + 1, _ => { }));
@@ -306,8 +312,8 @@ public sealed class YamlDocument
     }
 
     /// <summary>
-    /// Puts in what <c>&lt;&lt;</c> names, as kubectl does (https://yaml.org/type/merge.html): what stands in the mapping itself comes
-    /// first, then the earlier of several.
+    /// Expands the merge key <c>&lt;&lt;</c> as kubectl does (https://yaml.org/type/merge.html). The mapping's own keys take precedence,
+    /// followed by the merged mappings in order.
     /// </summary>
     private void Merge(YamlMapping mapping, Dictionary<string, SourceLocation> known)
     {
@@ -390,7 +396,7 @@ public sealed class YamlDocument
             rule
         );
 
-    /// <summary>A template breaks the lines around it, too; one finding is enough for it.</summary>
+    /// <summary>Reports at most one template error for a line, because a template expression can cause several parser errors.</summary>
     private void ErrorOfTemplate(SourceLocation location, string explanation)
     {
         if (_templateLine != location.Line)
@@ -404,7 +410,7 @@ public sealed class YamlDocument
 
     private SourceLocation At(int line, int column) => new(_path, line + _lineOffset, column);
 
-    /// <param name="Nodes">Keys and values in it, itself among them.</param>
-    /// <param name="Height">Levels below it.</param>
+    /// <param name="Nodes">The number of keys and values in the subtree, including its root.</param>
+    /// <param name="Height">The number of levels below the node.</param>
     private sealed record Anchored(YamlNode Node, int Nodes, int Height);
 }

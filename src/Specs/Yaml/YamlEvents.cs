@@ -4,7 +4,7 @@ using YamlDotNet.Core.Events;
 
 namespace GitOpsOperator.Specs.Yaml;
 
-/// <summary>YamlDotNet's parser, whose every complaint comes out as a <see cref="YamlException"/> with a place.</summary>
+/// <summary>Wraps YamlDotNet's parser so that every syntax error is thrown as a <see cref="YamlException"/> with a position.</summary>
 public sealed class YamlEvents(string text)
 {
     private readonly ApostropheParser _parser = new(text);
@@ -12,7 +12,7 @@ public sealed class YamlEvents(string text)
 
     public ParsingEvent Current => _parser.Current ?? throw new UnreachableException("YamlDotNet has no event where one must stand");
 
-    /// <summary>Steps over the start of the stream and of its document; false where it holds none.</summary>
+    /// <summary>Skips the start events of the stream and the document. Returns false if the stream has no document.</summary>
     public bool Begin()
     {
         Advance();
@@ -29,8 +29,8 @@ public sealed class YamlEvents(string text)
         catch (Exception slip)
             when (slip is InvalidOperationException or ArgumentException or IndexOutOfRangeException or OverflowException)
         {
-            // Some broken texts trip YamlDotNet's scanner itself (a block key inside an open bracket does). It is the text that is at
-            // error all the same, and its other exceptions say no more.
+            // YamlDotNet's scanner throws other exception types for some invalid input, such as a block key inside an open bracket. These
+            // exceptions also indicate a syntax error, but their messages are not useful.
             throw new YamlException(_last, _last, "a bracket, brace or quote is not closed, or an escape is wrong, after this place", slip);
         }
         finally
@@ -39,7 +39,7 @@ public sealed class YamlEvents(string text)
         }
     }
 
-    /// <summary>Steps over the mapping or list that begins here.</summary>
+    /// <summary>Skips the mapping or list that starts at the current event.</summary>
     public void SkipStructure()
     {
         var open = 0;
@@ -50,7 +50,7 @@ public sealed class YamlEvents(string text)
         } while (open > 0);
     }
 
-    /// <summary>Reads what follows for its errors: a stray line after a document is a mistake in it.</summary>
+    /// <summary>Reads the remaining events to detect syntax errors, such as a stray line after the document.</summary>
     public void Finish()
     {
         var more = true;

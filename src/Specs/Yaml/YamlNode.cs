@@ -1,15 +1,18 @@
 namespace GitOpsOperator.Specs.Yaml;
 
-/// <summary>A piece of a document and where it stands: YamlDotNet's own tree keeps neither duplicate keys nor what broke off.</summary>
+/// <summary>
+/// A YAML node with its source location. YamlDotNet's own tree is unsuitable, because it cannot represent duplicate keys or partially
+/// parsed documents.
+/// </summary>
 public abstract class YamlNode(SourceLocation location)
 {
     public SourceLocation Location { get; } = location;
 
-    /// <summary>For messages: <c>a list</c>, <c>a number</c>.</summary>
+    /// <summary>A description of the node for messages, such as <c>a list</c>.</summary>
     public abstract string Description { get; }
 }
 
-/// <param name="plain">Written without quotes, so its text decides its type.</param>
+/// <param name="plain">True if the scalar is unquoted. Its type is then inferred from its text.</param>
 public sealed class YamlScalar(SourceLocation location, string text, bool plain) : YamlNode(location)
 {
     public string Text { get; } = text;
@@ -33,12 +36,12 @@ public sealed class YamlMapping(SourceLocation location) : YamlNode(location)
 {
     public List<YamlEntry> Entries { get; } = [];
 
-    /// <summary>Its end was read: false where the document broke off inside.</summary>
+    /// <summary>True if the mapping was parsed to its end.</summary>
     public bool IsWhole { get; set; }
 
     public override string Description => "a mapping";
 
-    /// <summary>Keys that stand here twice: which of their values was meant nobody can say.</summary>
+    /// <summary>The keys that occur more than once. Their intended values are unknown.</summary>
     public HashSet<string> Ambiguous { get; } = new(StringComparer.Ordinal);
 
     public YamlNode? this[string key] => Entries.Find(entry => entry.Key.Text == key)?.Value;
@@ -51,7 +54,7 @@ public sealed class YamlSequence(SourceLocation location) : YamlNode(location)
     public override string Description => "a list";
 }
 
-/// <summary>Something that was refused with a finding already, so nothing more is said of it.</summary>
+/// <summary>A placeholder for a value that has already been reported as invalid. It causes no further findings.</summary>
 public sealed class YamlRefused(SourceLocation location) : YamlNode(location)
 {
     public override string Description => "a refused value";

@@ -5,7 +5,7 @@ using YamlDotNet.Core;
 
 namespace GitOpsOperator.Specs.Yaml;
 
-/// <summary>A file's bytes as text, or the place where they stop being UTF-8.</summary>
+/// <summary>Decodes UTF-8 files and locates invalid bytes and hidden characters.</summary>
 public static class YamlText
 {
     public static string? Decode(ReadOnlySpan<byte> bytes, out int badOffset)
@@ -35,12 +35,12 @@ public static class YamlText
     }
 
     /// <summary>
-    /// The first character that YAML forbids, or that YAML 1.1 takes for the end of a line and editors do not (next line, line and
-    /// paragraph separator): with one of these a reviewer would see one line where two are read.
+    /// Returns the index of the first forbidden or misleading character, or -1. For example, YAML 1.1 treats U+0085, U+2028 and U+2029 as
+    /// line breaks, but editors do not. A reviewer would see one line where the parser reads two.
     /// </summary>
     public static int FirstHidden(ReadOnlySpan<char> text) => text.IndexOfAny(Hidden);
 
-    /// <summary>The first tab among the spaces that a line begins with.</summary>
+    /// <summary>Returns the position of the first tab that is used for indentation, or null.</summary>
     public static Mark? IndentingTab(ReadOnlySpan<char> text)
     {
         var number = 0;
