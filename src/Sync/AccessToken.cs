@@ -1,12 +1,14 @@
 namespace GitOpsOperator.Sync;
 
-/// <summary>What is read from the token's file for one call.</summary>
+/// <summary>Reads an access token from its file. Callers read the file again for each request.</summary>
 internal static class AccessToken
 {
     private const int MaxBytes = 64 * 1024;
 
-    /// <summary>The token, or null where none is configured.</summary>
-    /// <exception cref="UnusableTokenException">The file cannot serve; the message names it, never what is in it.</exception>
+    /// <summary>Returns the token, or null if no token file is configured.</summary>
+    /// <exception cref="UnusableTokenException">
+    /// The file is unreadable or invalid. The message includes the path but never the content.
+    /// </exception>
     public static async Task<string?> ReadAsync(string? file, CancellationToken cancellationToken)
     {
         if (file is null)
@@ -25,8 +27,10 @@ internal static class AccessToken
         };
     }
 
-    /// <summary>All of a small file.</summary>
-    /// <exception cref="UnusableTokenException">The file cannot serve; the message names it, never what is in it.</exception>
+    /// <summary>Returns the content of a small credential file.</summary>
+    /// <exception cref="UnusableTokenException">
+    /// The file is unreadable or too large. The message includes the path but never the content.
+    /// </exception>
     public static async Task<string> ReadTextAsync(string file, CancellationToken cancellationToken)
     {
         try

@@ -5,12 +5,12 @@ using System.Security.Cryptography.X509Certificates;
 namespace GitOpsOperator.Sync;
 
 /// <summary>
-/// Trusts the certificates of a file. It is read for each connection, so that a renewed one needs no restart.
+/// Validates server certificates against the CAs in a file. The file is read for each connection, so a renewed CA requires no restart.
 /// </summary>
-/// <param name="isBesideOthers">The machine's authorities count as well.</param>
+/// <param name="isBesideOthers">True to also trust the system's CAs.</param>
 internal sealed class PrivateAuthority(string file, bool isBesideOthers)
 {
-    /// <summary>As <see cref="RemoteCertificateValidationCallback"/>.</summary>
+    /// <summary>Implements <see cref="RemoteCertificateValidationCallback"/>.</summary>
     public bool Accepts(object sender, X509Certificate? certificate, X509Chain? presented, SslPolicyErrors errors)
     {
         if (errors == SslPolicyErrors.None && isBesideOthers)
@@ -18,7 +18,7 @@ internal sealed class PrivateAuthority(string file, bool isBesideOthers)
             return true;
         }
 
-        // A name that does not match is wrong whoever signed it.
+        // Reject a host name mismatch regardless of the issuer.
         if (certificate is not X509Certificate2 server || (errors & ~SslPolicyErrors.RemoteCertificateChainErrors) != 0)
         {
             return false;

@@ -3,15 +3,15 @@ using System.Net;
 namespace GitOpsOperator.Sync;
 
 /// <summary>
-/// Which proxy leads to a URL, decided once for git and forges alike: libraries differ in which variables of the environment they read, and
-/// how. It is for https alone: a proxy would read the token of a call over plain http.
+/// Selects the proxy for a URL. Git and the provider API clients share this logic, because libraries interpret the proxy environment
+/// variables differently. Only HTTPS uses a proxy, because a proxy could read the token in a plain HTTP request.
 /// </summary>
 public static class ProxyChoice
 {
-    /// <summary>The configured value for no proxy, whatever the environment says.</summary>
+    /// <summary>The setting that disables the proxy, regardless of environment variables.</summary>
     public const string None = "none";
 
-    /// <summary>What is wrong with a configured proxy, as a sentence that begins with <c>proxy</c>, or null.</summary>
+    /// <summary>Returns the validation error as a sentence that starts with <c>proxy</c>, or null if the setting is valid.</summary>
     public static string? Error(string configured)
     {
         if (configured is "" or None)
@@ -29,8 +29,8 @@ public static class ProxyChoice
             : null;
     }
 
-    /// <summary>The proxy, or null where the URL is reached directly.</summary>
-    /// <param name="configured">Its URL, <see cref="None"/>, or empty for what the environment says.</param>
+    /// <summary>Returns the proxy for a URL, or null for a direct connection.</summary>
+    /// <param name="configured">A proxy URL, <see cref="None"/>, or an empty string to use the environment variables.</param>
     public static Uri? For(Uri url, string configured, Func<string, string?> environment)
     {
         if (url.Scheme != "https" || configured == None)
@@ -46,7 +46,10 @@ public static class ProxyChoice
         return TryParse(FromEnvironment(url, environment), out var proxy) ? proxy : null;
     }
 
-    /// <summary>Returns a sentence, after a space, where the environment names a proxy of another kind than http; else nothing.</summary>
+    /// <summary>
+    /// Returns a sentence to append to an error if the environment specifies an unsupported proxy. The sentence starts with a space.
+    /// Returns an empty string in all other cases.
+    /// </summary>
     public static string NoteOnIgnored(Uri url, string configured, Func<string, string?> environment)
     {
         var named = url.Scheme == "https" && configured.Length == 0 ? FromEnvironment(url, environment) : null;
@@ -55,7 +58,7 @@ public static class ProxyChoice
             : " The proxy in HTTPS_PROXY or ALL_PROXY was not used, since it is no http:// URL; name one that is, there or as proxy.";
     }
 
-    /// <summary>For a client of .NET, which would ask the environment by itself, in its own way.</summary>
+    /// <summary>Returns the proxy for a .NET HTTP client, which would otherwise apply its own rules to the environment variables.</summary>
     public static IWebProxy? ClientFor(Uri url, string configured)
     {
         if (For(url, configured, Environment.GetEnvironmentVariable) is not { } proxy)
@@ -68,7 +71,7 @@ public static class ProxyChoice
             : new WebProxy(proxy);
     }
 
-    /// <summary>Returns the proxy as the environment names it; null where it names none for this URL.</summary>
+    /// <summary>Returns the proxy from the environment variables, or null if no proxy applies to the URL.</summary>
     private static string? FromEnvironment(Uri url, Func<string, string?> environment)
     {
         return IsExempt(url, Variable("no_proxy") ?? "") ? null : Variable("https_proxy") ?? Variable("all_proxy");
@@ -77,8 +80,10 @@ public static class ProxyChoice
             (environment(name) ?? environment(name.ToUpperInvariant())) is { Length: > 0 } value ? value : null;
     }
 
-    /// <param name="exempt">Names with all below them, with or without a dot before, addresses and networks, each with a port or without;
-    /// <c>*</c> for all.</param>
+    /// <param name="exempt">
+    /// The NO_PROXY list of domains, IP addresses and networks. A domain includes its subdomains, with or without a leading dot. Domains
+    /// and addresses can have a port. The entry <c>*</c> matches every host.
+    /// </param>
     private static bool IsExempt(Uri url, string exempt) =>
         exempt.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Any(entry => IsMatch(url, entry));
 
@@ -109,7 +114,7 @@ public static class ProxyChoice
             && (host.Equals(name, StringComparison.OrdinalIgnoreCase) || host.EndsWith("." + name, StringComparison.OrdinalIgnoreCase));
     }
 
-    /// <summary>A host with a port is enough, as for most programs.</summary>
+    /// <summary>Parses a proxy URL. As in most programs, the scheme is optional.</summary>
     private static bool TryParse(string? text, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out Uri? proxy) =>
         Uri.TryCreate(text?.Contains("://", StringComparison.Ordinal) ?? true ? text : $"http://{text}", UriKind.Absolute, out proxy)
         && proxy is { Scheme: "http", Host.Length: > 0 };

@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Sync;
 
 /// <summary>
-/// Takes secrets out of text that came from elsewhere: a library, a server, a child process. Every message of an error
-/// passes through here once, where it enters this room, so nothing further along has to think of it.
+/// Removes secrets from external text, such as messages from a library, a server or a child process. Each error message is redacted once,
+/// where it enters the Sync project, so later code can use the message safely.
 /// </summary>
 internal sealed partial class Redaction
 {
@@ -16,10 +16,10 @@ internal sealed partial class Redaction
 
     private readonly string[] _secrets;
 
-    /// <param name="username">Needed because the two are sent together, encoded as one word.</param>
+    /// <param name="username">The username, which is needed because basic authentication encodes it together with the token.</param>
     public Redaction(string username, string? token)
     {
-        // A word of one or two letters would blot out the whole text and is no secret.
+        // A token of one or two characters is not a real secret, and redacting it would make the text unreadable.
         _secrets = token is not { Length: > 2 }
             ? []
             : [.. Forms(username, token).Distinct(StringComparer.Ordinal).OrderByDescending(form => form.Length)];
@@ -37,7 +37,7 @@ internal sealed partial class Redaction
         return Printable(UserInfo().Replace(text, $"${{scheme}}{Mark}@"));
     }
 
-    /// <summary>One line without control characters, cut where it grows past what a message needs.</summary>
+    /// <summary>Converts text to a single line without control characters, truncated to the maximum message length.</summary>
     public static string Printable(string text)
     {
         var line = new StringBuilder(Math.Min(text.Length, MaxMessageLength));
@@ -54,7 +54,7 @@ internal sealed partial class Redaction
         return line.ToString().Trim();
     }
 
-    // Bidirectional controls are "format" characters: they let a server write a message that reads as another one.
+    // Format characters include bidirectional controls, with which a server could disguise the content of a message.
     private static bool IsUnsafe(Rune rune) =>
         Rune.IsControl(rune)
         || Rune.GetUnicodeCategory(rune)
@@ -69,7 +69,7 @@ internal sealed partial class Redaction
         yield return JsonEncodedText.Encode(token).Value;
         foreach (var word in (string[])[$"{username}:{token}", token])
         {
-            // Without the padding, so that a cut or differently padded copy is found as well.
+            // Omit the padding, so that the value also matches when its padding is missing or different.
             yield return Convert.ToBase64String(Encoding.UTF8.GetBytes(word)).TrimEnd('=');
         }
     }

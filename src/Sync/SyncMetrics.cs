@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace GitOpsOperator.Sync;
 
-/// <summary>Calls to git servers. Names and tags are part of what the operator promises; see docs/metrics.md.</summary>
+/// <summary>Records metrics for calls to Git servers. The metric names and tags are part of the operator's public interface.</summary>
 public static class SyncMetrics
 {
     public const string MeterName = "GitOpsOperator.Sync";
@@ -17,7 +17,7 @@ public static class SyncMetrics
 
     private static int _rebuilds;
 
-    /// <summary>There from the start, so that the first one is an increase.</summary>
+    /// <summary>An observable counter reports 0 from startup, so that the first rebuild appears as an increase.</summary>
     private static readonly ObservableCounter<int> Rebuilds = Meter.CreateObservableCounter(
         "gitops_operator.git.rebuilds",
         () => Volatile.Read(ref _rebuilds),

@@ -1,6 +1,8 @@
 namespace GitOpsOperator.Sync.Budgets;
 
-/// <summary>The bytes that one thing holds of a repository's account, such as a copy on disk. Disposing gives them back.</summary>
+/// <summary>
+/// Tracks the bytes that one consumer, such as a mirror on disk, charges to a repository's account. Disposing the claim releases the bytes.
+/// </summary>
 public sealed class BudgetClaim : IDisposable
 {
     private readonly SharedBudget _budget;
@@ -17,10 +19,10 @@ public sealed class BudgetClaim : IDisposable
 
     public long Bytes => Interlocked.Read(ref _bytes);
 
-    /// <summary>Records what is in use already, whether or not there is room for it.</summary>
+    /// <summary>Records bytes that are already in use, even if they exceed the budget.</summary>
     public void Set(long bytes) => _budget.Add(_repository, bytes - Interlocked.Exchange(ref _bytes, bytes), _isTemporary);
 
-    /// <summary>Changes the claim if there is room. Shrinking always succeeds.</summary>
+    /// <summary>Resizes the claim if the budget allows it. Shrinking always succeeds.</summary>
     public bool TryResize(long bytes)
     {
         var more = bytes - Bytes;
@@ -33,8 +35,8 @@ public sealed class BudgetClaim : IDisposable
         return true;
     }
 
-    /// <summary>Adds as many of the wanted bytes as there is room for, and returns their number.</summary>
-    /// <param name="part">Grants only what a budget of this part of the size would.</param>
+    /// <summary>Grows the claim by as many of the requested bytes as are available, and returns the number of bytes granted.</summary>
+    /// <param name="part">The fraction of the budget that this request treats as the limit.</param>
     public long GrowUpTo(long wanted, double part = 1) => Grow(least: 0, most: wanted, part);
 
     public void Dispose() => Set(0);

@@ -1,16 +1,18 @@
 namespace GitOpsOperator.Sync.Budgets;
 
 /// <summary>
-/// Keeps the child processes of all repositories within the memory that this process leaves. When they pass it together, the largest call
-/// of the repository that uses most is ended. A repository within its share is never ended.
+/// Enforces one memory limit on the operator and the child processes of all repositories. If the total exceeds the limit, this class
+/// selects the repository that uses the most memory and terminates its largest child process. It never terminates a process of a repository
+/// that is within its share.
 /// </summary>
 /// <remarks>
-/// The kernel limits single processes only, and at a container's limit it kills all of them. Reserving the most that a call may need would
-/// let a few silent servers keep every other repository waiting. So what the calls really use is measured.
+/// The kernel's resource limits apply only to individual processes, and exceeding a container's limit kills every process in the container.
+/// This class measures actual usage instead of reserving memory. With a worst-case reservation for each call, a few unresponsive servers
+/// could block all other repositories.
 /// </remarks>
-/// <param name="bytes">For this process and its children together.</param>
-/// <param name="share">Bytes that the children of each repository can count on.</param>
-/// <param name="option">The option that sets the limit, for messages.</param>
+/// <param name="bytes">The combined limit for the operator and its child processes.</param>
+/// <param name="share">The number of bytes guaranteed to the child processes of each repository.</param>
+/// <param name="option">The name of the option that sets the limit, for use in messages.</param>
 public sealed class ChildMemory(long bytes, long share, string option)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(25);
@@ -18,8 +20,8 @@ public sealed class ChildMemory(long bytes, long share, string option)
     private readonly List<WatchedChild> _children = [];
     private bool _isWatching;
 
-    /// <summary>Watches a process and its children until the result is disposed.</summary>
-    /// <param name="end">Ends them. It is not called after the result was disposed.</param>
+    /// <summary>Monitors a process and its descendants until the returned object is disposed.</summary>
+    /// <param name="end">A callback that terminates the process tree. It is never invoked after the returned object is disposed.</param>
     public WatchedChild Watch(string repository, int process, Action end, string program = "git")
     {
         var child = new WatchedChild(repository, process, end, Forget) { Program = program };
@@ -28,7 +30,7 @@ public sealed class ChildMemory(long bytes, long share, string option)
             _children.Add(child);
             if (!_isWatching)
             {
-                // A thread of its own: the pool may be busy just when a child grows.
+                // Use a dedicated thread, because the thread pool may be busy while a child process allocates memory.
                 new Thread(WatchAll) { IsBackground = true, Name = "child memory" }.Start();
                 _isWatching = true;
             }
@@ -49,7 +51,7 @@ public sealed class ChildMemory(long bytes, long share, string option)
     {
         lock (_children)
         {
-            // The lock is free during each wait, and nothing ends a wait early.
+            // Monitor.Wait releases the lock while it waits. The monitor is never pulsed, so each wait lasts the full interval.
             while (!Monitor.Wait(_children, Interval) && _children.Count > 0)
             {
                 EndLargest();
@@ -83,7 +85,7 @@ public sealed class WatchedChild(string repository, int process, Action end, Act
 {
     private volatile string? _excess;
 
-    /// <summary>Why it was ended. Null if it was not.</summary>
+    /// <summary>The reason that the process was terminated, or null if it was not terminated.</summary>
     public string? Excess => _excess;
 
     internal string Program { get; init; } = "";

@@ -2,19 +2,23 @@ using System.Globalization;
 
 namespace GitOpsOperator.Sync.Budgets;
 
-/// <summary>Memory that processes have written to, from <c>/proc</c>. Mapped files do not count: the kernel can drop them.</summary>
+/// <summary>
+/// Reads the memory usage of processes from <c>/proc</c>. Mapped files are excluded, because the kernel can evict their pages.
+/// </summary>
 internal static class ProcessMemory
 {
-    /// <summary>Returns the bytes of one process, or 0 if it has ended.</summary>
+    /// <summary>Returns the memory usage of one process in bytes, or 0 if the process has exited.</summary>
     public static long Measure(int process)
     {
-        // The second and third numbers are the resident pages, and those of them that belong to files (proc_pid_statm(5)).
+        // The second field counts resident pages, and the third counts resident file-backed pages. See proc_pid_statm(5).
         return ReadNumbers($"/proc/{process}/statm") is [_, var resident, var shared, ..]
             ? (resident - shared) * Environment.SystemPageSize
             : 0;
     }
 
-    /// <summary>Returns the bytes of a process and of all that its main thread has started.</summary>
+    /// <summary>
+    /// Returns the memory usage in bytes of a process and, recursively, of the child processes that its main thread started.
+    /// </summary>
     public static long MeasureTree(int process) =>
         Measure(process) + ReadNumbers($"/proc/{process}/task/{process}/children").Sum(child => MeasureTree((int)child));
 
@@ -27,7 +31,7 @@ internal static class ProcessMemory
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The process has ended in the meantime.
+            // The process has already exited.
             return [];
         }
     }

@@ -1,5 +1,5 @@
 namespace GitOpsOperator.Sync.Budgets;
 
-/// <summary>What the copies and calls of one repository draw on, together with those of all other repositories.</summary>
-/// <param name="Repository">Its name in the configuration.</param>
+/// <summary>Gives one repository access to the disk and memory budgets that all repositories share.</summary>
+/// <param name="Repository">The repository's name in the configuration.</param>
 public sealed record RepositoryShare(string Repository, BudgetAccount Disk, ChildMemory Children);

@@ -1,21 +1,21 @@
 namespace GitOpsOperator.Sync.Budgets;
 
 /// <summary>
-/// Bytes of disk or memory for all repositories together. One part is divided into equal shares. The rest is a pool, from which any
-/// repository may borrow. A share is never lent, so a repository that stays within its share is never refused, whatever the others hold.
+/// Divides a disk or memory budget among all repositories. Part of the budget is split into equal shares. The remainder is a pool from
+/// which any repository can borrow. Shares are never lent, so a request that fits within a repository's share always succeeds.
 /// </summary>
-/// <param name="resource">What it is a budget of, for messages.</param>
-/// <param name="option">The option that sets it, for messages.</param>
-/// <param name="sharedPart">The part that is divided into shares, between 0 and 1.</param>
+/// <param name="resource">The name of the limited resource, for use in messages.</param>
+/// <param name="option">The name of the option that sets the budget, for use in messages.</param>
+/// <param name="sharedPart">The fraction of the budget that is split into shares, from 0 to 1.</param>
 public sealed class SharedBudget(string resource, string option, long bytes, double sharedPart, IEnumerable<string> repositories)
 {
     private readonly Dictionary<string, Usage> _usage = repositories.ToDictionary(name => name, _ => new Usage());
     private readonly Lock _lock = new();
 
-    /// <summary>The size of the whole budget. Lowering it takes nothing from a repository that holds more.</summary>
+    /// <summary>The total size of the budget. Lowering the value does not revoke bytes that were already granted.</summary>
     public long Bytes { get; set; } = bytes;
 
-    /// <summary>Bytes that each repository can count on.</summary>
+    /// <summary>The number of bytes guaranteed to each repository.</summary>
     public long Share => (long)(Bytes * sharedPart / Math.Max(1, _usage.Count));
 
     public BudgetAccount this[string repository] => new(this, repository);
@@ -28,9 +28,9 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
         }
     }
 
-    /// <summary>Returns how many more bytes a repository may have.</summary>
-    /// <param name="part">Computes as if the budget had only this part of its size.</param>
-    /// <param name="withTemporary">Whether claims count that end with a call.</param>
+    /// <summary>Returns the number of additional bytes that a repository can claim.</summary>
+    /// <param name="part">The fraction of the budget to treat as the limit.</param>
+    /// <param name="withTemporary">Whether temporary claims count as used.</param>
     internal long Room(string repository, double part, bool withTemporary)
     {
         var share = (long)(Share * part);
@@ -44,7 +44,9 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
         long Counted(Usage usage) => withTemporary ? usage.All : usage.Lasting;
     }
 
-    /// <summary>Grants as much as there is room for, or nothing if that is less than <paramref name="least"/>.</summary>
+    /// <summary>
+    /// Grants as many of the requested bytes as are available. Returns 0 if fewer than <paramref name="least"/> bytes can be granted.
+    /// </summary>
     internal long Grant(string repository, long least, long most, double part, bool isTemporary)
     {
         lock (_lock)
@@ -69,7 +71,7 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
         }
     }
 
-    /// <summary>Says nothing of what other repositories hold, nor of their names.</summary>
+    /// <summary>Explains a rejected claim without revealing the names or the usage of other repositories.</summary>
     internal string Describe(string repository, long room) =>
         $"{option} leaves this repository {ByteCount.Format(room)} of {resource} for it; the repository holds "
         + $"{ByteCount.Format(UsedBy(repository))}, and its share is {ByteCount.Format(Share)} of {ByteCount.Format(Bytes)}";

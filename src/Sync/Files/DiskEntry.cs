@@ -3,8 +3,8 @@ using System.Text;
 
 namespace GitOpsOperator.Sync.Files;
 
-/// <summary>An entry of a working folder, as a person edits it before it is committed.</summary>
-/// <param name="isRoot">True for the top folder, whose <c>.git</c> does not make it a submodule.</param>
+/// <summary>Represents an entry in a working directory, including uncommitted changes.</summary>
+/// <param name="isRoot">True for the top-level folder, which is not a submodule even though it contains <c>.git</c>.</param>
 internal sealed class DiskEntry(FileSystemInfo item, bool isRoot = false) : SourceEntry
 {
     private const string GitFolder = ".git";
@@ -20,7 +20,7 @@ internal sealed class DiskEntry(FileSystemInfo item, bool isRoot = false) : Sour
             _ => SourceEntryKind.File,
         };
 
-    /// <summary>The folder's entries in git's order, without git's own folder.</summary>
+    /// <summary>The folder's entries in Git's sort order, excluding <c>.git</c>.</summary>
     public override IEnumerable<SourceEntry> Entries =>
         item is DirectoryInfo folder
             ? folder
@@ -52,8 +52,8 @@ internal sealed class DiskEntry(FileSystemInfo item, bool isRoot = false) : Sour
         return (BlobId(content), content);
     }
 
-    /// <summary>As git names the blob, so that a document has the same id before and after it is committed.</summary>
-#pragma warning disable CA5350 // Git's object ids are SHA-1; nothing here relies on it against forgery.
+    /// <summary>Computes the Git blob ID, so that a manifest has the same ID before and after it is committed.</summary>
+#pragma warning disable CA5350 // Git object IDs use SHA-1. This code does not rely on the hash for security.
     internal static string BlobId(byte[] content) =>
         Convert.ToHexStringLower(SHA1.HashData([.. Encoding.ASCII.GetBytes($"blob {content.Length}\0"), .. content]));
 #pragma warning restore CA5350

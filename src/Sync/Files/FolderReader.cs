@@ -8,11 +8,11 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Files;
 
 /// <summary>
-/// Reads the YAML files below one path, of a tree in the object database or a folder on disk, and refuses what no file of documents is.
+/// Reads the YAML files under a path in a Git tree or a folder on disk. Rejects entries that are not acceptable as manifest files.
 /// </summary>
-/// <param name="repository">A handle for this reading alone.</param>
-/// <param name="holesAreDamage">An object that is missing is one that this copy has lost, and not one that the remote never had.</param>
-/// <param name="spend">Gets the bytes of each file before it is read, and throws to end the reading.</param>
+/// <param name="repository">A repository handle that only this reader uses.</param>
+/// <param name="holesAreDamage">True if a missing object indicates a corrupt local mirror rather than an incomplete remote.</param>
+/// <param name="spend">A callback that receives the size of each file before the file is read. It throws to abort the read.</param>
 internal sealed class FolderReader(Repository repository, RepositoryLimits limits, bool holesAreDamage, Action<long>? spend = null)
 {
     private readonly ImmutableArray<SourceFile>.Builder _files = ImmutableArray.CreateBuilder<SourceFile>();
@@ -24,20 +24,23 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     private long _inspectedBytes;
 
     /// <summary>
-    /// Recognizes the files of other tools. If null, every YAML file must be within the size limit, and JSON is not read.
+    /// The filter that recognizes the files of other tools. If null, the size limit applies to every YAML file, and JSON files are not
+    /// read.
     /// </summary>
     public ManifestFilter? Filter { get; init; }
 
-    /// <summary>Selects the files to read by their path. A selected JSON file is kept only if it contains one of our manifests.</summary>
+    /// <summary>Selects the files to read by path. A selected JSON file is kept only if it contains a manifest for this operator.</summary>
     public Func<string, bool> ReadsFile { get; init; } = DocumentReader.IsDocumentFile;
 
     /// <summary>Selects the subfolders to read by their path.</summary>
     public Func<string, bool> ReadsFolder { get; init; } = _ => true;
 
-    /// <summary>Selects JSON files to keep although they contain none of our manifests. It receives the file's text.</summary>
+    /// <summary>
+    /// Selects additional JSON files to keep, even without a manifest for this operator. The argument is the file's text.
+    /// </summary>
     public Func<string, bool> KeepsJson { get; init; } = _ => false;
 
-    /// <param name="name">What to call the tree in messages.</param>
+    /// <param name="name">The name of the tree, for use in messages.</param>
     public RevisionFiles Read(SourceEntry root, string name, string path)
     {
         try
@@ -76,7 +79,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             : new RevisionFiles.Read(_files.ToImmutable(), _findings.ToImmutable(), _refused.ToImmutable());
     }
 
-    /// <summary>What a folder above the path leaves out is left out below it.</summary>
+    /// <summary>Loads the ignore files of the path's parent folders, because their patterns also apply under the path.</summary>
     private void ReadIgnoredAbove(SourceEntry root, string path)
     {
         for (var end = path.Length == 0 ? -1 : 0; end >= 0; end = path.IndexOf('/', end + 1))
@@ -218,7 +221,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
 
         if (tooLarge is not null)
         {
-            // The file stays listed without its content, so a cluster that it used to define is kept.
+            // List the file without its content, so that the operator keeps any cluster that the file previously defined.
             _files.Add(new(path, BlobId: "", ReadOnlyMemory<byte>.Empty));
             return;
         }
@@ -249,7 +252,9 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     private bool IsForeign(SourceEntry entry, long size) =>
         Inspect(entry, size) is { } text && !text.Contains('\0') && !Filter!.ContainsOwnManifest(text);
 
-    /// <summary>Reads a file without keeping it. Returns null if the file exceeds the limits for that.</summary>
+    /// <summary>
+    /// Returns a file's text without adding the file to the result. Returns null if there is no filter or an inspection limit is exceeded.
+    /// </summary>
     private string? Inspect(SourceEntry entry, long size)
     {
         if (Filter is null || size > RepositoryLimits.MaxInspectedFileBytes || _inspectedBytes + size > limits.MaxInspectedBytes)
@@ -270,7 +275,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
         else
         {
-            // What it points to may hold documents, so it is said; but a linked README must not block anything.
+            // The target may contain manifests, so report it. Use a warning, because a link to a README must not block changes.
             _refused.Add(path);
             _findings.Add(new(FindingSeverity.Warning, new(Redaction.Printable(path), 1, 1), "", message, rule));
         }

@@ -3,7 +3,7 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Files;
 
-/// <summary>An entry of a tree in the object database. What it points to is looked at only when that is asked for.</summary>
+/// <summary>Represents a tree entry in the Git object database. The target object is loaded on demand.</summary>
 internal sealed class GitEntry(Repository repository, TreeEntry entry) : SourceEntry
 {
     private const int MaxLinkBytes = 4096;
@@ -22,7 +22,7 @@ internal sealed class GitEntry(Repository repository, TreeEntry entry) : SourceE
 
     public override IEnumerable<SourceEntry> Entries => Kind == SourceEntryKind.Folder ? List(repository, (Tree)entry.Target) : [];
 
-    /// <summary>Asked of the object's header: a blob of gigabytes must not be loaded to learn that it is one.</summary>
+    /// <summary>The size from the object's header, which avoids loading a blob that may be several gigabytes long.</summary>
     public override long? Size =>
         Kind == SourceEntryKind.File
         && repository.ObjectDatabase.RetrieveObjectMetadata(entry.Target.Id) is { Type: ObjectType.Blob } metadata
@@ -53,7 +53,7 @@ internal sealed class GitEntry(Repository repository, TreeEntry entry) : SourceE
         tree[name] is { } child ? new GitEntry(repository, child) : null;
 }
 
-/// <summary>The tree of a commit, which is no entry of another one.</summary>
+/// <summary>Represents the root tree of a commit, which has no tree entry of its own.</summary>
 internal sealed class GitRoot(Repository repository, Tree tree) : SourceEntry
 {
     public override string Name => "";

@@ -4,21 +4,21 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Files;
 
 /// <summary>
-/// What the files <c>.gitopsignore</c> of a repository leave out. Their patterns are those of <c>.gitignore</c>
-/// (https://git-scm.com/docs/gitignore) and are matched by git's own library; each file is for the folder that it is in.
+/// Matches paths against a repository's <c>.gitopsignore</c> files. The files use the <c>.gitignore</c> syntax
+/// (https://git-scm.com/docs/gitignore), and libgit2 does the matching. Each file applies to the folder that contains it.
 /// </summary>
-/// <param name="repository">A handle that serves this reading alone: rules are kept in it.</param>
+/// <param name="repository">A repository handle that only the current read uses, because libgit2 stores the rules in the handle.</param>
 internal sealed class IgnoreFiles(Repository repository)
 {
     public const string FileName = ".gitopsignore";
 
-    /// <summary>One that is larger is no list of patterns.</summary>
+    /// <summary>The maximum size of an ignore file. A real list of patterns is much smaller.</summary>
     public const int MaxBytes = 64 * 1024;
 
-    /// <summary>Something is left out, so that it is worth to ask of each entry.</summary>
+    /// <summary>Whether any rules are loaded. If false, the caller does not need to check entries.</summary>
     public bool Any { get; private set; }
 
-    /// <param name="folder">From the root, without a slash at the end; empty for the root.</param>
+    /// <param name="folder">The path from the repository root, without a trailing slash. It is empty for the root.</param>
     public void Add(string folder, byte[] content)
     {
         var below = folder.Length == 0 ? "" : $"/{Escape(folder)}";
@@ -38,7 +38,10 @@ internal sealed class IgnoreFiles(Repository repository)
 
     public bool Covers(string path, bool isFolder) => repository.Ignore.IsPathIgnored(isFolder ? $"{path}/" : path);
 
-    /// <summary>A pattern with a slash before its end is for just that place, and one without for any depth.</summary>
+    /// <summary>
+    /// Rewrites a pattern to apply under a folder. A pattern with a leading or inner slash is anchored to that folder. Any other pattern
+    /// matches at any depth.
+    /// </summary>
     private static string Below(string folder, string line)
     {
         var (not, pattern) = line[0] == '!' ? ("!", line[1..]) : ("", line);

@@ -3,23 +3,26 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Sync.Files;
 
-/// <summary>The documents' files at one revision. Only <see cref="Read"/> says anything about what is desired.</summary>
+/// <summary>
+/// The result of reading the manifest files at one revision. Only a <see cref="Read"/> result describes the desired state.
+/// </summary>
 public abstract record RevisionFiles
 {
     private RevisionFiles() { }
 
     /// <summary>
-    /// Returns a failure instead of these files if they lack manifests because a source is skipped that was followed before.
+    /// Returns a build failure if manifests are missing because a previously followed source is now skipped. Otherwise, returns this
+    /// result.
     /// </summary>
     public RevisionFiles RejectLostSource(SourceSummary before) =>
         this is Read read && read.Sources.FindLostSource(before) is { } error ? new BuildFailed(error) : this;
 
-    /// <param name="Findings">An error at a path says that nothing was read from it.</param>
-    /// <param name="Refused">Paths of files and folders that were not read. What was last known of them still counts.</param>
+    /// <param name="Findings">The errors and warnings. An error means that the path it refers to was not read.</param>
+    /// <param name="Refused">The files and folders that were not read. Their last known content remains in effect.</param>
     public sealed record Read(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings, ImmutableArray<string> Refused)
         : RevisionFiles
     {
-        /// <summary>The paths in <see cref="Refused"/> that are links and submodules without the name of a manifest file.</summary>
+        /// <summary>The symbolic links and submodules in <see cref="Refused"/> that are not named like manifest files.</summary>
         public ImmutableArray<string> Skipped => [.. Findings.Where(IsSkipped).Select(finding => finding.Location.Path)];
 
         public SourceSummary Sources { get; init; } = SourceSummary.Empty;
@@ -30,7 +33,7 @@ public abstract record RevisionFiles
         /// <summary>The files of the followed folder that include other files, such as a kustomization or a Flux Kustomization.</summary>
         public ImmutableHashSet<string> Entries { get; init; } = [];
 
-        /// <summary>Returns whether a finding is of such a link or submodule.</summary>
+        /// <summary>Returns whether a finding is the warning for a skipped symbolic link or submodule.</summary>
         public static bool IsSkipped(Finding finding) =>
             finding is { Severity: FindingSeverity.Warning, Rule: "entry-symlink" or "entry-submodule" };
     }
@@ -39,17 +42,22 @@ public abstract record RevisionFiles
     /// <param name="Message">The cause, the effect and the fix, as complete sentences.</param>
     public abstract record Unusable(string Message) : RevisionFiles;
 
-    /// <summary>The configured path is not in this revision. It does not mean that everything is to be deleted: change nothing.</summary>
+    /// <summary>
+    /// The configured path does not exist at this revision. The operator makes no changes and does not treat this as a deletion.
+    /// </summary>
     public sealed record PathMissing(string Message) : Unusable(Message);
 
-    /// <summary>The path is there and holds no YAML file. It does not mean that everything is to be deleted: change nothing.</summary>
+    /// <summary>The path exists but contains no YAML files. The operator makes no changes and does not treat this as a deletion.</summary>
     public sealed record Empty(string Message, ImmutableArray<Finding> Findings) : Unusable(Message);
 
     /// <summary>A Kustomize build failed, or a referenced folder is missing.</summary>
     public sealed record BuildFailed(Finding Error)
         : Unusable($"{Error.Location}: {Error.Message.TrimEnd('.')}. No cluster is changed until the build succeeds.");
 
-    /// <summary>Beyond the limits; a part of the files would look like the deletion of the others: change nothing.</summary>
+    /// <summary>
+    /// The revision exceeds a limit. The operator makes no changes, because after a partial read the remaining files would appear to be
+    /// deleted.
+    /// </summary>
     public sealed record TooLarge(string Message) : Unusable(Message)
     {
         /// <param name="name">The revision's name.</param>

@@ -1,25 +1,25 @@
 namespace GitOpsOperator.Sync.Files;
 
-/// <summary>One entry of a folder that may hold documents, in git's object database or on a disk.</summary>
+/// <summary>Represents an entry in a manifest folder, either in the Git object database or on disk.</summary>
 internal abstract class SourceEntry
 {
     public abstract string Name { get; }
 
     public abstract SourceEntryKind Kind { get; }
 
-    /// <summary>What a folder holds; nothing of what is no folder.</summary>
+    /// <summary>The entries of the folder. The sequence is empty if this entry is not a folder.</summary>
     public abstract IEnumerable<SourceEntry> Entries { get; }
 
-    /// <summary>Bytes of a file, told without reading it; null where its content is missing.</summary>
+    /// <summary>The size of the file in bytes, determined without reading the file. Null if the content is missing.</summary>
     public abstract long? Size { get; }
 
-    /// <summary>The content of a file, and git's id of it.</summary>
+    /// <summary>Returns the file's Git blob ID and content.</summary>
     public abstract (string BlobId, byte[] Content) Read();
 
-    /// <summary>The entry at a path below this one; null where there is none.</summary>
+    /// <summary>Returns the entry at a relative path, or null if the path does not exist.</summary>
     public SourceEntry? Find(string path) => path.Split('/').Aggregate((SourceEntry?)this, (entry, name) => entry?.FindChild(name));
 
-    /// <summary>Returns an entry of this folder without listing the folder. Null if it does not exist.</summary>
+    /// <summary>Returns the named entry without listing the folder, or null if the entry does not exist.</summary>
     public abstract SourceEntry? FindChild(string name);
 
     /// <summary>Returns the target of a symbolic link.</summary>

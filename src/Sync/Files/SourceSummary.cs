@@ -3,13 +3,15 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Sync.Files;
 
-/// <summary>A Flux or Argo CD source, a remote base or a chart that a reading has left out.</summary>
-/// <param name="Owner">Identifies the Flux Kustomization, Application or kustomization that refers to it.</param>
+/// <summary>A Flux or Argo CD source, remote base or chart that was skipped while a revision was read.</summary>
+/// <param name="Owner">The Flux Kustomization, Application or kustomization that refers to the source.</param>
 /// <param name="Reference">The path, URL or chart name.</param>
 public sealed record SkippedSource(string Owner, string Reference, Finding Warning);
 
-/// <summary>Records where a reading's manifests come from, so that a source that can no longer be read does not count as deleted.</summary>
-/// <param name="ManifestCounts">The number of manifests and manifest files that each owner includes, directly or through others.</param>
+/// <summary>
+/// Records the origin of a revision's manifests, so that the operator does not mistake an unreadable source for a deletion.
+/// </summary>
+/// <param name="ManifestCounts">The number of manifests and manifest files that each owner includes, directly or indirectly.</param>
 public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCounts, ImmutableArray<SkippedSource> Skipped)
 {
     public static readonly SourceSummary Empty = new(ImmutableDictionary<string, int>.Empty, []);

@@ -1,17 +1,19 @@
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>What holds for all repositories that call one forge with one token: its limit on calls, and the distance of writes.</summary>
-#pragma warning disable CA1001 // A semaphore whose wait handle is never taken holds nothing that would have to be disposed of.
+/// <summary>
+/// Holds the rate limit state and the write throttle for all repositories that call the same Git provider with the same token.
+/// </summary>
+#pragma warning disable CA1001 // SemaphoreSlim needs no disposal unless its wait handle is used.
 internal sealed class ForgeAccount(TimeProvider time)
 #pragma warning restore CA1001
 {
     private readonly SemaphoreSlim _writing = new(1, 1);
     private long? _lastWrite;
 
-    /// <summary>Pauses after a limit on calls and after a refused token.</summary>
+    /// <summary>The backoff that applies after the provider reports a rate limit or rejects the token.</summary>
     public ForgeBackoff Backoff { get; } = new(time);
 
-    /// <summary>Sends a request that writes, when the one before it has ended long enough ago.</summary>
+    /// <summary>Sends a write request after the minimum interval has elapsed since the previous write finished.</summary>
     public async Task<HttpResponseMessage> WriteAsync(
         Func<Task<HttpResponseMessage>> send,
         TimeSpan distance,

@@ -4,7 +4,9 @@ using System.Text;
 
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>The accounts that one process calls forges with. Forges count calls by token or by installation, not by repository.</summary>
+/// <summary>
+/// Tracks the Git provider accounts that this process uses. Providers apply rate limits per token or app installation, not per repository.
+/// </summary>
 public sealed class ForgeAccounts(TimeProvider time)
 {
     private static readonly string[] TokenHeaders = ["Authorization", "PRIVATE-TOKEN"];

@@ -4,11 +4,11 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>One answer, for an adapter to judge.</summary>
-/// <param name="Links">The header <c>Link</c> (RFC 8288); empty where there is none.</param>
+/// <summary>An HTTP response from a Git provider, which the provider's adapter interprets.</summary>
+/// <param name="Links">The <c>Link</c> header (RFC 8288), or an empty string if the header is absent.</param>
 internal sealed partial record ForgeAnswer(HttpStatusCode Status, byte[] Body, string Links, Redaction Redaction)
 {
-    /// <summary>What a refusal says, without secrets; empty where it says nothing that can be shown.</summary>
+    /// <summary>The provider's error message with secrets redacted, or an empty string if the body contains no message.</summary>
     public string Said
     {
         get
@@ -27,14 +27,16 @@ internal sealed partial record ForgeAnswer(HttpStatusCode Status, byte[] Body, s
             }
             catch (JsonException)
             {
-                // A proxy's page: its status says enough.
+                // The body is probably a proxy's error page, so the status code is sufficient.
                 return "";
             }
         }
     }
 
-    /// <summary>The query of the next page; null on the last. Only the query counts, since a server behind a proxy may not know its own
-    /// address.</summary>
+    /// <summary>
+    /// The query string of the next page, or null on the last page. The rest of the link is ignored, because a server behind a proxy may
+    /// not know its public address.
+    /// </summary>
     public string? NextQuery => Next().Match(Links) is { Success: true } next ? next.Groups[1].Value : null;
 
     [GeneratedRegex("""<[^>?]*\?([^>]*)>\s*;[^,]*\brel="?next\b""", RegexOptions.CultureInvariant | RegexOptions.IgnoreCase)]

@@ -4,8 +4,8 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>JSON over <see cref="ForgeHttp"/>, for forges that have no client library worth its weight.</summary>
-#pragma warning disable CA1001 // Its client is there for as long as the process, and connections end by themselves.
+/// <summary>Sends JSON requests through <see cref="ForgeHttp"/> to Git providers that have no suitable client library.</summary>
+#pragma warning disable CA1001 // The HttpClient lives as long as the process, and its pooled connections expire automatically.
 internal sealed class ForgeApi
 #pragma warning restore CA1001
 {
@@ -19,22 +19,22 @@ internal sealed class ForgeApi
     private readonly ForgeApiConventions _manners;
     private readonly HttpClient _http;
 
-    /// <param name="network">For tests: what requests are sent through in the end.</param>
+    /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public ForgeApi(ForgeOptions options, ForgeApiConventions manners, TimeProvider time, HttpMessageHandler? network = null)
     {
         _options = options;
         _manners = manners;
 
-        // Requests have a deadline each, which does not count the time that a write waits for its turn.
+        // ForgeHttp applies a timeout to each request. That timeout excludes the time that a write spends in the queue.
         _http = new(new ForgeHttp(options, manners.RateLimitHeaders, time, network ?? ForgeHttp.Network(options)))
         {
             Timeout = Timeout.InfiniteTimeSpan,
         };
     }
 
-    /// <param name="path">Below the API's root, escaped, with its query.</param>
-    /// <returns>Whatever the forge answers, refusals included.</returns>
-    /// <exception cref="ForgeException">There is no answer, or one that asks for a pause.</exception>
+    /// <param name="path">The escaped path and query, relative to the API root.</param>
+    /// <returns>The provider's response, which may have an error status.</returns>
+    /// <exception cref="ForgeException">The provider did not respond, or its response requires a backoff.</exception>
     public async Task<ForgeAnswer> AskAsync(HttpMethod method, string path, object? body, CancellationToken cancellationToken)
     {
         string? token;
@@ -47,7 +47,7 @@ internal sealed class ForgeApi
             throw new ForgeException(ForgeErrorKind.Auth, e.Message, null, e);
         }
 
-        // Joined by hand: Uri would drop the last part of a root that does not end with a slash.
+        // Concatenate the strings, because Uri would drop the last segment of a root that has no trailing slash.
         using var request = new HttpRequestMessage(method, new Uri($"{_options.Api.AbsoluteUri.TrimEnd('/')}/{path}"));
         request.Headers.TryAddWithoutValidation("User-Agent", "gitops-operator");
         request.Headers.TryAddWithoutValidation(_manners.TokenHeader, _manners.TokenPrefix + token);
@@ -61,12 +61,12 @@ internal sealed class ForgeApi
         );
     }
 
-    /// <exception cref="ForgeException">The forge does not do what was asked.</exception>
+    /// <exception cref="ForgeException">The request failed.</exception>
     public async Task<T> AskAsync<T>(HttpMethod method, string path, object? body, CancellationToken cancellationToken) =>
         Read<T>(await AskAsync(method, path, body, cancellationToken));
 
-    /// <returns>Null where there is no such thing.</returns>
-    /// <exception cref="ForgeException">The forge does not do what was asked.</exception>
+    /// <returns>The resource, or null if it does not exist.</returns>
+    /// <exception cref="ForgeException">The request failed.</exception>
     public async Task<T?> FindAsync<T>(HttpMethod method, string path, object? body, CancellationToken cancellationToken)
         where T : class
     {
@@ -74,7 +74,7 @@ internal sealed class ForgeApi
         return answer.Status is HttpStatusCode.NotFound or HttpStatusCode.NoContent ? null : Read<T>(answer);
     }
 
-    /// <exception cref="ForgeException">The answer is a refusal, or not what was asked for.</exception>
+    /// <exception cref="ForgeException">The response has an error status or an unexpected body.</exception>
     public T Read<T>(ForgeAnswer answer)
     {
         if ((int)answer.Status >= 300)
@@ -99,7 +99,7 @@ internal sealed class ForgeApi
         }
     }
 
-    /// <summary>What a refusal means, and what to do.</summary>
+    /// <summary>Converts an error response to an exception whose message includes the cause and the fix.</summary>
     public ForgeException Error(ForgeAnswer answer)
     {
         var said = answer.Said;
@@ -123,18 +123,20 @@ internal sealed class ForgeApi
     }
 }
 
-/// <summary>Something that is asked for again by what it is known by. An answer without that is not the forge's.</summary>
+/// <summary>
+/// A resource whose identifier is needed for later requests. A response that lacks the identifier is rejected as invalid.
+/// </summary>
 internal interface IIdentified
 {
     bool IsIdentified { get; }
 }
 
-/// <summary>How one kind of forge is spoken to.</summary>
-/// <param name="Name">As people call it.</param>
-/// <param name="TokenHeader">The header that takes the token.</param>
-/// <param name="TokenPrefix">What comes before the token there.</param>
-/// <param name="RateLimitHeaders">As <see cref="ForgeHttp"/> takes it.</param>
-/// <param name="Permissions">Advice where the token may not do something.</param>
+/// <summary>Describes the HTTP conventions of one Git provider's API.</summary>
+/// <param name="Name">The provider's display name.</param>
+/// <param name="TokenHeader">The name of the header that carries the token.</param>
+/// <param name="TokenPrefix">The text that precedes the token in the header.</param>
+/// <param name="RateLimitHeaders">The prefix of the rate limit headers, which is passed to <see cref="ForgeHttp"/>.</param>
+/// <param name="Permissions">The fix to suggest if the token lacks a permission.</param>
 internal sealed record ForgeApiConventions(
     string Name,
     string TokenHeader,

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// Until when a forge is left alone, because it asked for it or because it fails. Requests run side by side, so what one of them is
-/// answered comes from its own response (<see cref="ForgePause"/>); shared is only whether the next one is sent.
+/// Suspends requests to a Git provider that has requested a delay or is failing. Requests run concurrently, so each request derives its
+/// error from its own response (see <see cref="ForgePause"/>). The shared state only determines whether the next request is sent.
 /// </summary>
 internal sealed class ForgeBackoff(TimeProvider time)
 {
@@ -10,9 +10,9 @@ internal sealed class ForgeBackoff(TimeProvider time)
     private ForgePause? _pause;
     private int _failures;
 
-    /// <summary>Checks that a request may be sent. Call it before each one.</summary>
-    /// <returns>How many requests in a row have failed should this one fail, too: those sent side by side count as one.</returns>
-    /// <exception cref="ForgeException">It is not yet time; nothing is to be sent.</exception>
+    /// <summary>Checks that no backoff is active. Call this method before each request.</summary>
+    /// <returns>The consecutive failure count to record if this request fails. Concurrent requests count as one failure.</returns>
+    /// <exception cref="ForgeException">A backoff is active, so the request must not be sent.</exception>
     public int Begin()
     {
         lock (_lock)

@@ -1,7 +1,9 @@
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>The forge did not do what was asked. The message says what, why and what to do, and holds no secret.</summary>
-/// <param name="retryAt">Before then nothing is asked of the forge; null where the next pass may try at once.</param>
+/// <summary>
+/// Reports a failed request to a Git provider. The message states the failure, the cause and the fix, and never contains a secret.
+/// </summary>
+/// <param name="retryAt">The earliest time for the next request, or null if the next pass can retry immediately.</param>
 public sealed class ForgeException(ForgeErrorKind kind, string message, DateTimeOffset? retryAt = null, Exception? inner = null)
     : Exception(message, inner)
 {
@@ -12,29 +14,29 @@ public sealed class ForgeException(ForgeErrorKind kind, string message, DateTime
 
 public enum ForgeErrorKind
 {
-    /// <summary>No connection, or no answer in time.</summary>
+    /// <summary>The connection failed or the request timed out.</summary>
     Unreachable,
 
     /// <summary>The token is missing, wrong, expired or revoked.</summary>
     Auth,
 
-    /// <summary>The token is valid and may not do this.</summary>
+    /// <summary>The token is valid but lacks the required permission.</summary>
     Forbidden,
 
-    /// <summary>The conversation is closed to comments of this account; all else of the pull request is not.</summary>
+    /// <summary>The conversation is locked, so this account cannot comment. Other operations on the pull request still work.</summary>
     Locked,
 
     NotFound,
 
-    /// <summary>Asked to wait.</summary>
+    /// <summary>The provider's rate limit was exceeded.</summary>
     RateLimited,
 
-    /// <summary>The forge has an error of its own.</summary>
+    /// <summary>The provider returned a server error.</summary>
     Server,
 
-    /// <summary>The answer is none that can be used: too long, not what was asked for, from another host.</summary>
+    /// <summary>The response is too large, has an unexpected format, or redirects to another host.</summary>
     BadResponse,
 
-    /// <summary>It understood, and says no.</summary>
+    /// <summary>The provider understood the request and rejected it.</summary>
     Refused,
 }

@@ -5,16 +5,19 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>The forges that are known. A further one is a folder beside <c>GitHub/</c> and a line here.</summary>
+/// <summary>
+/// Creates clients for the supported Git providers. To add a provider, create a folder next to <c>GitHub/</c> and add the provider to
+/// <c>Kinds</c>.
+/// </summary>
 public static class ForgeFactory
 {
     public static IReadOnlyList<IForgeKind> Kinds { get; } = [new GitHubKind(), new GitLabKind(), new GiteaKind()];
 
-    /// <exception cref="ArgumentException">No such kind of forge.</exception>
+    /// <exception cref="ArgumentException">The Git provider is not supported.</exception>
     public static IForge Open(ForgeOptions options, TimeProvider time) => KindOf(options).Open(options, time);
 
-    /// <summary>Returns the tokens of the app in the options, for the git server; null where there is no app.</summary>
-    /// <exception cref="ArgumentException">No such kind of forge.</exception>
+    /// <summary>Returns a source of app tokens for Git operations, or null if no app is configured.</summary>
+    /// <exception cref="ArgumentException">The Git provider is not supported.</exception>
     public static ITokenSource? OpenAppTokens(ForgeOptions options, TimeProvider time) => KindOf(options).OpenAppTokens(options, time);
 
     private static IForgeKind KindOf(ForgeOptions options) =>

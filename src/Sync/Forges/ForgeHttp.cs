@@ -4,12 +4,13 @@ using System.Security.Authentication;
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// What every request to a forge goes through, whichever client library is above it: no other host than the configured one is spoken to,
-/// nothing is asked while the forge is to be left alone, what was read before is asked for conditionally, answers are bounded, and writes
-/// keep their distance. Requests run side by side: what belongs to one of them is a value of its own call.
+/// Handles every request to a Git provider, regardless of the client library. The handler allows only the configured host, enforces
+/// backoff, limits the response size and throttles writes. It uses conditional requests for cached resources. Requests run concurrently, so
+/// per-request state must be kept in local variables.
 /// </summary>
-/// <param name="rateLimitHeaders">What comes before <c>remaining</c> and <c>reset</c> (in seconds since 1970) in the names of this forge's
-/// headers.</param>
+/// <param name="rateLimitHeaders">
+/// The prefix of the provider's <c>remaining</c> and <c>reset</c> headers. The reset time is in seconds since the Unix epoch.
+/// </param>
 internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, TimeProvider time, HttpMessageHandler inner)
     : DelegatingHandler(inner)
 {
@@ -17,7 +18,9 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     private readonly ResponseCache _remembered = new();
     private readonly ForgeAccounts _accounts = options.Accounts ?? new(time);
 
-    /// <summary>Follows no redirect by itself, since it would take the token along.</summary>
+    /// <summary>
+    /// Creates the network handler. Automatic redirects are disabled, because they would send the token to the redirect target.
+    /// </summary>
     public static HttpMessageHandler Network(ForgeOptions options)
     {
         var proxy = ProxyChoice.ClientFor(options.Api, options.Proxy);
@@ -93,7 +96,10 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
         }
     }
 
-    /// <summary>Repositories of one installation share its limits, but each has its own key and token.</summary>
+    /// <summary>
+    /// Returns whether a pause applies to the whole account. Repositories of one app installation share its rate limits, but each has its
+    /// own key and token.
+    /// </summary>
     private bool AppliesToAccount(ForgePause pause) =>
         pause.Kind == ForgeErrorKind.RateLimited || (pause.Kind == ForgeErrorKind.Auth && options.App is null);
 

@@ -3,12 +3,12 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>Addresses at which people find a repository on its forge.</summary>
-/// <param name="repository">Its own page, without a slash at the end.</param>
+/// <summary>Builds links to a repository's pages on its Git provider's website.</summary>
+/// <param name="repository">The URL of the repository's home page, without a trailing slash.</param>
 public sealed class ForgeLinks(string repository, ForgePages pages)
 {
-    /// <param name="kind">Name of the kind of forge where the configuration says it, for hosts that are not known to everybody.</param>
-    /// <returns>Null where the URL does not tell: a folder, an unknown forge, or one of which only the ssh server is known.</returns>
+    /// <param name="kind">The configured type of Git provider, if any. It is needed for self-hosted servers.</param>
+    /// <returns>The link builder, or null for a local folder, an unknown provider, or an SSH URL of a self-hosted server.</returns>
     public static ForgeLinks? FromUrl(string repositoryUrl, string? kind)
     {
         if (!Uri.TryCreate(RepositoryUrl.Normalize(repositoryUrl), UriKind.Absolute, out var url) || url.IsFile)
@@ -30,11 +30,11 @@ public sealed class ForgeLinks(string repository, ForgePages pages)
 
     public string Commit(string commit) => $"{repository}/{pages.Commit}/{commit}";
 
-    /// <param name="path">Below the repository's root.</param>
+    /// <param name="path">The path relative to the repository root.</param>
     public string File(string commit, string path) =>
         $"{repository}/{pages.File}/{commit}/{string.Join('/', path.Split('/').Select(Uri.EscapeDataString))}";
 
-    /// <param name="line">From 1; every forge that is known here has the same mark for it.</param>
+    /// <param name="line">The line number, starting at 1. All supported providers use the same anchor format.</param>
     public string Line(string commit, string path, int line) =>
         string.Create(CultureInfo.InvariantCulture, $"{File(commit, path)}#L{line}");
 

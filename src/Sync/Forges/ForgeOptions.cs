@@ -1,52 +1,62 @@
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>The forge of a repository's pull requests. Taken from the operator's configuration alone, never from a pull request.</summary>
+/// <summary>
+/// Configures the Git provider that hosts a repository's pull requests. The values come only from the operator's configuration, never from
+/// a pull request.
+/// </summary>
 public sealed record ForgeOptions
 {
-    /// <summary>Which forge it is: <see cref="IForgeKind.Name"/>.</summary>
+    /// <summary>The type of Git provider, which must match an <see cref="IForgeKind.Name"/>.</summary>
     public required string Kind { get; init; }
 
-    /// <summary>Root of the forge's API, which a token may be sent to.</summary>
+    /// <summary>The root URL of the provider's API. The token is sent only to this host.</summary>
     public required Uri Api { get; init; }
 
-    /// <summary>The repository's name, in the form that this kind of forge uses.</summary>
+    /// <summary>The repository's name in the provider's format.</summary>
     public required string Repository { get; init; }
 
-    /// <summary>Read anew for every call, so that a rotated token is used at once. Not read where there is an <see cref="App"/>.</summary>
+    /// <summary>
+    /// The path of the token file. The file is read for every request, so a rotated token takes effect immediately. It is ignored if
+    /// <see cref="App"/> is set.
+    /// </summary>
     public string TokenFile { get; init; } = "";
 
-    /// <summary>The app to speak as, instead of by a token of a file.</summary>
+    /// <summary>The app to authenticate as, or null to use the token file.</summary>
     public ForgeAppOptions? App { get; init; }
 
     /// <summary>
-    /// The login under which comments are made. Empty: the forge is asked. A forge may not tell for a token that an app's installation got
-    /// elsewhere.
+    /// The login of the account that posts comments. If empty, the operator queries the provider. The provider may not report a login for
+    /// an app installation token that was issued outside the operator.
     /// </summary>
     public string Login { get; init; } = "";
 
-    /// <summary>As <see cref="ProxyChoice"/> takes it.</summary>
+    /// <summary>The proxy setting, in the format that <see cref="ProxyChoice"/> accepts.</summary>
     public string Proxy { get; init; } = "";
 
     /// <summary>
-    /// File with authorities that are trusted beside the machine's, PEM; read anew for each connection. Null: the machine's alone.
+    /// The path of a PEM file with CAs to trust in addition to the system's CAs. The file is read for each connection. If null, only the
+    /// system's CAs are trusted.
     /// </summary>
     public string? CaFile { get; init; }
 
-    /// <summary>Shared with other repositories, so that all keep to the limits of their token. Null: this one counts alone.</summary>
+    /// <summary>
+    /// The rate limit state that is shared with other repositories that use the same token. If null, this repository tracks its limits
+    /// separately.
+    /// </summary>
     public ForgeAccounts? Accounts { get; init; }
 
-    /// <summary>Deadline of one request.</summary>
+    /// <summary>The timeout for one request.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Longest answer that is read, in bytes.</summary>
+    /// <summary>The maximum size of a response body, in bytes.</summary>
     public int MaxResponseBytes { get; init; } = 16 * 1024 * 1024;
 
-    /// <summary>Least time between two requests that write something; the large forges ask for a second.</summary>
+    /// <summary>The minimum interval between write requests. The major Git providers recommend one second.</summary>
     public TimeSpan MinWriteInterval { get; init; } = TimeSpan.FromSeconds(1);
 }
 
-/// <summary>An app that is installed on a repository, where the forge knows such.</summary>
-/// <param name="Id">The app's id, or its client id.</param>
-/// <param name="Installation">The installation's number, as in the address of its settings.</param>
-/// <param name="PrivateKeyFile">PEM, as the forge gives it; read whenever a token is made.</param>
+/// <summary>Identifies an app that is installed on a repository, for Git providers that support apps.</summary>
+/// <param name="Id">The app ID or client ID.</param>
+/// <param name="Installation">The installation ID, which appears in the URL of the installation's settings page.</param>
+/// <param name="PrivateKeyFile">The PEM file that the provider issued. It is read each time a token is created.</param>
 public sealed record ForgeAppOptions(string Id, long Installation, string PrivateKeyFile);

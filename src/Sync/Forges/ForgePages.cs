@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>The paths of a forge's pages, relative to the repository's own page.</summary>
-/// <param name="Commit">Before a commit's id.</param>
-/// <param name="File">Before a commit's id and the path of a file in it.</param>
-/// <param name="Pull">Before the number of a pull request.</param>
+/// <summary>The URL paths of a Git provider's web pages, relative to the repository's home page.</summary>
+/// <param name="Commit">The path that precedes a commit ID.</param>
+/// <param name="File">The path that precedes a commit ID and a file path.</param>
+/// <param name="Pull">The path that precedes a pull request number.</param>
 public sealed record ForgePages(string Commit, string File, string Pull);

@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>What a repository's URL says of its place on a forge.</summary>
+/// <summary>Extracts a repository's path on its Git provider from the repository URL.</summary>
 internal static class ForgePath
 {
-    /// <summary>The path, without <c>.git</c> and slashes around it.</summary>
+    /// <summary>Returns the path without the <c>.git</c> suffix and without leading or trailing slashes.</summary>
     public static string FromUrl(Uri repositoryUrl)
     {
         var path = Uri.UnescapeDataString(repositoryUrl.AbsolutePath).Trim('/');

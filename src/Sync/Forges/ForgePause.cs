@@ -3,27 +3,31 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>Why, and until when, one response or the lack of one wants a forge to be left alone.</summary>
-/// <param name="Failures">How many requests in a row have now failed by the forge's own doing; 0 where it named the time itself.</param>
+/// <summary>Describes the reason and the end time of a backoff that an error response or a failed connection caused.</summary>
+/// <param name="Failures">
+/// The number of consecutive failures for exponential backoff, or 0 if the delay does not depend on that number.
+/// </param>
 internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeOffset Until, int Failures)
 {
     private static readonly Backoff Delay = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(10));
 
-    /// <summary>Less would let a forge that asks for nothing be asked at once again and again.</summary>
+    /// <summary>The minimum delay. It prevents a tight retry loop if the provider requests a delay of zero.</summary>
     private static readonly TimeSpan Min = TimeSpan.FromSeconds(1);
 
-    /// <summary>No forge has a reason to ask for more, and a wrong clock must not silence us for a day.</summary>
+    /// <summary>The maximum delay. No provider needs more, and an incorrect clock must not suspend requests for a whole day.</summary>
     private static readonly TimeSpan Max = TimeSpan.FromHours(1);
 
-    /// <summary>Forges lock an address out after several refused logins; a new token is noticed after this long.</summary>
+    /// <summary>
+    /// The delay before the operator retries after a rejected token. Providers block an IP address after repeated failed logins.
+    /// </summary>
     private static readonly TimeSpan AfterRefusedToken = TimeSpan.FromMinutes(1);
 
-    /// <summary>GitHub's documentation asks for at least a minute where a refusal for the rate names no time.</summary>
+    /// <summary>GitHub's documentation requires a wait of at least one minute if a rate limit response specifies no retry time.</summary>
     private static readonly TimeSpan WithoutTimeNamed = TimeSpan.FromMinutes(1);
 
-    /// <summary>Null where the response gives no reason for a pause.</summary>
-    /// <param name="said">The body of the response.</param>
-    /// <param name="failures">In a row, should this be one.</param>
+    /// <summary>Returns the backoff that a response requires, or null if no backoff is needed.</summary>
+    /// <param name="said">The response body.</param>
+    /// <param name="failures">The consecutive failure count to record if this response is a failure.</param>
     public static ForgePause? After(
         HttpResponseMessage response,
         ReadOnlySpan<byte> said,
@@ -71,10 +75,15 @@ internal sealed record ForgePause(ForgeErrorKind Kind, string Message, DateTimeO
 
     public ForgeException ToException(Exception? cause = null) => new(Kind, Message, Until, cause);
 
-    /// <summary>A 403 that only its words tell from one for good.</summary>
+    /// <summary>
+    /// Returns whether a 403 response reports a rate limit. Only the body distinguishes this case from a permanent denial.
+    /// </summary>
     private static bool IsOfRate(ReadOnlySpan<byte> said) => said.IndexOf("rate limit"u8) >= 0;
 
-    /// <summary>What the response asks for: Retry-After, else the time at which a spent allowance is renewed.</summary>
+    /// <summary>
+    /// Returns the delay from the Retry-After header, or else the time until an exhausted rate limit resets. Returns null if the response
+    /// specifies no delay.
+    /// </summary>
     private static TimeSpan? Asked(HttpResponseMessage response, string rateLimitHeaders, DateTimeOffset now)
     {
         if (response.Headers.RetryAfter is { } after)

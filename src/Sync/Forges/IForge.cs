@@ -5,65 +5,80 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// One repository on a forge, as far as reviewing pull requests needs it. Which forge it is, is its
-/// <see cref="IForgeKind"/>'s matter. Every method throws <see cref="ForgeException"/> where the forge does not do what was asked.
+/// Provides the operations that pull request reviews need for one repository on a Git provider. An <see cref="IForgeKind"/> creates the
+/// implementation for each provider. Every method throws <see cref="ForgeException"/> if a request fails.
 /// </summary>
 public interface IForge
 {
-    /// <summary>Characters that one comment may have.</summary>
+    /// <summary>The maximum length of a comment, in characters.</summary>
     int MaxCommentLength { get; }
 
-    /// <summary>Whether findings that come with a status are shown on their lines; else they are to be left out of it.</summary>
+    /// <summary>
+    /// Whether the provider can display a status's findings as line annotations. If false, callers must omit the findings from the status.
+    /// </summary>
     bool ShowsFindings => false;
 
-    /// <summary>The ref under which the forge offers a pull request's head in the repository itself, forks included.</summary>
+    /// <summary>
+    /// Returns the ref that exposes a pull request's head in the target repository. The ref also exists for pull requests from forks.
+    /// </summary>
     string HeadRef(int number);
 
-    /// <summary>Lists the open pull requests into a branch; where the forge cannot select by branch, those into others as well.</summary>
-    /// <param name="target">Short name of the branch.</param>
+    /// <summary>
+    /// Lists the open pull requests that target a branch. If the provider cannot filter by branch, the result also includes pull requests
+    /// for other branches.
+    /// </summary>
+    /// <param name="target">The short name of the branch.</param>
     Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken);
 
     /// <summary>
-    /// A few of the pull requests that were merged, perhaps among others that are closed; those first in which something happened last.
+    /// Returns a small number of merged pull requests, with the most recently updated first. The result may also include pull requests that
+    /// were closed without a merge.
     /// </summary>
     Task<IReadOnlyList<PullRequest>> RecentlyClosedAsync(CancellationToken cancellationToken);
 
-    /// <summary>The merges into a branch that wait in a queue until all checks of what they would give have passed; none where the forge
-    /// has no queue that could be seen.</summary>
-    /// <param name="target">Short name of the branch.</param>
+    /// <summary>
+    /// Returns the entries that are waiting for checks in a branch's merge queue. The list is empty if the provider does not expose a merge
+    /// queue.
+    /// </summary>
+    /// <param name="target">The short name of the branch.</param>
     Task<IReadOnlyList<QueuedMerge>> QueuedAsync(string target, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<QueuedMerge>>([]);
 
-    /// <summary>What one pull request is now; null where there is none.</summary>
+    /// <summary>Returns the current state of a pull request, or null if the pull request does not exist.</summary>
     Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken);
 
     /// <summary>
-    /// The comment that we made and that starts with this text. Comments of others never count, whatever they start with. Pages are
-    /// bounded: the oldest comments are read, then the newest.
+    /// Returns the operator's comment that starts with the given text, or null if no match is found. Comments from other accounts are
+    /// ignored. The search reads a limited number of pages, starting with the oldest comments and continuing with the newest.
     /// </summary>
     Task<ForgeComment?> FindCommentAsync(int number, string start, CancellationToken cancellationToken);
 
     /// <returns>The new comment.</returns>
     Task<ForgeComment> CommentAsync(int number, string body, CancellationToken cancellationToken);
 
-    /// <returns>A comment of this pull request as it is now; null where it is no longer there.</returns>
+    /// <returns>The current version of the comment, or null if the comment was deleted.</returns>
     Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken);
 
-    /// <returns>The comment as it is now; null where it is no longer there.</returns>
+    /// <returns>The updated comment, or null if the comment was deleted.</returns>
     Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken);
 
-    /// <summary>Says it of the head that was looked at.</summary>
-    /// <returns>False where the forge takes none of it from this account, as for a fork's commit: then the comment is all.</returns>
+    /// <summary>Sets a status on the head commit that was reviewed.</summary>
+    /// <returns>
+    /// False if this account cannot set the status, for example on a commit in a fork. The comment is then the only report.
+    /// </returns>
     Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken);
 }
 
 /// <summary>A request to merge one branch into another.</summary>
-/// <param name="Head">Commit that is to be merged.</param>
-/// <param name="Target">Short name of the branch to merge into.</param>
-/// <param name="Author">Login of whoever opened it.</param>
-/// <param name="FromFork">Its branch is in another repository, or that repository is gone: nobody here has let its author write.</param>
-/// <param name="MergeCommit">What the target got, once merged.</param>
-/// <param name="IsLocked">Its conversation is closed to most people, perhaps also to us.</param>
+/// <param name="Head">The commit to merge.</param>
+/// <param name="Target">The short name of the target branch.</param>
+/// <param name="Author">The login of the user who opened the pull request.</param>
+/// <param name="FromFork">
+/// True if the source branch is in another repository or a deleted repository. The author may not have write access to the target
+/// repository.
+/// </param>
+/// <param name="MergeCommit">The commit that the merge added to the target branch, or null if the provider reports no such commit.</param>
+/// <param name="IsLocked">True if the conversation is locked, which may also prevent the operator from commenting.</param>
 public sealed record PullRequest(
     int Number,
     PullRequestState State,
@@ -79,9 +94,11 @@ public sealed record PullRequest(
     public string Title { get; init; } = "";
 }
 
-/// <summary>What a branch would become by one pull request, and those that are before it in the queue.</summary>
-/// <param name="Ref">Where the forge keeps it.</param>
-/// <param name="Last">The pull request, with that commit as its head.</param>
+/// <summary>
+/// A merge queue entry, which combines the target branch with one pull request and all pull requests ahead of it in the queue.
+/// </summary>
+/// <param name="Ref">The ref under which the provider stores the combined commit.</param>
+/// <param name="Last">The entry's pull request, with the combined commit as its head.</param>
 public sealed record QueuedMerge(string Ref, PullRequest Last);
 
 public enum PullRequestState
@@ -89,20 +106,20 @@ public enum PullRequestState
     Open,
     Merged,
 
-    /// <summary>Without having been merged.</summary>
+    /// <summary>The pull request was closed without a merge.</summary>
     Closed,
 }
 
-/// <param name="Url">For people.</param>
+/// <param name="Url">The comment's web URL, or null if it is unknown.</param>
 public sealed record ForgeComment(long Id, string Body, string? Url);
 
-/// <summary>What is said of a commit, equal to another that says the same.</summary>
-/// <param name="Context">Names who says it: one commit has one status for each.</param>
-/// <param name="Description">One line of any length; an adapter cuts it to what its forge takes.</param>
-/// <param name="Url">Where more is said.</param>
+/// <summary>A status to report on a commit. Two statuses with the same content are equal.</summary>
+/// <param name="Context">The name of the check. A commit has one status for each context.</param>
+/// <param name="Description">A single line of any length. The adapter truncates it to the provider's limit.</param>
+/// <param name="Url">An optional link to the details.</param>
 public sealed record CommitStatus(string Context, CommitState State, string Description, string? Url)
 {
-    /// <summary>For a forge that <see cref="IForge.ShowsFindings"/>.</summary>
+    /// <summary>The findings to display as line annotations if <see cref="IForge.ShowsFindings"/> is true.</summary>
     public ImmutableArray<Finding> Findings { get; init; } = [];
 
     public bool Equals(CommitStatus? other) =>
@@ -112,7 +129,7 @@ public sealed record CommitStatus(string Context, CommitState State, string Desc
 
     public override int GetHashCode() => HashCode.Combine(Context, State, Description, Url);
 
-    /// <summary>The description, cut where it is longer than a forge takes, and never within what is one letter to the eye.</summary>
+    /// <summary>Returns the description, truncated to the given length without splitting a grapheme cluster.</summary>
     public string DescriptionWithin(int longest)
     {
         if (Description.Length <= longest)
@@ -129,13 +146,15 @@ public enum CommitState
 {
     Success,
 
-    /// <summary>It may be merged, and says what somebody should know first. Forges without a word for it say success.</summary>
+    /// <summary>
+    /// The pull request can be merged, but reviewers should read the notice first. Providers without such a state report success.
+    /// </summary>
     Notice,
 
-    /// <summary>Not known yet; it is said by itself once it is.</summary>
+    /// <summary>The result is not available yet. The operator updates the status when the review finishes.</summary>
     Pending,
 
-    /// <summary>A person has to do something before it may be merged. Forges without a word for it say that it is pending.</summary>
+    /// <summary>A user must act before the pull request can be merged. Providers without such a state report pending.</summary>
     ActionRequired,
     Failure,
 }

@@ -3,37 +3,40 @@ using GitOpsOperator.Sync.Git;
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// What is particular to one kind of forge. An adapter is a folder that holds one of these and its <see cref="IForge"/>, and a line in
-/// <see cref="ForgeFactory"/>: configuration, validation and messages ask here, so that none of them names a forge.
+/// Describes one type of Git provider. Each adapter has a folder with an implementation of this interface and of <see cref="IForge"/>, and
+/// is registered in <see cref="ForgeFactory"/>. Configuration, validation and messages use this interface, so they contain no
+/// provider-specific code.
 /// </summary>
 public interface IForgeKind
 {
-    /// <summary>As the configuration names it.</summary>
+    /// <summary>The provider's name in the configuration.</summary>
     string Name { get; }
 
-    /// <summary>The root of an API, as an example for people.</summary>
+    /// <summary>An example API root URL, for use in messages.</summary>
     string ApiExample { get; }
 
-    /// <summary>How this forge names a repository, as people write it: <c>OWNER/NAME</c>.</summary>
+    /// <summary>The format of the provider's repository names, such as <c>OWNER/NAME</c>, for use in messages.</summary>
     string RepositoryForm { get; }
 
-    /// <summary>Hosts of this forge that everybody knows, such as <c>github.com</c>.</summary>
+    /// <summary>The provider's well-known public hosts, such as <c>github.com</c>.</summary>
     IReadOnlyList<string> PublicHosts { get; }
 
-    /// <summary>The paths of this forge's pages for a repository.</summary>
+    /// <summary>The URL paths of a repository's web pages.</summary>
     ForgePages Pages { get; }
 
-    /// <summary>API and repository as the URL of a repository implies them; null where it does not.</summary>
+    /// <summary>Derives the API root and the repository name from a repository URL. Returns null if they cannot be derived.</summary>
     (Uri Api, string Repository)? Implied(Uri repositoryUrl);
 
     bool IsRepository(string repository);
 
-    /// <summary>Everything that is wrong with an app to speak as, each beginning with the option: <c>id: …</c>. A forge without apps
-    /// refuses any.</summary>
+    /// <summary>
+    /// Returns the validation errors for the app options. Each error starts with the option's name, such as <c>id: …</c>. A provider
+    /// without app support always returns an error.
+    /// </summary>
     IEnumerable<string> AppErrors(ForgeAppOptions app) => [$"id: a forge of kind {Name} has no apps; leave app out, and give a tokenFile"];
 
     IForge Open(ForgeOptions options, TimeProvider time);
 
-    /// <summary>Returns the tokens of the app in the options, for the git server; null where there is no app.</summary>
+    /// <summary>Returns a source of app tokens for Git operations, or null if no app is configured.</summary>
     ITokenSource? OpenAppTokens(ForgeOptions options, TimeProvider time) => null;
 }

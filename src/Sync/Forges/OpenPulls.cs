@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>Collects the open pull requests from the pages of a forge's list.</summary>
+/// <summary>Collects open pull requests from a Git provider's paginated list.</summary>
 public sealed class OpenPulls
 {
-    /// <summary>Rows of a list that are read; the newest beyond them are not reviewed.</summary>
+    /// <summary>The maximum number of rows to read. Newer pull requests beyond this limit are not reviewed.</summary>
     public const int MaxRows = 10_000;
 
     private readonly HashSet<int> _numbers = [];
@@ -12,17 +12,17 @@ public sealed class OpenPulls
     /// <summary>Whether the list may have more rows than were read.</summary>
     public bool IsCut => _numbers.Count >= MaxRows;
 
-    /// <summary>Returns those that are to be merged into a branch, oldest first.</summary>
+    /// <summary>Returns the pull requests that target a branch, oldest first.</summary>
     public IReadOnlyList<PullRequest> Into(string target) => [.. _pulls.Values.Where(pull => pull.Target == target)];
 
-    /// <summary>Adds the rows of a page, and returns whether the next one is worth asking for.</summary>
-    /// <param name="rows">A row without a pull request cannot be used, and does not end the list.</param>
+    /// <summary>Adds the rows of one page and returns whether the caller should request the next page.</summary>
+    /// <param name="rows">The rows of the page. A row with a null pull request is skipped but does not end the list.</param>
     internal bool Add(IEnumerable<(int Number, PullRequest? Pull)> rows)
     {
         var before = _numbers.Count;
         foreach (var (number, pull) in rows)
         {
-            // Rows move between pages while others are closed.
+            // A row can appear twice, because rows shift between pages when other pull requests are closed.
             _numbers.Add(number);
             if (pull is not null)
             {
@@ -30,7 +30,7 @@ public sealed class OpenPulls
             }
         }
 
-        // A page without anything new is the last as well: a proxy may drop the query.
+        // Also stop at a page without new rows, because a proxy that drops the query string would repeat the first page.
         return _numbers.Count > before && !IsCut;
     }
 }

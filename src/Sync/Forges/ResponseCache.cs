@@ -5,22 +5,28 @@ using System.Net.Http.Headers;
 namespace GitOpsOperator.Sync.Forges;
 
 /// <summary>
-/// The last answers with their ETags. An unchanged one costs a request that forges do not count, and no body; the layer above sees the
-/// answer that was remembered and needs to know nothing of it.
+/// Caches recent responses with their ETags for conditional requests. If a resource is unchanged, the provider sends no body and does not
+/// count the request against the rate limit. The caller receives the cached response as a normal 200 response.
 /// </summary>
 internal sealed class ResponseCache
 {
-    /// <summary>All pages of the longest list of pull requests, and some other answers.</summary>
+    /// <summary>
+    /// The maximum number of cached responses. It covers every page of the longest pull request list and some other responses.
+    /// </summary>
     private const int MaxResponses = 256;
 
-    /// <summary>The size limit of all bodies together. They are kept compressed: the rows of a list repeat each other.</summary>
+    /// <summary>The size limit for all cached bodies. Bodies are stored compressed, because the rows of a list are repetitive.</summary>
     private const int MaxBytes = 16 * 1024 * 1024;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<Uri, CachedResponse> _answers = [];
     private long _clock;
 
-    /// <returns>The answer that the forge is asked to confirm, for this request alone: another may replace it meanwhile.</returns>
+    /// <summary>Makes a GET request conditional if its response is cached.</summary>
+    /// <returns>
+    /// The cached response, or null on a cache miss. The caller must keep this value, because a concurrent request may replace the cache
+    /// entry.
+    /// </returns>
     public CachedResponse? Ask(HttpRequestMessage request)
     {
         lock (_lock)
@@ -35,7 +41,7 @@ internal sealed class ResponseCache
         }
     }
 
-    /// <param name="asked">What <see cref="Ask"/> gave for this request.</param>
+    /// <param name="asked">The value that <see cref="Ask"/> returned for this request.</param>
     public HttpResponseMessage Answer(HttpRequestMessage request, HttpResponseMessage response, CachedResponse? asked)
     {
         if (response.StatusCode == HttpStatusCode.NotModified && asked is not null)

@@ -2,13 +2,13 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>The copy on disk is not what git left there. It is only a copy, and is fetched anew by itself.</summary>
+/// <summary>Reports that the local mirror is corrupt. The operator recovers by fetching the repository again.</summary>
 internal sealed class DamagedCopyException(string message, Exception? inner = null, SyncErrorKind kind = SyncErrorKind.Local)
     : IOException(message, inner)
 {
     public SyncErrorKind Kind => kind;
 
-    /// <summary>What to throw for an error that libgit2 met in a folder.</summary>
+    /// <summary>Converts a libgit2 error to an exception that distinguishes a disk problem from a corrupt mirror.</summary>
     public static IOException FromError(string directory, LibGit2SharpException e) =>
         LibGit2.IsOfTheDisk(e.Message)
             ? new IOException(

@@ -1,12 +1,12 @@
 namespace GitOpsOperator.Sync.Git;
 
 /// <summary>
-/// Which names of tree entries are taken. Nothing is ever checked out, yet these paths end up in messages, in status files
-/// and on other people's disks, and names that no honest git client writes are a sign of an attack.
+/// Validates the names of tree entries. The operator never checks out files, but these paths appear in messages, in status files and in
+/// users' checkouts. A name that a normal Git client would not write indicates an attack.
 /// </summary>
 internal static class EntryName
 {
-    /// <summary>What is wrong with one name, as a predicate (<c>is '..'</c>), or null.</summary>
+    /// <summary>Returns the validation error as a predicate, such as <c>is empty</c>, or null if the name is valid.</summary>
     public static string? Error(string name) =>
         name switch
         {
@@ -24,7 +24,7 @@ internal static class EntryName
 
     public static string? PathError(string path) => path.Split('/').Select(Error).FirstOrDefault(error => error is not null);
 
-    // .git as Windows (git~1, trailing dots and spaces) and macOS (ignored code points) also read it.
+    // Also matches the names that Windows (git~1, trailing dots and spaces) and macOS (ignored code points) treat as .git.
     private static bool IsDotGit(string name)
     {
         var seen = new string([.. name.Where(c => char.GetUnicodeCategory(c) != System.Globalization.UnicodeCategory.Format)])

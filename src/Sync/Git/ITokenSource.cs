@@ -1,20 +1,20 @@
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>Makes short-lived tokens for a git server, as a forge does for an app.</summary>
+/// <summary>Provides short-lived tokens for a Git server, such as the installation tokens of a GitHub App.</summary>
 public interface ITokenSource
 {
-    /// <summary>Whose tokens they are, for messages: <c>the GitHub App 4711 (installation 1)</c>.</summary>
+    /// <summary>The owner of the tokens, for use in messages. An example is <c>the GitHub App 4711 (installation 1)</c>.</summary>
     string Name { get; }
 
-    /// <summary>The user name that the server expects with them.</summary>
+    /// <summary>The username that the server expects with these tokens.</summary>
     string Username { get; }
 
-    /// <summary>What to do when the server refuses them, as a sentence without a full stop.</summary>
+    /// <summary>The fix to suggest if the server rejects a token, as a sentence without a final period.</summary>
     string Remedy { get; }
 
-    /// <summary>Returns a token that is valid for some minutes at least, or why there is none.</summary>
+    /// <summary>Returns either a token that is valid for at least a few minutes, or an error.</summary>
     Task<(string? Token, SyncError? Error)> GetAsync(CancellationToken cancellationToken);
 
-    /// <summary>Drops the token, so that the next one has the permissions that were granted meanwhile.</summary>
+    /// <summary>Discards the cached token, so that the next token includes any newly granted permissions.</summary>
     void Forget();
 }

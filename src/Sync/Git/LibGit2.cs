@@ -4,11 +4,14 @@ namespace GitOpsOperator.Sync.Git;
 
 internal static class LibGit2
 {
-    /// <summary>What a disk or its owner says no to. Another copy would fare no better.</summary>
+    /// <summary>
+    /// Message fragments that indicate a resource or permission problem on the host. Fetching the repository again would not fix these
+    /// errors.
+    /// </summary>
     private static readonly string[] Unwritable =
     [
         "no space left",
-        // What libgit2 says where a small file could not be written.
+        // libgit2 reports this text when it fails to write a small file.
         "no error",
         "quota",
         "permission denied",
@@ -32,12 +35,12 @@ internal static class LibGit2
     });
 
     /// <summary>
-    /// Keeps the git configuration of the user and the machine out: an <c>insteadOf</c> or a proxy there would send us,
-    /// and our token, elsewhere than the operator's own configuration says. Process-wide, before the first repository.
+    /// Makes libgit2 ignore the user's and the system's Git configuration. An <c>insteadOf</c> or proxy setting in those files could send
+    /// requests and tokens to an unintended host. This setting is process-wide and must be applied before any repository is opened.
     /// </summary>
     public static void Isolate() => _ = Isolated.Value;
 
-    /// <summary>Whether a message of libgit2 speaks of the disk as such, and not of what is on it.</summary>
+    /// <summary>Returns whether a libgit2 message reports a resource or permission problem rather than corrupt data.</summary>
     public static bool IsOfTheDisk(string message) =>
         Array.Exists(Unwritable, text => message.Contains(text, StringComparison.OrdinalIgnoreCase));
 }

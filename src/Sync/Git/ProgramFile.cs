@@ -1,12 +1,10 @@
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>
-/// Finds programs as a shell does. .NET would start one in the current folder before those in PATH.
-/// </summary>
+/// <summary>Locates executables in the same way as a shell. .NET would search the current directory before PATH.</summary>
 internal static class ProgramFile
 {
-    /// <param name="program">A path, or a name in PATH.</param>
-    /// <returns>The absolute path; null if no folder of PATH has the program.</returns>
+    /// <param name="program">A path, or a name to look up in PATH.</param>
+    /// <returns>The absolute path, or null if the program is not found in PATH.</returns>
     public static string? Find(string program)
     {
         if (program.Contains('/'))

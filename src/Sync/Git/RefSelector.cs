@@ -2,21 +2,21 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>Finds in the refs that a remote lists the one that the configuration means.</summary>
+/// <summary>Validates a configured ref and maps it to the candidate ref names on the remote.</summary>
 internal static partial class RefSelector
 {
     public static bool IsCommit(string name) => CommitPattern().IsMatch(name);
 
     public static bool IsUsable(string name) => IsCommit(name) || NamePattern().IsMatch(name);
 
-    /// <summary>Names in the order in which they are tried: a branch wins over a tag of the same short name.</summary>
+    /// <summary>Returns the full ref names to try, in order. A branch takes precedence over a tag with the same short name.</summary>
     public static IReadOnlyList<string> Candidates(string name) =>
         name.StartsWith("refs/", StringComparison.Ordinal) ? [name] : [$"refs/heads/{name}", $"refs/tags/{name}"];
 
     [GeneratedRegex(@"\A[0-9a-f]{40}\z", RegexOptions.CultureInvariant)]
     private static partial Regex CommitPattern();
 
-    // What git check-ref-format allows, less what would be a refspec, an option or a quotation.
+    // Accepts the names that git check-ref-format allows, except names that could be parsed as a refspec, an option or a quoted string.
     [GeneratedRegex(
         @"\A(?!.*(\.\.|//|\.lock(/|\z)|/\.))[\p{L}\p{N}_][\p{L}\p{M}\p{N}._/+=@#(),!%-]*(?<![./])\z",
         RegexOptions.CultureInvariant

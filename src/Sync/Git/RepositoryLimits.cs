@@ -2,55 +2,61 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>What one repository may cost. Beyond a limit nothing of it changes, and the error names the limit.</summary>
+/// <summary>
+/// The resource limits for one repository. If a revision exceeds a limit, the operator makes no changes and reports the name of the limit.
+/// </summary>
 public sealed record RepositoryLimits
 {
-    /// <summary>The rule of the finding about a file that is not read because of its size.</summary>
+    /// <summary>The rule ID of the finding for a file that is too large to read.</summary>
     public const string FileTooLargeRule = "file-too-large";
 
     /// <summary>The largest file that is checked for manifests or passed to Kustomize.</summary>
     internal const int MaxInspectedFileBytes = 16 * 1024 * 1024;
 
-    /// <summary>The least memory with which git can work.</summary>
+    /// <summary>The minimum amount of memory that Git needs.</summary>
     private const long MinMemoryBytes = 64L * 1024 * 1024;
 
-    /// <summary>YAML files that are read.</summary>
+    /// <summary>The maximum number of YAML files to read.</summary>
     public int MaxFiles { get; init; } = 10_000;
 
-    /// <summary>Size of one of them; a larger one is a finding.</summary>
+    /// <summary>The maximum size of one YAML file, in bytes. A larger file is reported as a finding.</summary>
     public int MaxFileBytes { get; init; } = 1024 * 1024;
 
-    /// <summary>Size of all of them together.</summary>
+    /// <summary>The maximum total size of all YAML files, in bytes.</summary>
     public long MaxTotalBytes { get; init; } = 64 * 1024 * 1024;
 
-    /// <summary>Entries read in all, of every kind: small trees can be nested into one of billions of entries.</summary>
+    /// <summary>
+    /// The maximum number of tree entries of any kind to read. A few small nested trees can expand to billions of entries.
+    /// </summary>
     public int MaxTreeEntries { get; init; } = 200_000;
 
-    /// <summary>Folders within folders.</summary>
+    /// <summary>The maximum nesting depth of folders.</summary>
     public int MaxTreeDepth { get; init; } = 64;
 
-    /// <summary>Bytes that one fetch may transfer, the first of all of them included.</summary>
+    /// <summary>The maximum number of bytes that one fetch can transfer. The limit also applies to the initial fetch.</summary>
     public long MaxFetchBytes { get; init; } = 512L * 1024 * 1024;
 
-    /// <summary>Memory for each <c>git</c> or <c>kustomize</c> process. Git unpacks each file in memory.</summary>
+    /// <summary>The memory limit in bytes for each <c>git</c> or <c>kustomize</c> process. Git unpacks each file in memory.</summary>
     public long MaxMemoryBytes { get; init; } = 384L * 1024 * 1024;
 
-    /// <summary>Up to which size of the mirror on disk pull requests are fetched into it. What is followed is fetched whatever it
-    /// holds.</summary>
+    /// <summary>
+    /// The mirror size in bytes above which pull requests are no longer fetched. The limit does not apply to the followed ref.
+    /// </summary>
     public long MaxMirrorBytes { get; init; } = 1024L * 1024 * 1024;
 
-    /// <summary>Commits read to find the one that last changed a file.</summary>
+    /// <summary>The maximum number of commits to search for the last change to a file.</summary>
     public int MaxHistoryCommits { get; init; } = 50_000;
 
     /// <summary>
-    /// Seconds of CPU time to parse the manifests of one revision. Its Kustomize builds get the same amount. A pull request gets a quarter.
+    /// The CPU time limit in seconds for parsing the manifests of one revision. The revision's Kustomize builds have a separate limit of
+    /// the same length. A pull request receives a quarter of this time.
     /// </summary>
     public int MaxReadSeconds { get; init; } = 60;
 
-    /// <summary>The total size of the files that one reading inspects without keeping them, such as the inputs of builds.</summary>
+    /// <summary>The maximum total size of the files that one read inspects without keeping them, such as build inputs.</summary>
     internal long MaxInspectedBytes => Math.Min(MaxTotalBytes, long.MaxValue / 4) * 4;
 
-    /// <summary>Returns why a file of this size is not read. Null if it is read.</summary>
+    /// <summary>Returns the error message for a file that exceeds the size limit, or null if the size is allowed.</summary>
     public string? ExplainTooLarge(long bytes)
     {
         if (bytes <= MaxFileBytes)

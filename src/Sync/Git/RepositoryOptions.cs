@@ -3,10 +3,10 @@ using GitOpsOperator.Sync.Git.Network;
 
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>One repository to follow, as the operator's configuration names it.</summary>
+/// <summary>The configuration of one repository that the operator follows.</summary>
 public sealed record RepositoryOptions
 {
-    /// <summary>An absolute path, or a URL with scheme file, http, https or ssh. Never with a password in it.</summary>
+    /// <summary>An absolute path, or a URL with the scheme file, http, https or ssh. The URL must not contain a password.</summary>
     public required string Url { get; init; }
 
     /// <summary>Other URLs under which Flux and Argo CD sources may refer to this repository.</summary>
@@ -15,50 +15,64 @@ public sealed record RepositoryOptions
     /// <summary>The name or server URL by which Argo CD knows this cluster, if that is not <c>in-cluster</c>.</summary>
     public string ArgoDestination { get; init; } = "";
 
-    /// <summary>A branch or tag by its short or full name (<c>main</c>, <c>refs/tags/v1</c>), or a commit by its 40 digits.</summary>
+    /// <summary>The short or full name of a branch or tag (<c>main</c>, <c>refs/tags/v1</c>), or a 40-digit commit ID.</summary>
     public string Ref { get; init; } = "refs/heads/main";
 
-    /// <summary>The folder (or the one file) under which documents are read; empty for the whole repository.</summary>
+    /// <summary>The folder or single file from which manifests are read. An empty string selects the whole repository.</summary>
     public string Path { get; init; } = "";
 
-    /// <summary>Sent with the token of <see cref="TokenFile"/>.</summary>
+    /// <summary>The username that is sent with the token from <see cref="TokenFile"/>.</summary>
     public string Username { get; init; } = "git";
 
-    /// <summary>Holds the token or password. Read anew for every call that needs it, so a rotated token is used at once.</summary>
+    /// <summary>
+    /// The file that contains the token or password, or null if no file is used. The file is read for every call, so a rotated token takes
+    /// effect immediately.
+    /// </summary>
     public string? TokenFile { get; init; }
 
-    /// <summary>Gives the token instead of a file; null where there is none.</summary>
+    /// <summary>The source of short-lived tokens, or null to use the token file.</summary>
     public ITokenSource? Tokens { get; init; }
 
-    /// <summary>Private key for ssh, without a passphrase; read by ssh at each call. Needed for ssh, and of no use for others.</summary>
+    /// <summary>
+    /// The path of an SSH private key without a passphrase. The key is required for SSH URLs and ignored for other URLs. The SSH client
+    /// reads it on every call.
+    /// </summary>
     public string? SshKeyFile { get; init; }
 
-    /// <summary>Host keys of the ssh server, as <c>ssh-keyscan</c> writes them. A server with another key is refused.</summary>
+    /// <summary>
+    /// The path of a file with the SSH server's host keys in <c>ssh-keyscan</c> format. A server that presents a different key is rejected.
+    /// </summary>
     public string? KnownHostsFile { get; init; }
 
-    /// <summary>PEM certificates of the authorities that are trusted for https, instead of the system's file of them.</summary>
+    /// <summary>
+    /// The path of a PEM file with the CAs to trust for HTTPS instead of the system's CAs. If null, the system's CAs are used.
+    /// </summary>
     public string? CaFile { get; init; }
 
-    /// <summary>As <see cref="ProxyChoice"/> takes it.</summary>
+    /// <summary>The proxy setting, in the format that <see cref="ProxyChoice"/> accepts.</summary>
     public string Proxy { get; init; } = "";
 
     /// <summary>
-    /// SSH keys by which a commit has to be signed to be followed, as ssh's <c>allowed_signers</c>; null: none counts.
+    /// The path of an <c>allowed_signers</c> file with the SSH keys that are trusted to sign commits. If null, no SSH key is trusted.
     /// </summary>
     public string? KeysFile { get; init; }
 
-    /// <summary>OpenPGP keys that count as well, armored; null: none.</summary>
+    /// <summary>
+    /// The path of a file with the ASCII-armored OpenPGP keys that are trusted to sign commits. If null, no OpenPGP key is trusted.
+    /// </summary>
     public string? OpenPgpKeysFile { get; init; }
 
-    /// <summary>Whether a commit has to be signed to be followed.</summary>
+    /// <summary>Whether the operator follows only signed commits.</summary>
     public bool IsSigned => KeysFile is not null || OpenPgpKeysFile is not null;
 
-    /// <summary>For how long a server may send nothing of an answer; a call that goes on may take 20 times that.</summary>
+    /// <summary>
+    /// The maximum time to wait for data from the server. A call that keeps receiving data can run for up to 20 times this duration.
+    /// </summary>
     public TimeSpan NetworkTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Whether the branch may move to a commit that does not descend from the one last accepted.
-    /// Off by default: a rewritten branch may silently take back changes that were rolled out.
+    /// Whether the branch can move to a commit that does not descend from the last accepted commit. The default is false, because a force
+    /// push can silently revert changes that were already rolled out.
     /// </summary>
     public bool AllowRewrite { get; init; }
 
@@ -66,10 +80,12 @@ public sealed record RepositoryOptions
 
     public StatusAuthor StatusAuthor { get; init; } = new();
 
-    /// <summary>Null if the repository shares disk and memory with no other, as in a command.</summary>
+    /// <summary>The repository's part of the shared disk and memory budgets. Null if no budgets apply, as in CLI commands.</summary>
     public RepositoryShare? Share { get; init; }
 
-    /// <summary>Every error of these options, each a sentence that names the option; empty when they can be used.</summary>
+    /// <summary>
+    /// Returns all validation errors, each as a sentence that names the option. The list is empty if the options are valid.
+    /// </summary>
     public IReadOnlyList<string> Validate()
     {
         var errors = new List<string>();

@@ -1,9 +1,11 @@
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>The folder below a repository's root that is read.</summary>
+/// <summary>Normalizes the configured path within a repository.</summary>
 public static class RepositoryPath
 {
-    /// <summary>As git has it, empty for the root: <c>./clusters/</c> and <c>/clusters</c> are <c>clusters</c>. <c>..</c> stays, and is an
-    /// error.</summary>
+    /// <summary>
+    /// Converts a path to Git's format, in which the root is an empty string. For example, <c>./clusters/</c> and <c>/clusters</c> both
+    /// become <c>clusters</c>. A <c>..</c> segment is kept and later fails validation.
+    /// </summary>
     public static string Normalize(string path) => string.Join('/', path.Split('/').Where(part => part is not ("" or ".")));
 }

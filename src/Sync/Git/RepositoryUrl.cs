@@ -2,13 +2,18 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>Which repositories may be named. An allowlist: git would also take its own protocol, and commands to run.</summary>
+/// <summary>
+/// Validates and normalizes repository URLs. Validation uses an allowlist, because Git also accepts the git:// protocol and URLs that run
+/// commands.
+/// </summary>
 public static partial class RepositoryUrl
 {
-    /// <summary>Azure DevOps gives URLs to copy that begin with the organisation as a user name, which says nothing.</summary>
+    /// <summary>The clone URLs of Azure DevOps include the organization as a username, which has no effect on authentication.</summary>
     private const string AzureHost = "dev.azure.com";
 
-    /// <summary>The public forges by each of their names. None of them tells upper from lower case in a path.</summary>
+    /// <summary>
+    /// Maps each host name of a public Git provider to its canonical host. All of these providers treat paths as case-insensitive.
+    /// </summary>
     private static readonly Dictionary<string, string> PublicServers = new(StringComparer.Ordinal)
     {
         ["github.com"] = "github.com",
@@ -22,8 +27,8 @@ public static partial class RepositoryUrl
     };
 
     /// <summary>
-    /// Returns what two URLs of the same repository have in common: host and path, however it is reached. A port counts where it is not the
-    /// scheme's own, since another server may listen there.
+    /// Returns a host and path that identify a repository regardless of the transport. A non-default port is included, because a different
+    /// server may listen on that port.
     /// </summary>
     public static string IdentityOf(string url)
     {
@@ -49,8 +54,8 @@ public static partial class RepositoryUrl
     }
 
     /// <summary>
-    /// The one form of a URL that people write in several: <c>USER@HOST:PATH</c> becomes <c>ssh://USER@HOST/PATH</c>. What is no URL
-    /// that is known here stays as it is.
+    /// Converts a URL to its canonical form. For example, <c>USER@HOST:PATH</c> becomes <c>ssh://USER@HOST/PATH</c>. An unrecognized URL is
+    /// returned unchanged.
     /// </summary>
     public static string Normalize(string url)
     {
@@ -67,7 +72,9 @@ public static partial class RepositoryUrl
             : url;
     }
 
-    /// <summary>What is wrong with the URL, or null. Never repeats the URL: what is wrong may be the password in it.</summary>
+    /// <summary>
+    /// Returns the validation error, or null if the URL is valid. The message never includes the URL, which may contain a password.
+    /// </summary>
     internal static string? Error(string url)
     {
         if (url.Length == 0)
@@ -116,10 +123,10 @@ public static partial class RepositoryUrl
         return parsed.Scheme != "file" && parsed.Host.Length == 0 ? "url names no host" : null;
     }
 
-    /// <summary>Returns host and port; empty for a folder.</summary>
+    /// <summary>Returns the host and port, or an empty string for a local folder.</summary>
     internal static string ServerOf(string url) => Uri.TryCreate(url, UriKind.Absolute, out var parsed) ? parsed.Authority : "";
 
-    /// <summary>Returns the path of a repository that is a folder on this side.</summary>
+    /// <summary>Returns the file system path of a local repository.</summary>
     internal static string FolderOf(string url) => url.StartsWith('/') ? url : new Uri(url).LocalPath;
 
     private static string Trimmed(string path)
@@ -128,7 +135,7 @@ public static partial class RepositoryUrl
         return path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;
     }
 
-    /// <summary>True where the ssh client makes the connection.</summary>
+    /// <summary>Returns whether the URL uses SSH.</summary>
     internal static bool IsSsh(string url) => url.StartsWith("ssh:", StringComparison.OrdinalIgnoreCase);
 
     [GeneratedRegex(
@@ -137,13 +144,13 @@ public static partial class RepositoryUrl
     )]
     private static partial Regex ScpForm();
 
-    /// <summary>Nothing in it may look like an option or like shell to the programs on either side.</summary>
+    /// <summary>Rejects any URL that a local or remote program could interpret as an option or as shell syntax.</summary>
     [GeneratedRegex(
         @"\Assh://[A-Za-z0-9_][A-Za-z0-9_.-]*@[A-Za-z0-9][A-Za-z0-9.-]*(:[0-9]{1,5})?/[A-Za-z0-9_~]([A-Za-z0-9._~/+-]|%20)*\z",
         RegexOptions.CultureInvariant
     )]
     private static partial Regex SshForm();
 
-    /// <summary>True where the repository is a folder on this side.</summary>
+    /// <summary>Returns whether the URL refers to a local folder.</summary>
     internal static bool IsLocal(string url) => url.StartsWith('/') || url.StartsWith("file:", StringComparison.OrdinalIgnoreCase);
 }

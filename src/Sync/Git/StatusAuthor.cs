@@ -1,17 +1,20 @@
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>Who the commits of the status branch are by.</summary>
+/// <summary>The identity that the operator uses for commits on the status branch.</summary>
 public sealed record StatusAuthor
 {
-    /// <summary>Name of author and committer.</summary>
+    /// <summary>The name of the author and committer.</summary>
     public string Name { get; init; } = "gitops-operator";
 
-    /// <summary>Their address. A forge counts a signature only where this is an address of the account that has the key.</summary>
+    /// <summary>
+    /// The email address of the author and committer. A Git provider marks a signature as verified only if this address belongs to the
+    /// account that owns the key.
+    /// </summary>
     public string Email { get; init; } = "gitops-operator@noreply.invalid";
 
     /// <summary>
-    /// File with the private SSH key that signs each commit, without a passphrase, by its absolute path; read again at each use. Empty:
-    /// commits are not signed.
+    /// The absolute path of the SSH private key that signs each commit. The key must not have a passphrase, and it is read for each commit.
+    /// If the path is empty, commits are not signed.
     /// </summary>
     public string SigningKeyFile { get; init; } = "";
 

@@ -1,53 +1,55 @@
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>Why a repository could not be read or written. In every case nothing of the desired state changes.</summary>
+/// <summary>The reason that a repository could not be read or written. These errors never change the desired state.</summary>
 public enum SyncErrorKind
 {
-    /// <summary>No connection: refused, no route, name not known, TLS failed.</summary>
+    /// <summary>The connection failed, for example because of a refused connection or a routing, DNS or TLS error.</summary>
     Unreachable,
 
-    /// <summary>The call did not end before its deadline and was killed.</summary>
+    /// <summary>The call exceeded its timeout and was terminated.</summary>
     TimedOut,
 
-    /// <summary>No, wrong or unreadable credentials, or not allowed.</summary>
+    /// <summary>The credentials are missing, invalid or unreadable, or they lack a required permission.</summary>
     Auth,
 
-    /// <summary>There is no repository at the URL, or the credentials may not see it.</summary>
+    /// <summary>The repository does not exist, or the credentials cannot access it.</summary>
     NotFound,
 
     RefMissing,
 
-    /// <summary>The branch no longer contains the commit that was accepted last.</summary>
+    /// <summary>The branch no longer contains the most recently accepted commit.</summary>
     Rewritten,
 
-    /// <summary>The commit is not signed as it has to be.</summary>
+    /// <summary>The commit lacks a valid signature from a trusted key.</summary>
     Distrusted,
 
-    /// <summary>The server answered and said no: a hook, a protected branch, a redirect.</summary>
+    /// <summary>
+    /// The server rejected the request, for example because of a hook or a protected branch, or it sent a redirect that is not allowed.
+    /// </summary>
     Refused,
 
-    /// <summary>The server answered that it cannot serve now: too many requests, or an error of its own.</summary>
+    /// <summary>The server reported a rate limit or a server error.</summary>
     Busy,
 
-    /// <summary>The repository is of a kind that cannot be followed.</summary>
+    /// <summary>The repository uses a format that the operator does not support.</summary>
     Unsupported,
 
     TooLarge,
 
-    /// <summary>The branch has the status of another Kubernetes cluster.</summary>
+    /// <summary>The status branch belongs to another Kubernetes cluster.</summary>
     OtherCluster,
 
-    /// <summary>The copy on this side has as much as it may have.</summary>
+    /// <summary>The local copy has reached its disk limit.</summary>
     Full,
 
-    /// <summary>Others kept writing the same branch; the next round tries again.</summary>
+    /// <summary>Concurrent pushes to the branch exhausted the retries. The next sync tries again.</summary>
     Contended,
 
-    /// <summary>This side: the mirror's directory, the child process.</summary>
+    /// <summary>A local error occurred, for example in the mirror's directory or in a child process.</summary>
     Local,
 }
 
-/// <param name="Message">What happened, where, why, and what to do. Holds no secret.</param>
+/// <param name="Message">A description of the failure, its cause and the fix. It never contains a secret.</param>
 public sealed record SyncError(SyncErrorKind Kind, string Message)
 {
     public override string ToString() => $"{Kind}: {Message}";

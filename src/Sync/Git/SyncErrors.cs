@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>The words for each kind of error: what, where, why, and the remediation.</summary>
+/// <summary>Builds the message for each kind of sync error. A message states the failure, the repository, the cause and the fix.</summary>
 internal static class SyncErrors
 {
     public static SyncError Reading(SyncErrorKind kind, string reason, RepositoryOptions options) =>
@@ -9,7 +9,7 @@ internal static class SyncErrors
     public static SyncError Writing(SyncErrorKind kind, string reason, RepositoryOptions options, string branch) =>
         new(kind, Sentence($"The status could not be written to branch {branch} of {options.Url}", kind, reason, options, branch));
 
-    /// <summary>The trailer by which a commit takes the place of the revision that it names.</summary>
+    /// <summary>The commit message trailer that confirms a force push by naming the replaced revision.</summary>
     public const string RewriteTrailer = "Replaces-Revision: ";
 
     public static SyncError Rewritten(RepositoryOptions options, string accepted, string found) =>

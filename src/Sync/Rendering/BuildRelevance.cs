@@ -6,8 +6,8 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>
-/// Determines from a build's inputs whether its output can matter. Most builds of a repository belong to applications without our kinds.
-/// Skipping them saves a process each, and their errors cannot stop the operator.
+/// Determines from a build's inputs whether its output can affect the operator. Most builds in a repository belong to applications that use
+/// no kind that the operator manages. Skipping such a build saves a process and prevents its errors from blocking the operator.
 /// </summary>
 internal sealed partial class BuildRelevance(SourceTree tree)
 {
@@ -24,7 +24,9 @@ internal sealed partial class BuildRelevance(SourceTree tree)
 
     public bool MentionsOwnKind(string file) => Summarize(file).MentionsOwnKind;
 
-    /// <summary>Kustomize can add a prefix or suffix to a name.</summary>
+    /// <summary>
+    /// Returns whether a file can affect the operator. Names are matched as substrings, because Kustomize can add a prefix or suffix.
+    /// </summary>
     private bool IsRelevant(FileSummary summary) =>
         summary.MentionsOwnKind
         || summary.MayContainDelivery
@@ -53,7 +55,7 @@ internal sealed partial class BuildRelevance(SourceTree tree)
     private static partial Regex Name();
 
     /// <param name="IsDamaged">
-    /// True if a resource file would have content but no manifest, like a Git LFS pointer. It may have been ours.
+    /// True if the file has content but no manifest, like a Git LFS pointer. The intended content may include manifests for this operator.
     /// </param>
     /// <param name="DataNames">The names in a file that may define ConfigMaps or Secrets.</param>
     private sealed record FileSummary(bool MentionsOwnKind, bool MayContainDelivery, bool IsDamaged, string[] DataNames);

@@ -79,7 +79,7 @@ internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sourc
         }
     }
 
-    /// <summary>Keeps a variable in the text if its default must not be used, so that the manifests that depend on it report it.</summary>
+    /// <summary>Leaves a variable unresolved if its default must not be used, so that dependent manifests report the variable.</summary>
     private static SubstitutionResult WithoutUntrustedDefaults(string text, SubstitutionResult result, VariableSet variables)
     {
         var untrusted = result

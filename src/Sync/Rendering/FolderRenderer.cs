@@ -6,8 +6,9 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 namespace GitOpsOperator.Sync.Rendering;
 
 /// <summary>
-/// Renders the followed folder. Its entries are its plain files and its outermost Kustomize folders. An entry that another build or source
-/// includes is read only in that way, so a base next to its overlay does not define a second set of clusters.
+/// Renders the followed folder. The folder's entries are its plain files and its outermost Kustomize folders. If another build or source
+/// includes an entry, the entry is not also rendered separately. A base next to its overlay therefore does not define a second set of
+/// clusters.
 /// </summary>
 internal sealed class FolderRenderer(
     SourceTree tree,
@@ -23,7 +24,10 @@ internal sealed class FolderRenderer(
     /// <summary>The entries that a followed source includes.</summary>
     private readonly HashSet<string> _included = new(StringComparer.Ordinal);
 
-    /// <summary>The entries that stopped being included once they were left out, as when two entries include each other.</summary>
+    /// <summary>
+    /// The entries that are always read directly, because skipping them also removed the source that included them. This happens when two
+    /// entries include each other.
+    /// </summary>
     private readonly HashSet<string> _alwaysRead = new(StringComparer.Ordinal);
 
     /// <summary>The subfolders that belong to a source that is not followed.</summary>
@@ -74,11 +78,15 @@ internal sealed class FolderRenderer(
 
     private bool IsUnclaimed(string entry) => _claimed.Count == 0 || !TreePath.FromRoot(entry).Any(_claimed.Contains);
 
-    /// <summary>A Kustomization that applies the followed folder without changing it adds nothing.</summary>
+    /// <summary>
+    /// Returns whether a source is ignored or redundant. A source is redundant if it applies the followed folder without changes.
+    /// </summary>
     private bool IsSkipped(ManifestSource source) =>
         scanner.IsIgnored(source.Folder) || (source.Folder == path && source is { IsPlain: true, DefaultNamespace: null, Directory: null });
 
-    /// <summary>Leaves out bases and components before anything is built.</summary>
+    /// <summary>
+    /// Returns the top-level Kustomize folders and their inputs. Bases and components are excluded before any build runs.
+    /// </summary>
     private (List<string> Folders, HashSet<string> Inputs) FindTopLevelBuilds(IReadOnlyList<string> folders)
     {
         var loaded = folders.Select(folder => (Folder: folder, Kustomization: sources.TryLoad(folder))).ToList();

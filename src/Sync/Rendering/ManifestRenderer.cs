@@ -69,7 +69,7 @@ internal sealed record RenderRequest(string Name, string Path, RenderMode Mode, 
 {
     public bool IsPullRequest { get; init; }
 
-    /// <summary>Null in a command, which shares memory with no other repository.</summary>
+    /// <summary>The repository's part of the shared budgets, or null in a CLI command.</summary>
     public RepositoryShare? Share { get; init; }
 
     /// <summary>True if a missing object means that the local copy of the repository is damaged.</summary>

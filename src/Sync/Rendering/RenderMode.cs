@@ -3,7 +3,7 @@ namespace GitOpsOperator.Sync.Rendering;
 /// <summary>Determines how a folder is turned into manifests.</summary>
 public enum RenderMode
 {
-    /// <summary>Like <see cref="Kustomize"/>, unless that would change clusters that were created from a plain reading.</summary>
+    /// <summary>Behaves like <see cref="Kustomize"/>, unless that would change clusters that were created in plain mode.</summary>
     Auto,
 
     /// <summary>Builds Kustomize folders, follows Flux and Argo CD, and reads JSON manifests.</summary>

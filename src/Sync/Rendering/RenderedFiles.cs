@@ -78,7 +78,8 @@ internal sealed class RenderedFiles(SourceTree tree)
             _origins[(source, file.Inputs)] = shared = (new(source.Entry, new(inputs.Select(tree.Show))), digest);
         }
 
-        // The ID keys the reader's cache. It covers the sources too, because a moved line changes the locations of findings.
+        // The ID is the key of the manifest reader's cache. It includes the source files, because moving a line changes the locations of
+        // findings.
         var ownFile = file.Content.IsEmpty || tree.Find(file.Path) is null ? "" : tree.BlobIdOf(file.Path);
         return new(tree.Show(file.Path), BuildInput.Digest([file.Identity, ownFile, shared.Digest]), file.Content)
         {

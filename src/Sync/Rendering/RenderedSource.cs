@@ -8,7 +8,9 @@ namespace GitOpsOperator.Sync.Rendering;
 /// <summary>The manifests and findings of one folder. Paths are from the repository's root, except in findings.</summary>
 internal sealed class RenderedSource
 {
-    /// <summary>Set instead of <see cref="Files"/> for a file of the followed folder that nothing includes.</summary>
+    /// <summary>
+    /// A file in the followed folder that no source includes, or null. If this property is set, <see cref="Files"/> is not used.
+    /// </summary>
     public SourceFile? PlainFile { get; init; }
 
     public List<RenderedFile> Files { get; } = [];
@@ -25,12 +27,12 @@ internal sealed class RenderedSource
     /// <summary>Every file that was used.</summary>
     public HashSet<string> Inputs { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Null if the folder was rendered completely.</summary>
+    /// <summary>The error that stopped rendering, or null if the folder was rendered completely.</summary>
     public Finding? Failure { get; set; }
 }
 
-/// <summary>A file that is read as it is, or one built manifest.</summary>
-/// <param name="Identity">Equal for two files of the same path that have the same effect.</param>
+/// <summary>A plain file or one built manifest.</summary>
+/// <param name="Identity">A value that is equal for two files with the same path and the same effect.</param>
 /// <param name="Inputs">The other files that can change the content.</param>
 internal sealed record RenderedFile(string Path, ReadOnlyMemory<byte> Content, string Identity, IReadOnlyList<string> Inputs)
 {
@@ -40,6 +42,8 @@ internal sealed record RenderedFile(string Path, ReadOnlyMemory<byte> Content, s
 
     public bool IsSubstituted { get; init; }
 
-    /// <summary>Lists a file that contains none of our manifests, so that a cluster that it used to define is kept.</summary>
+    /// <summary>
+    /// Lists a file that contains no manifests for this operator, so that the operator keeps any cluster that the file previously defined.
+    /// </summary>
     public static RenderedFile WithoutManifests(string path) => new(path, ReadOnlyMemory<byte>.Empty, Identity: "", []);
 }

@@ -15,7 +15,10 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     private readonly KustomizationLoader _loader = new(tree);
     private readonly Dictionary<string, RenderedSource> _rendered = new(StringComparer.Ordinal);
 
-    /// <summary>Adds ConfigMaps and Secrets to look for. Returns true if any name is new, so that folders must be rendered again.</summary>
+    /// <summary>
+    /// Registers the names of ConfigMaps and Secrets to search for. Returns true if any name is new, in which case folders must be rendered
+    /// again.
+    /// </summary>
     public bool WantVariableSources(IReadOnlySet<string> names)
     {
         if (names.IsSubsetOf(relevance.VariableSourceNames))
@@ -32,7 +35,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
     public Kustomization? TryLoad(string folder) => _loader.TryLoad(folder);
 
     /// <summary>
-    /// A failure is returned instead of thrown, because it only counts if the source is still followed after the last walk.
+    /// Renders a source. A failure is returned instead of thrown, because it matters only if the source is still followed after the last
+    /// walk.
     /// </summary>
     public RenderedSource Render(ManifestSource source)
     {
@@ -54,8 +58,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         return rendered;
     }
 
-    /// <summary>Finds the manifests of Flux and Argo CD in a file that is read as it is.</summary>
-    /// <exception cref="BuildException">Such a manifest is malformed, so some of its settings would be lost.</exception>
+    /// <summary>Finds the Flux and Argo CD manifests in a plain file.</summary>
+    /// <exception cref="BuildException">One of these manifests is malformed, so some of its settings would be lost.</exception>
     public List<DeliveryManifest> FindDeliveryManifests(SourceFile file, YamlScalar? defaultNamespace)
     {
         var text = Encoding.UTF8.GetString(file.Content.Span).TrimStart('\uFEFF');
@@ -102,7 +106,8 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         var files = ReadFiles(scan, source, rendered).ToList();
         if (!source.IsPlain)
         {
-            // Flux fails on a file that is not a manifest. Here the reader judges such a file, as it does in any other folder.
+            // Flux fails on a file that is not a manifest. The operator excludes such a file from the build and validates it like any plain
+            // file.
             var manifests = files.FindAll(file => file.Content.Span.IndexOf("apiVersion"u8) >= 0);
             files = [.. files.Except(manifests)];
             AddBuild(_loader.Generate(source, manifests.Select(file => file.Path).Concat(scan.BuildFolders)), source, rendered);

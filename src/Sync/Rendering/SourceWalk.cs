@@ -7,12 +7,12 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>A rendered folder or file, and the way in which it was reached.</summary>
-/// <param name="Entry">The location in the followed folder that leads to it.</param>
-/// <param name="Inputs">The files of the Flux and Argo CD manifests on the way.</param>
+/// <summary>A rendered folder or file, together with the chain of references that led to it.</summary>
+/// <param name="Entry">The location in the followed folder where the chain starts.</param>
+/// <param name="Inputs">The files of the Flux and Argo CD manifests in the chain.</param>
 internal sealed record ReachedSource(RenderedSource Rendered, SourceLocation Entry, IReadOnlyList<string> Inputs)
 {
-    /// <summary>The IDs of the Flux Kustomizations and Applications on the way.</summary>
+    /// <summary>The IDs of the Flux Kustomizations and Applications in the chain.</summary>
     public IReadOnlyList<string> Owners { get; init; } = [];
 }
 
@@ -28,8 +28,8 @@ internal sealed class SourceWalk
     private readonly FluxKustomization _flux;
     private readonly ArgoApplication _argo;
 
-    /// <param name="previous">Null for the first walk.</param>
-    /// <param name="isSkipped">Selects the sources that are not followed, without a warning.</param>
+    /// <param name="previous">The previous walk, or null for the first walk.</param>
+    /// <param name="isSkipped">Selects the sources to skip without a warning.</param>
     public SourceWalk(
         SourceTree tree,
         SourceRenderer renderer,
@@ -59,14 +59,14 @@ internal sealed class SourceWalk
 
     public List<Finding> Warnings { get; } = [];
 
-    /// <summary>The first error that prevents a complete result. Null if there is none.</summary>
+    /// <summary>The first error that prevents a complete result, or null if the walk succeeded.</summary>
     public Finding? Failure { get; private set; }
 
-    /// <summary>Follows the manifests in some entries of the followed folder.</summary>
-    /// <param name="entries">The entries whose own manifests are used.</param>
+    /// <summary>Follows the Flux and Argo CD manifests in the given entries of the followed folder.</summary>
+    /// <param name="entries">The entries that are read directly.</param>
     /// <param name="included">
-    /// The entries that a followed source includes, with their paths. Only a source that includes the entry itself is followed from there,
-    /// like the Kustomization with which Flux applies its own folder.
+    /// The entries that a followed source includes, with their paths. From these entries, the walk follows only self-references, such as
+    /// the Kustomization with which Flux applies its own folder.
     /// </param>
     public void Run(IReadOnlyList<ReachedSource> entries, IEnumerable<(ReachedSource Entry, string Path)> included)
     {
@@ -106,7 +106,7 @@ internal sealed class SourceWalk
                         throw new RenderLimitException($"has more than {MaxSources} Flux Kustomizations and Argo CD sources");
                     }
 
-                    // The entry of a plain file moves to the manifest that was followed.
+                    // For a plain file, use the location of the followed manifest instead of the start of the file.
                     var entry =
                         parent.Inputs.Count == 0 && manifest.Manifest.Location.Path == parent.Entry.Path
                             ? manifest.Manifest.Location

@@ -8,13 +8,17 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>Reads files on disk exactly as the operator reads them after a commit. Paths in the result are relative to a folder.</summary>
-/// <param name="folder">The folder that the user named.</param>
+/// <summary>
+/// Reads files on disk exactly as the operator reads them after a commit. Paths in the result are relative to the specified folder.
+/// </summary>
+/// <param name="folder">The folder that the user specified.</param>
 /// <param name="root">The root of the Git working copy. If null, builds may refer to any folder.</param>
 public sealed class WorkingFolder(string folder, string? root, ManifestRenderer renderer)
 {
-    /// <summary>Reads one file that the user named, whatever its extension is.</summary>
-    /// <exception cref="IOException">The file cannot be read, or contains our manifests and exceeds the size limit.</exception>
+    /// <summary>Reads one file that the user specified, regardless of its extension.</summary>
+    /// <exception cref="IOException">
+    /// The file is unreadable, or it exceeds the size limit and may contain manifests for this operator.
+    /// </exception>
     public static SourceFile ReadFile(string file, ManifestFilter filter)
     {
         var entry = new DiskEntry(new FileInfo(file));
@@ -42,7 +46,8 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
     }
 
     /// <summary>
-    /// Returns the kustomization that uses the named file as a patch, relative to that file's folder. Null if there is none.
+    /// Returns the kustomization that uses the specified file as a patch, relative to that file's folder. Returns null if no kustomization
+    /// uses the file.
     /// </summary>
     public string? FindKustomizationOfPatch()
     {

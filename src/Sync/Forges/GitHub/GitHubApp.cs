@@ -7,31 +7,31 @@ using Octokit;
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
 /// <summary>
-/// Speaks as one installation of a GitHub App: a short-lived token for it is made by a signed statement, and recreated before it ends.
-/// (docs.github.com, "Authenticating as a GitHub App installation")
+/// Authenticates as a GitHub App installation. This class exchanges a signed JWT for a short-lived token and renews the token before it
+/// expires. See "Authenticating as a GitHub App installation" on docs.github.com.
 /// </summary>
-#pragma warning disable CA1001 // A semaphore whose wait handle is never taken holds nothing that would have to be disposed of.
+#pragma warning disable CA1001 // SemaphoreSlim needs no disposal unless its wait handle is used.
 internal sealed class GitHubApp(ForgeAppOptions app, Func<ICredentialStore, IConnection> connect, TimeProvider time) : ICredentialStore
 #pragma warning restore CA1001
 {
-    /// <summary>GitHub takes ten minutes at most; a minute is left to clocks that differ.</summary>
+    /// <summary>The lifetime of the JWT. GitHub allows at most ten minutes, and one minute is reserved for clock skew.</summary>
     private static readonly TimeSpan StatementLife = TimeSpan.FromMinutes(9);
 
     private static readonly TimeSpan ClockDifference = TimeSpan.FromMinutes(1);
 
-    /// <summary>A token is not begun with that ends within this time.</summary>
+    /// <summary>A token is renewed if it expires within this time.</summary>
     private static readonly TimeSpan Reserve = TimeSpan.FromMinutes(5);
 
     private readonly SemaphoreSlim _lock = new(1, 1);
     private volatile Octokit.AccessToken? _token;
 
-    /// <summary>The token in use; null before the first.</summary>
+    /// <summary>The current token, or null if no token is cached.</summary>
     public string? Token => _token?.Token;
 
-    /// <summary>It was refused: the next call asks for another.</summary>
+    /// <summary>Discards a rejected token, so that the next call requests a new token.</summary>
     public void Forget() => _token = null;
 
-    /// <summary>The login under which the App comments.</summary>
+    /// <summary>Returns the login under which the App posts comments.</summary>
     public async Task<string> LoginAsync() => $"{(await new GitHubClient(await StatedAsync()).GitHubApps.GetCurrent()).Slug}[bot]";
 
     public async Task<Credentials> GetCredentials()
@@ -55,7 +55,7 @@ internal sealed class GitHubApp(ForgeAppOptions app, Func<ICredentialStore, ICon
 
     private async Task<IConnection> StatedAsync() => connect(new Statement(await StateAsync()));
 
-    /// <summary>A JSON Web Token by RS256 (RFC 7519): who we are, and until when that holds.</summary>
+    /// <summary>Creates a JSON Web Token (RFC 7519) that identifies the App, signed with RS256.</summary>
     private async Task<string> StateAsync()
     {
         var key = await Sync.AccessToken.ReadTextAsync(app.PrivateKeyFile, CancellationToken.None);

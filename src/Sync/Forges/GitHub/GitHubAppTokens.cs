@@ -2,7 +2,7 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
-/// <summary>The tokens of an installation of a GitHub App, which GitHub's git server takes as well.</summary>
+/// <summary>Provides GitHub App installation tokens, which GitHub also accepts for Git operations.</summary>
 internal sealed class GitHubAppTokens(ForgeAppOptions app, GitHubConnection connection) : ITokenSource
 {
     public string Name => $"the GitHub App {app.Id} (installation {app.Installation})";

@@ -5,16 +5,18 @@ using Octokit;
 
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
-/// <summary>What a check run says and shows on which lines. Of a document nothing is in it that GitHub would read as Markdown.</summary>
+/// <summary>
+/// Builds the summary and annotations of a check run. Text from manifests never appears in a field that GitHub renders as Markdown.
+/// </summary>
 internal static class GitHubCheckOutput
 {
-    /// <summary>Findings that are shown on their lines; the rest is counted.</summary>
+    /// <summary>The maximum number of annotations. The summary reports how many findings were omitted.</summary>
     public const int MaxLines = 200;
 
     private const int MaxMessageLength = 500;
     private const int MaxTitleLength = 140;
 
-    /// <summary>One for each finding, errors first. GitHub shows their messages as plain text.</summary>
+    /// <summary>Returns an annotation for each finding, with errors first. GitHub displays annotation messages as plain text.</summary>
     public static ImmutableArray<NewCheckRunAnnotation> Lines(ImmutableArray<Finding> findings) =>
         [
             .. findings
@@ -30,7 +32,7 @@ internal static class GitHubCheckOutput
                 )),
         ];
 
-    /// <param name="lines">Those of this request.</param>
+    /// <param name="lines">The annotations to send in this request.</param>
     public static NewCheckRunOutput Create(CommitStatus status, ImmutableArray<NewCheckRunAnnotation> lines) =>
         new(Shown.Shorten(status.DescriptionWithin(MaxTitleLength), MaxTitleLength), Summary(status)) { Annotations = lines };
 

@@ -6,19 +6,23 @@ using Octokit;
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
 /// <summary>
-/// Says of a commit what a status says by a check run, which also shows findings on their lines. GitHub takes them from Apps alone. Where a
-/// branch asks for a name that a commit has as both, both have to pass: so a commit has one or the other.
-/// (docs.github.com, "Troubleshooting required status checks")
+/// Reports a commit's result as a check run, which can also annotate lines with findings. Only GitHub Apps can create check runs. If a
+/// check run and a commit status share a required name, GitHub requires both to pass. The operator therefore never creates both for one
+/// commit. See "Troubleshooting required status checks" on docs.github.com.
 /// </summary>
 internal sealed class GitHubChecks(GitHubConnection connection, string owner, string name)
 {
-    /// <summary>GitHub takes no more lines by one request, and adds those of the next to them.</summary>
+    /// <summary>
+    /// The maximum number of annotations that GitHub accepts per request. Later requests append to the existing annotations.
+    /// </summary>
     private const int PageSize = 50;
 
     private readonly GitHubClient _client = new(connection.Octokit);
 
-    /// <returns>False where the commit has a status of this name already, or the App was not given the right: then a status is to say
-    /// it.</returns>
+    /// <returns>
+    /// False if the commit already has a status with this name or the App lacks the checks permission. The caller must then set a commit
+    /// status.
+    /// </returns>
     public async Task<bool> TrySetAsync(string commit, CommitStatus status, CancellationToken cancellationToken)
     {
         var lines = GitHubCheckOutput.Lines(status.Findings);
@@ -32,12 +36,13 @@ internal sealed class GitHubChecks(GitHubConnection connection, string owner, st
                 return false;
             }
 
-            // Lines cannot be taken back, nor can a run begin again: then another takes its place, since the newest of a name counts.
+            // GitHub cannot remove annotations or restart a completed run. Create a new run in those cases, because GitHub uses the newest
+            // run with a given name.
             var digest = DigestOf(lines);
             var begins = status.State == CommitState.Pending && newest?.Status == CheckStatus.Completed;
             var run = newest?.ExternalId == digest && !begins ? newest : null;
 
-            // An answer may have been lost: the lines that GitHub has are not sent again.
+            // An earlier response may have been lost, so skip the annotations that GitHub already has.
             var sent = run?.Output?.AnnotationsCount is { } known ? (int)known : 0;
             do
             {
@@ -55,7 +60,7 @@ internal sealed class GitHubChecks(GitHubConnection connection, string owner, st
         }
     }
 
-    /// <summary>What the list of lines is known by, in the place that GitHub has for an App's own id.</summary>
+    /// <summary>Returns a digest of the annotations, which is stored as the check run's external ID.</summary>
     private static string DigestOf(ImmutableArray<NewCheckRunAnnotation> lines)
     {
         var text = string.Join('\n', lines.Select(line => $"{line.Path}:{line.StartLine}:{line.AnnotationLevel}:{line.Message}"));
@@ -112,7 +117,7 @@ internal sealed class GitHubChecks(GitHubConnection connection, string owner, st
         );
     }
 
-    /// <returns>The newest that this App has made; null where there is none.</returns>
+    /// <returns>The newest check run that this App created with the given name, or null if no such run exists.</returns>
     private async Task<CheckRun?> FindAsync(string commit, string context, CancellationToken cancellationToken)
     {
         var login = await connection.LoginAsync(cancellationToken);

@@ -4,7 +4,10 @@ using Octokit.Internal;
 
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
-/// <summary>Octokit over <see cref="ForgeHttp"/>, with the token read for each call, and its exceptions in our words.</summary>
+/// <summary>
+/// Connects Octokit to <see cref="ForgeHttp"/>. This class reads the token for each call and converts Octokit's exceptions to
+/// <c>ForgeException</c>.
+/// </summary>
 internal sealed class GitHubConnection
 {
     private const string RateLimitHeaders = "x-ratelimit-";
@@ -30,10 +33,12 @@ internal sealed class GitHubConnection
 
     public Connection Octokit { get; }
 
-    /// <summary>Has the App ask for another token at the next call.</summary>
+    /// <summary>Discards the App's token, so that the next call requests a new token.</summary>
     public void ForgetToken() => _app?.Forget();
 
-    /// <summary>The login under which comments are made: the configured one, else GitHub is asked once.</summary>
+    /// <summary>
+    /// Returns the login of the account that posts comments. If no login is configured, queries GitHub and caches the result.
+    /// </summary>
     public async Task<string> LoginAsync(CancellationToken cancellationToken) =>
         _login ??= await CallAsync(
             () => _app is null ? UserAsync() : _app.LoginAsync(),
@@ -41,9 +46,12 @@ internal sealed class GitHubConnection
             cancellationToken
         );
 
-    /// <summary>Octokit takes no cancellation for most calls; the request itself ends by its own deadline.</summary>
-    /// <exception cref="ForgeException">GitHub did not do what was asked.</exception>
-    /// <param name="read">Takes what is needed out of the answer, which may lack anything.</param>
+    /// <summary>
+    /// Runs an Octokit call and converts its errors. Most Octokit methods accept no cancellation token, so a canceled request continues
+    /// until it completes or times out.
+    /// </summary>
+    /// <param name="read">A function that extracts the result from the response. Any field of the response may be missing.</param>
+    /// <exception cref="ForgeException">The request failed.</exception>
     public async Task<TResult> CallAsync<TAnswer, TResult>(
         Func<Task<TAnswer>> call,
         Func<TAnswer, TResult> read,
@@ -83,7 +91,7 @@ internal sealed class GitHubConnection
                         or KeyNotFoundException
             )
         {
-            // Octokit's reader throws these for an answer that is not what it should be; it is the only code that ran.
+            // Octokit throws these exceptions for a malformed response. The try block only runs the call and reads its response.
             throw new ForgeException(
                 ForgeErrorKind.BadResponse,
                 $"{_options.Api.Host} answered with what is not GitHub's API; check pullRequests.api.",
@@ -102,7 +110,7 @@ internal sealed class GitHubConnection
         }
         catch (UnusableTokenException)
         {
-            // It was readable when the call was made; there is nothing left to take out of the message.
+            // The token file became unreadable after the request was sent, so the token is not available for redaction.
         }
 
         var said = new Redaction("", token).Apply(error.ApiError?.Message ?? "");
@@ -139,12 +147,12 @@ internal sealed class GitHubConnection
 
     private async Task<string> UserAsync() => (await new GitHubClient(Octokit).User.Current()).Login;
 
-    /// <summary>Names the version of the API. Later ones do not say which commit a merge has made.</summary>
+    /// <summary>Pins the API version, because later versions do not report a pull request's merge commit.</summary>
     private sealed class ApiVersion(HttpMessageHandler inner) : DelegatingHandler(inner)
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            // A request that follows a redirect is a copy, with the header already.
+            // After a redirect, the request is a copy that already has the header.
             request.Headers.Remove("X-GitHub-Api-Version");
             request.Headers.Add("X-GitHub-Api-Version", "2022-11-28");
             return base.SendAsync(request, cancellationToken);

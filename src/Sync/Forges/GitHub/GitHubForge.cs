@@ -2,13 +2,16 @@ using Octokit;
 
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
-/// <summary>A repository on GitHub, or on a GitHub Enterprise server, by Octokit.</summary>
+/// <summary>Accesses a repository on GitHub or GitHub Enterprise Server through Octokit.</summary>
 internal sealed class GitHubForge : IForge
 {
     private const int PageSize = 100;
     private const int RecentlyClosed = 30;
 
-    /// <summary>Pages of comments that are read: a page from the start, and the rest from the end, where a recreated one stands.</summary>
+    /// <summary>
+    /// The maximum number of comment pages to search. The search reads the first page and then the last pages, where a recreated comment
+    /// would appear.
+    /// </summary>
     private const int MaxCommentPages = 20;
 
     private readonly GitHubConnection _connection;
@@ -17,7 +20,7 @@ internal sealed class GitHubForge : IForge
     private readonly string _name;
     private readonly GitHubChecks? _checks;
 
-    /// <param name="network">For tests: what requests are sent through in the end.</param>
+    /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public GitHubForge(ForgeOptions options, TimeProvider time, HttpMessageHandler? network = null)
     {
         if (options.Repository.Split('/') is not [{ Length: > 0 } owner, { Length: > 0 } name])
@@ -35,7 +38,7 @@ internal sealed class GitHubForge : IForge
         _checks = options.App is null ? null : new(_connection, owner, name);
     }
 
-    /// <summary>What GitHub's database holds; its documentation gives 65,536.</summary>
+    /// <summary>The comment length limit that GitHub documents.</summary>
     public int MaxCommentLength => 65_536;
 
     public bool ShowsFindings => _checks is not null;
@@ -44,7 +47,7 @@ internal sealed class GitHubForge : IForge
 
     public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
     {
-        // Oldest first, so that a new one changes the last page alone.
+        // Sort the oldest first, so that a new pull request changes only the last page.
         var request = new PullRequestRequest
         {
             State = ItemStateFilter.Open,
@@ -86,7 +89,10 @@ internal sealed class GitHubForge : IForge
             cancellationToken
         );
 
-    /// <summary>GitHub keeps them in branches that it names by the target, the pull request and the commit before.</summary>
+    /// <summary>
+    /// Returns the entries of the merge queue. GitHub stores each entry in a branch that is named after the target branch, the pull request
+    /// and the preceding commit.
+    /// </summary>
     public Task<IReadOnlyList<QueuedMerge>> QueuedAsync(string target, CancellationToken cancellationToken)
     {
         var branch = string.Join('/', target.Split('/').Select(Uri.EscapeDataString));
@@ -155,7 +161,7 @@ internal sealed class GitHubForge : IForge
             cancellationToken
         );
 
-    /// <returns>Null where there is none.</returns>
+    /// <returns>The result, or null if the resource does not exist.</returns>
     private async Task<TResult?> ExistingAsync<TAnswer, TResult>(
         Func<Task<TAnswer>> call,
         Func<TAnswer, TResult> read,

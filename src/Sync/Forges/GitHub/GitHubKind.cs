@@ -2,7 +2,7 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
-/// <summary>GitHub, and GitHub Enterprise on any host.</summary>
+/// <summary>Describes github.com and GitHub Enterprise on any host.</summary>
 internal sealed class GitHubKind : IForgeKind
 {
     public string Name => "github";
@@ -64,7 +64,7 @@ internal sealed class GitHubKind : IForgeKind
             return new(ApiExample);
         }
 
-        // GitHub Enterprise Cloud with data residency has a host for its API; a server of one's own has a path.
+        // GitHub Enterprise Cloud with data residency serves its API on a separate host. GitHub Enterprise Server uses a path.
         return repositoryUrl.Host.EndsWith(".ghe.com", StringComparison.OrdinalIgnoreCase)
             ? new($"https://api.{repositoryUrl.Host}/")
             : new($"https://{repositoryUrl.Authority}/api/v3/");

@@ -3,7 +3,10 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
-/// <summary>GitHub's words in ours. Whatever is not what it should be is taken for the less trusted.</summary>
+/// <summary>
+/// Converts between Octokit's models and the operator's models. If a field is missing or invalid, the conversion assumes the less trusted
+/// case.
+/// </summary>
 internal static class GitHubResponses
 {
     private const int MaxDescriptionLength = 140;
@@ -35,7 +38,7 @@ internal static class GitHubResponses
         return pull.Merged || pull.MergedAt is not null ? PullRequestState.Merged : PullRequestState.Closed;
     }
 
-    /// <summary>Null for a ref of another form.</summary>
+    /// <summary>Parses a merge queue ref. Returns null if the ref has a different format.</summary>
     public static QueuedMerge? Queued(Octokit.Reference reference, string target) =>
         reference.Ref?.Split("/pr-") is [.., var last]
         && int.TryParse(last.Split('-')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
@@ -62,7 +65,7 @@ internal static class GitHubResponses
             TargetUrl = status.Url,
         };
 
-    /// <summary>The page that the answer calls its last; null where it calls none so.</summary>
+    /// <summary>Returns the number of the last page from the <c>Link</c> header, or null if the header has no such link.</summary>
     public static int? LastPage(Octokit.ApiInfo info)
     {
         if (!info.Links.TryGetValue("last", out var last))

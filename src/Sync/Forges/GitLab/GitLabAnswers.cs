@@ -2,9 +2,9 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
-/// <param name="Iid">The number that people see; its id is another one.</param>
-/// <param name="Sha">Head of the source branch; null while that is being found out.</param>
-/// <param name="SourceProjectId">Null where the fork is gone.</param>
+/// <param name="Iid">The merge request number that users see, which differs from the global ID.</param>
+/// <param name="Sha">The head commit of the source branch, or null while GitLab is still determining it.</param>
+/// <param name="SourceProjectId">The ID of the source project, or null if the fork was deleted.</param>
 internal sealed record GitLabMergeRequest(
     int Iid,
     string? State,
@@ -20,14 +20,14 @@ internal sealed record GitLabMergeRequest(
     string? Title
 )
 {
-    /// <summary>Null where it has no head that could be looked at.</summary>
+    /// <summary>Converts the merge request. Returns null if the head commit or the target branch is missing.</summary>
     public PullRequest? ToPullRequest() =>
         RefSelector.IsCommit(Sha ?? "") && TargetBranch is not null
             ? new(
                 Iid,
                 State switch
                 {
-                    // "locked" is one that is being merged.
+                    // GitLab reports "locked" while a merge is in progress.
                     "opened" or "locked" => PullRequestState.Open,
                     "merged" => PullRequestState.Merged,
                     _ => PullRequestState.Closed,
@@ -55,7 +55,7 @@ internal sealed record GitLabProject(long Id, string? WebUrl) : IIdentified
     public bool IsIdentified => Id > 0;
 }
 
-/// <param name="System">Made by GitLab itself, as when somebody pushes.</param>
+/// <param name="System">True if GitLab generated the note, for example after a push.</param>
 internal sealed record GitLabNote(long Id, string? Body, bool System, GitLabUser? Author) : IIdentified
 {
     public bool IsIdentified => Id > 0;

@@ -1,12 +1,15 @@
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
-/// <summary>A project on GitLab: its merge requests are the pull requests, and their notes the comments.</summary>
+/// <summary>Accesses a GitLab project. Merge requests map to pull requests, and notes map to comments.</summary>
 internal sealed class GitLabForge : IForge
 {
     private const int PageSize = 100;
     private const int RecentlyMerged = 30;
 
-    /// <summary>Pages of notes that are read: one from the start, and the rest from the end, where a recreated one stands.</summary>
+    /// <summary>
+    /// The maximum number of note pages to search. The search reads the oldest page and then the newest pages, where a recreated note would
+    /// appear.
+    /// </summary>
     private const int MaxNotePages = 20;
 
     private static readonly ForgeApiConventions Manners = new(
@@ -23,7 +26,7 @@ internal sealed class GitLabForge : IForge
     private string? _login;
     private GitLabProject? _project;
 
-    /// <param name="network">For tests: what requests are sent through in the end.</param>
+    /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public GitLabForge(ForgeOptions options, TimeProvider time, HttpMessageHandler? network = null)
     {
         _api = new(options, Manners, time, network);
@@ -32,7 +35,9 @@ internal sealed class GitLabForge : IForge
         _login = options.Login.Length > 0 ? options.Login : null;
     }
 
-    /// <summary>GitLab takes a million; this is what the other forges take, and more than people read.</summary>
+    /// <summary>
+    /// GitLab allows one million characters. This lower limit matches the other providers and is enough for a readable comment.
+    /// </summary>
     public int MaxCommentLength => 65_536;
 
     public string HeadRef(int number) => $"refs/merge-requests/{number}/head";
@@ -124,7 +129,7 @@ internal sealed class GitLabForge : IForge
     public async Task<bool> SetStatusAsync(PullRequest pull, CommitStatus status, CancellationToken cancellationToken) =>
         await _statuses.SetAsync((await ProjectAsync(cancellationToken)).Id, pull, status, cancellationToken);
 
-    /// <summary>GitLab does not say that a refusal is for a locked discussion.</summary>
+    /// <summary>Throws if a 403 response was caused by a locked discussion. GitLab's response does not state this cause.</summary>
     private async Task<ForgeAnswer> JudgeAsync(int number, ForgeAnswer answer, CancellationToken cancellationToken)
     {
         if (answer.Status == System.Net.HttpStatusCode.Forbidden && await FindAsync(number, cancellationToken) is { IsLocked: true })
@@ -159,7 +164,10 @@ internal sealed class GitLabForge : IForge
     private async Task<string> NotesAsync(int number, CancellationToken cancellationToken) =>
         await RequestAsync(number, cancellationToken) + "/notes";
 
-    /// <summary>Asked once: its number stays when it is moved, and needs none of the escapes that some proxies undo.</summary>
+    /// <summary>
+    /// Looks up the project once and caches it. The numeric ID survives a move of the project. It also needs no URL escaping, which some
+    /// proxies decode.
+    /// </summary>
     private async Task<GitLabProject> ProjectAsync(CancellationToken cancellationToken) =>
         _project ??= await _api.AskAsync<GitLabProject>(HttpMethod.Get, $"projects/{Uri.EscapeDataString(_path)}", null, cancellationToken);
 }

@@ -1,6 +1,9 @@
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
-/// <summary>GitLab, also self-managed. Groups nest, so that a site below a path has to be named by its API.</summary>
+/// <summary>
+/// Describes gitlab.com and self-managed GitLab. Groups can be nested, so a server under a URL subpath cannot be detected and needs an
+/// explicit API URL.
+/// </summary>
 internal sealed class GitLabKind : IForgeKind
 {
     public string Name => "gitlab";

@@ -3,31 +3,32 @@ using System.Net;
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
 /// <summary>
-/// A commit status is a job of a pipeline here, whose states follow one another: pending is not taken on pending, and after an end each
-/// status is a new row. So what stands is read first, and only a change is written.
+/// Sets commit statuses on GitLab, where a status is a pipeline job with a state machine. GitLab rejects a transition from pending to
+/// pending, and it adds a new row for every status after a final state. This class therefore reads the current status first and writes only
+/// changes.
 /// </summary>
 internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
 {
     private const int MaxDescriptionLength = 255;
 
-    /// <summary>GitLab takes one status of a commit at a time, and refuses others that wait too long.</summary>
+    /// <summary>GitLab processes one status update per commit at a time, and it rejects updates that wait too long.</summary>
     private const int MaxTries = 3;
 
     private static readonly TimeSpan BetweenTries = TimeSpan.FromSeconds(1);
 
-    /// <param name="project">The one that merge requests are made to.</param>
-    /// <returns>False where none is taken from us, as for a fork.</returns>
+    /// <param name="project">The ID of the merge request's target project.</param>
+    /// <returns>False if this account cannot set the status, for example on a fork.</returns>
     public async Task<bool> SetAsync(long project, PullRequest pull, CommitStatus status, CancellationToken cancellationToken)
     {
         var requestPath = $"projects/{project}/merge_requests/{pull.Number}";
         var request = await api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, requestPath, null, cancellationToken);
         if (request?.Sha != pull.Head)
         {
-            // Pushed over: the new head gets its own.
+            // A newer push replaced this head. The new head will receive its own status.
             return true;
         }
 
-        // Pipelines of a fork are the fork's.
+        // The pipelines of a fork belong to the fork's project, so the status must be set in the source project.
         if (request.SourceProjectId is not { } source)
         {
             return false;
@@ -51,7 +52,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         var answer = await PostAsync(pipeline?.Id, pipeline?.Ref);
         if (answer.Status == HttpStatusCode.NotFound && pipeline is not null)
         {
-            // The pipeline is gone, or was never one for this.
+            // The pipeline was deleted or does not match this commit, so retry without it.
             answer = await PostAsync(null, null);
         }
 
@@ -87,7 +88,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         }
     }
 
-    /// <summary>Whether the commit has this status already; null where we may not see the project.</summary>
+    /// <summary>Returns whether the commit already has this status, or null if the token cannot access the project.</summary>
     private async Task<bool?> IsSaidAsync(
         long project,
         string commit,
@@ -106,7 +107,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
 
         var standing = api.Read<List<GitLabStatus>>(answer).Where(status => status.Name == name).MaxBy(status => status.Id);
 
-        // The words of one that is pending cannot be changed.
+        // GitLab cannot change the description of a pending status.
         return standing?.Status == state && (state == "pending" || standing.Description == description);
     }
 

@@ -3,15 +3,15 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Sync.Forges.GitLab;
 
 /// <summary>
-/// GitLab carries out each line of a note that begins with a slash and a word, such as <c>/merge</c>, with the rights of whoever wrote it.
-/// (docs.gitlab.com, "Quick actions")
+/// Prevents notes from triggering quick actions. GitLab executes any line that starts with a slash command, such as <c>/merge</c>, with the
+/// permissions of the note's author. See "Quick actions" on docs.gitlab.com.
 /// </summary>
 internal static partial class QuickActions
 {
-    /// <summary>The same to the eye, and without any.</summary>
+    /// <summary>Inserts a zero-width space before each leading slash, which disables quick actions without a visible change.</summary>
     public static string Disarm(string text) => Action().Replace(text, "$1\u200b");
 
-    /// <summary>The text that was disarmed.</summary>
+    /// <summary>Reverses <c>Disarm</c> and returns the original text.</summary>
     public static string Restore(string text) => Disarmed().Replace(text, "$1");
 
     [GeneratedRegex(@"^([ \t]*)(?=/)", RegexOptions.Multiline | RegexOptions.CultureInvariant)]

@@ -2,7 +2,7 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges.Gitea;
 
-/// <summary>As Gitea and Forgejo describe it; any part may be missing.</summary>
+/// <summary>A pull request in the API format of Gitea and Forgejo. Any field may be missing.</summary>
 internal sealed record GiteaPull(
     int Number,
     string? State,
@@ -17,7 +17,8 @@ internal sealed record GiteaPull(
 )
 {
     /// <summary>
-    /// Null where it has no head that could be looked at. Whatever else is not what it should be is taken for the less trusted.
+    /// Converts the pull request. Returns null if the head commit or the target branch is missing. For any other missing or invalid field,
+    /// the conversion assumes the less trusted case.
     /// </summary>
     public PullRequest? ToPullRequest() =>
         RefSelector.IsCommit(Head?.Sha ?? "") && Base?.Ref is not null
@@ -47,8 +48,8 @@ internal sealed record GiteaPull(
     }
 
     /// <summary>
-    /// Also where no branch is behind it: by AGit (<c>git push origin HEAD:refs/for/main</c>) whoever may read the repository proposes
-    /// there, and the repository of the head is then said to be this one.
+    /// Whether the pull request is from a fork or has no source branch. With AGit (<c>git push origin HEAD:refs/for/main</c>), any user
+    /// with read access can open a pull request without a branch. Gitea then reports the target repository as the head repository.
     /// </summary>
     private bool IsFromOutside =>
         Head?.Repo is null

@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Sync.Forges.Gitea;
 
-/// <summary>A repository on Gitea or Forgejo, whose API is the same as far as it is used here.</summary>
+/// <summary>Accesses a repository on Gitea or Forgejo. The endpoints that this class uses are identical on both.</summary>
 internal sealed class GiteaForge : IForge
 {
-    /// <summary>A server cuts its pages where it likes, so only an empty one is the last.</summary>
+    /// <summary>The requested page size. A server may return smaller pages, so only an empty page marks the end of a list.</summary>
     private const int PageSize = 50;
 
     private const int RecentlyClosed = 30;
@@ -20,7 +20,7 @@ internal sealed class GiteaForge : IForge
     private readonly string _repository;
     private string? _login;
 
-    /// <param name="network">For tests: what requests are sent through in the end.</param>
+    /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public GiteaForge(ForgeOptions options, TimeProvider time, HttpMessageHandler? network = null)
     {
         _api = new(options, Manners, time, network);
@@ -28,12 +28,12 @@ internal sealed class GiteaForge : IForge
         _login = options.Login.Length > 0 ? options.Login : null;
     }
 
-    /// <summary>Gitea names no limit; this is what the other forges take, and more than people read.</summary>
+    /// <summary>Gitea documents no limit. This value matches the other providers and is enough for a readable comment.</summary>
     public int MaxCommentLength => 65_536;
 
     public string HeadRef(int number) => $"refs/pull/{number}/head";
 
-    /// <summary>Gitea and Forgejo have no common way to select by branch.</summary>
+    /// <summary>Lists the open pull requests for all target branches, because Gitea and Forgejo have no common branch filter.</summary>
     public async Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken)
     {
         var found = new OpenPulls();
@@ -56,7 +56,7 @@ internal sealed class GiteaForge : IForge
     public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken) =>
         (await _api.FindAsync<GiteaPull>(HttpMethod.Get, $"{_repository}/pulls/{number}", null, cancellationToken))?.ToPullRequest();
 
-    /// <summary>All comments come in one answer.</summary>
+    /// <summary>Searches for the operator's comment. Gitea returns all comments in a single response.</summary>
     public async Task<ForgeComment?> FindCommentAsync(int number, string start, CancellationToken cancellationToken)
     {
         _login ??= (await _api.AskAsync<GiteaUser>(HttpMethod.Get, "user", null, cancellationToken)).Login;

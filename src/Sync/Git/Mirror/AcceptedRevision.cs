@@ -1,15 +1,15 @@
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Remembers the accepted revision beside the copy, since the copy may be fetched anew: a branch that was rewritten meanwhile would
-/// otherwise be followed without a word.
+/// Stores the accepted revision in a file that survives a rebuild of the mirror. Without this file, the operator could not detect a force
+/// push after a rebuild.
 /// </summary>
-/// <param name="source">What the revision is one of; that of another source does not count.</param>
+/// <param name="source">The repository URL and ref. A revision that was stored for a different source is ignored.</param>
 internal sealed class AcceptedRevision(string directory, string source)
 {
     private readonly string _file = Path.Combine(directory, BareFolder.OwnPrefix + "accepted");
 
-    /// <summary>Null where none was accepted, or the file does not tell.</summary>
+    /// <summary>Returns the stored revision, or null if the file is missing, invalid or for a different source.</summary>
     public string? Read()
     {
         try
@@ -24,12 +24,12 @@ internal sealed class AcceptedRevision(string directory, string source)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The ref in the copy says the same.
+            // The caller falls back to the mirror's ref, which records the same revision.
             return null;
         }
     }
 
-    /// <exception cref="IOException">The disk does not take it.</exception>
+    /// <exception cref="IOException">The file cannot be written.</exception>
     public void Write(string revision)
     {
         var half = _file + ".half";

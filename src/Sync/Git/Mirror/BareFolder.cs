@@ -2,18 +2,20 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-/// <summary>The folder of a bare repository, which no other process uses as long as this object lives.</summary>
+/// <summary>
+/// Holds an exclusive lock on the folder of a bare repository, so that no other process uses the folder until this object is disposed.
+/// </summary>
 internal sealed class BareFolder : IDisposable
 {
-    /// <summary>Begins the names of files that are ours and not git's: they outlive the repository beside them.</summary>
+    /// <summary>The name prefix of the operator's own files in the folder. These files are kept when the repository is removed.</summary>
     public const string OwnPrefix = "gitops-operator.";
 
     private const string LockFile = OwnPrefix + "lock";
 
-    /// <summary>The key in the copy's git configuration that names the repository and refs it was fetched from.</summary>
+    /// <summary>The Git configuration key that records the remote repository and refs from which the mirror was fetched.</summary>
     private const string SourceKey = "gitops-operator.source";
 
-    /// <summary>EWOULDBLOCK of Linux: another process has the file open.</summary>
+    /// <summary>The Linux error code EWOULDBLOCK, which means that another process holds the lock file.</summary>
     private const int HeldByAnother = 11;
 
     private readonly string _path;
@@ -25,14 +27,14 @@ internal sealed class BareFolder : IDisposable
         _exclusive = exclusive;
     }
 
-    /// <exception cref="IOException">Another process has it, or the disk does not take it; the message says which.</exception>
+    /// <exception cref="IOException">Another process has locked the folder, or the folder is not writable.</exception>
     public static BareFolder Occupy(string path)
     {
         try
         {
             Directory.CreateDirectory(path);
 
-            // Held by the open file, so it ends with the process however that ends.
+            // The lock belongs to the open file, so the kernel releases it even if the process crashes.
             var exclusive = new FileStream(Path.Combine(path, LockFile), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
             var folder = new BareFolder(path, exclusive);
             RemoveLeftovers(path);
@@ -52,8 +54,10 @@ internal sealed class BareFolder : IDisposable
         }
     }
 
-    /// <summary>Makes a repository of the folder, or sees that the one there is of this source.</summary>
-    /// <param name="purpose">What the refs in it depend on; when it differs from last time they are dropped.</param>
+    /// <summary>
+    /// Initializes a bare repository in the folder if necessary. Removes all refs if the repository was fetched from a different source.
+    /// </summary>
+    /// <param name="purpose">A value that identifies the fetched refs. If it differs from the stored value, all refs are removed.</param>
     public static void Prepare(string path, string url, string purpose)
     {
         Repository.Init(path, isBare: true);
@@ -76,11 +80,13 @@ internal sealed class BareFolder : IDisposable
         repository.Config.Set(SourceKey, source, ConfigurationLevel.Local);
     }
 
-    /// <summary>Whether the repository is still the one that was prepared, as far as its configuration says.</summary>
+    /// <summary>Returns whether the repository's configuration still contains the source that <c>Prepare</c> recorded.</summary>
     public static bool IsPrepared(Repository repository) => repository.Config.Get<string>(SourceKey, ConfigurationLevel.Local) is not null;
 
-    /// <summary>Takes the repository of another folder instead of its own. Ended half way, it leaves a damaged
-    /// one, which is noticed.</summary>
+    /// <summary>
+    /// Replaces the repository with the repository in another folder. An interruption leaves a corrupt repository, which the next use
+    /// detects.
+    /// </summary>
     public void ReplaceBy(string other)
     {
         Clear();
@@ -100,7 +106,7 @@ internal sealed class BareFolder : IDisposable
         Delete(other);
     }
 
-    /// <summary>Removes the repository, and keeps what is ours.</summary>
+    /// <summary>Removes the repository but keeps the operator's own files.</summary>
     public void Clear()
     {
         Directory.CreateDirectory(_path);
@@ -117,7 +123,9 @@ internal sealed class BareFolder : IDisposable
         }
     }
 
-    /// <summary>What a child leaves that was killed in the middle: locks that would stop every later call, and half a pack.</summary>
+    /// <summary>
+    /// Removes the partial packs and stale lock files of a killed child process. The lock files would block every later Git command.
+    /// </summary>
     public static void RemoveLeftovers(string path)
     {
         var everywhere = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
@@ -140,7 +148,7 @@ internal sealed class BareFolder : IDisposable
         }
     }
 
-    /// <summary>What objects take on disk.</summary>
+    /// <summary>Returns the total size and the number of the object files on disk.</summary>
     public (long Bytes, int Files) Measure()
     {
         var bytes = 0L;
@@ -154,7 +162,7 @@ internal sealed class BareFolder : IDisposable
         return (bytes, files);
     }
 
-    /// <summary>Removes the packs that one pack has taken the place of, and the loose objects that are older than a time.</summary>
+    /// <summary>Removes all packs except the named pack, and all loose objects that are older than the given time.</summary>
     public void KeepPack(string name, DateTime before)
     {
         var objects = new DirectoryInfo(Path.Combine(_path, "objects"));
@@ -164,7 +172,7 @@ internal sealed class BareFolder : IDisposable
             throw new DamagedCopyException($"The copy in {_path} is damaged: {kept}, which was just written, is missing.");
         }
 
-        // The indexes first: without one nobody looks for its pack.
+        // Delete the indexes first, because Git does not search a pack that has no index.
         foreach (var file in objects.EnumerateFiles("pack/pack-*").OrderBy(file => file.Extension != ".idx").ToList())
         {
             if (!file.Name.StartsWith($"pack-{name}.", StringComparison.Ordinal))

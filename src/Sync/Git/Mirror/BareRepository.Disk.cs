@@ -3,38 +3,48 @@ using GitOpsOperator.Sync.Git.Network;
 
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-/// <summary>Keeps the copy within the disk that its repository has among all others. Room is reserved before anything is written.</summary>
+/// <summary>
+/// Keeps the mirror within the repository's part of the shared disk budget. Space is reserved before any data is written.
+/// </summary>
 internal sealed partial class BareRepository
 {
-    /// <summary>Enough for a usual fetch. A server that answers slowly keeps no more than this of the pool from others.</summary>
+    /// <summary>
+    /// The initial reservation, which is enough for a typical fetch. It also limits how much of the shared pool a slow server can tie up.
+    /// </summary>
     private const long FirstReservation = 4L * 1024 * 1024;
 
     private const long LeastReservation = 16 * 1024;
 
-    /// <summary>A fetch that passes its reservation begins again with so many times as much.</summary>
+    /// <summary>The factor by which the reservation grows when a fetch exceeds it and restarts.</summary>
     private const int Growth = 8;
 
-    /// <summary>Proposals get what a budget of half the size would give, so that strangers leave room for followed branches.</summary>
+    /// <summary>
+    /// Pull request fetches can use only half of the budget, so that untrusted authors cannot exhaust the space for followed branches.
+    /// </summary>
     private const double PartForProposals = 0.5;
 
     private readonly PackInspection _packs = new();
     private BudgetClaim? _stored;
 
-    /// <summary>The room that was not enough for the last fetch that was refused.</summary>
+    /// <summary>The number of bytes that were available to the most recently rejected fetch.</summary>
     private long _refusedRoom;
 
-    /// <summary>Bytes that this process has fetched for proposals and not yet removed.</summary>
+    /// <summary>The number of bytes that this process has fetched for pull requests and has not yet removed.</summary>
     private long _proposalBytes;
 
-    /// <summary>Bytes that an earlier process has left in the copy. Null until the copy is measured.</summary>
+    /// <summary>The number of bytes that a previous process left in the mirror, or null until the mirror is measured.</summary>
     private long? _inheritedBytes;
 
     /// <summary>
-    /// Whether a refused fetch may succeed in an empty copy. Room that only the calls of others have reserved comes back by itself.
+    /// Whether clearing the mirror could allow a rejected fetch to succeed. Clearing is unnecessary if the shortage is caused by temporary
+    /// reservations, which other calls will release.
     /// </summary>
     private bool IsWorthEmptying => _options.Share!.Disk.LastingRoom <= _refusedRoom && EstimateDispensableBytes() > _refusedRoom / 4;
 
-    /// <summary>Estimates what an empty copy would not fetch again. The followed history is needed in any case.</summary>
+    /// <summary>
+    /// Estimates the number of bytes that clearing the mirror would save. The history of the followed ref would be fetched again, so it is
+    /// excluded.
+    /// </summary>
     private long EstimateDispensableBytes()
     {
         if (_followed.IsShallow)
@@ -58,7 +68,7 @@ internal sealed partial class BareRepository
             Count();
         }
 
-        // Some room is left to the repository's other copy, which may be fetched at the same time.
+        // Leave some space for the repository's second local copy, which may be fetched concurrently.
         var first = Math.Max(disk.RoomInShare / 2, Math.Clamp(disk.Room / 4, LeastReservation, FirstReservation));
         for (var wanted = first; ; wanted *= Growth)
         {
@@ -91,7 +101,7 @@ internal sealed partial class BareRepository
             BareFolder.RemoveLeftovers(request.Directory);
         }
 
-        // Also after a failure: the pack may be in place although a ref was not moved.
+        // Inspect the packs even after a failure, because Git may have stored a pack without updating the ref.
         if (_packs.RemoveOversized(request.Directory) is { } oversized)
         {
             reply = new() { Error = SyncErrorKind.TooLarge, Message = oversized };
@@ -103,7 +113,7 @@ internal sealed partial class BareRepository
         return (reply, room);
     }
 
-    /// <summary>Writes one pack beside the old ones, and returns its name.</summary>
+    /// <summary>Writes a single new pack without removing the old packs, and returns the new pack's name.</summary>
     private async Task<string> PackWithinBudgetAsync(BudgetClaim? reserved, CancellationToken cancellationToken)
     {
         var wanted = Size + FirstReservation;
@@ -114,7 +124,7 @@ internal sealed partial class BareRepository
 
         try
         {
-            // What refs lead to may be much less than the copy has.
+            // Try with the smaller reservation, because the reachable objects may be much smaller than the mirror.
             return await _network.PackAsync(_directory, _options, room, PackTimeout, cancellationToken);
         }
         catch (IOException e) when (e is not DamagedCopyException)
@@ -123,7 +133,7 @@ internal sealed partial class BareRepository
         }
     }
 
-    /// <summary>Records what the copy takes now.</summary>
+    /// <summary>Records the mirror's current size in the disk budget.</summary>
     private void Count()
     {
         _stored ??= _options.Share?.Disk.Claim();

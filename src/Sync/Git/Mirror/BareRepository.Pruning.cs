@@ -2,32 +2,38 @@ using System.Globalization;
 
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-/// <summary>Keeps what the copy takes on disk near what refs lead to, and in few files.</summary>
+/// <summary>Removes unreachable objects and limits the number of files in the mirror.</summary>
 internal sealed partial class BareRepository
 {
-    /// <summary>It is looked for what can go when the objects have grown by half since the last time, and at least by this.</summary>
+    /// <summary>
+    /// The minimum growth that triggers pruning. By default, the mirror must also have grown by half since it was last pruned.
+    /// </summary>
     private const long MinGrowth = 16L * 1024 * 1024;
 
-    /// <summary>Each fetch leaves some files, and each merge that is tried some small ones.</summary>
+    /// <summary>The file count above which the mirror is pruned. Every fetch and every trial merge adds files.</summary>
     private const int MaxFiles = 500;
 
-    /// <summary>All that refs lead to is read.</summary>
+    /// <summary>The timeout for repacking, which reads every reachable object.</summary>
     private static readonly TimeSpan PackTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>A merge that is tried writes objects and reads them right after; no ref ever leads to them.</summary>
+    /// <summary>
+    /// The minimum age of a loose object before it is removed. A trial merge writes unreachable objects and reads them shortly afterward.
+    /// </summary>
     private static readonly TimeSpan MinAge = TimeSpan.FromHours(1);
 
     private string PrunedFile => Path.Combine(_directory, BareFolder.OwnPrefix + "pruned");
 
-    /// <summary>Bytes that its objects take on disk; 0 before the first use.</summary>
+    /// <summary>The size of the mirror's objects on disk in bytes, or 0 before the first use.</summary>
     public long Size => Measure().Bytes;
 
     /// <summary>
-    /// Joins what refs lead to in one pack, and removes the rest, such as proposals that were closed and merges that were only tried.
+    /// Repacks the reachable objects into one pack and removes the remaining objects, such as closed pull requests and trial merges.
     /// </summary>
-    /// <param name="growth">Bytes that came since the last time and are worth the work; null: half of what there was.</param>
-    /// <returns>Bytes before and after; null where it was not worth the work.</returns>
-    /// <exception cref="IOException">The copy cannot be used; the message says why.</exception>
+    /// <param name="growth">
+    /// The growth in bytes since the last pruning that triggers a repack. If null, the threshold is half of the previous size.
+    /// </param>
+    /// <returns>The size in bytes before and after pruning, or null if pruning was not needed.</returns>
+    /// <exception cref="IOException">The mirror is unusable.</exception>
     public async Task<(long Before, long After)?> PruneAsync(long? growth, CancellationToken cancellationToken)
     {
         using var held = await LockAsync(cancellationToken);
@@ -53,8 +59,10 @@ internal sealed partial class BareRepository
         return (before, after);
     }
 
-    /// <summary>Removes all where many small files are: the next fetch brings them in one. Needs the lock.</summary>
-    /// <returns>Bytes before; null where there are few.</returns>
+    /// <summary>
+    /// Clears the mirror if it has too many files, so that the next fetch stores the objects in one pack. The caller must hold the lock.
+    /// </summary>
+    /// <returns>The previous size in bytes, or null if the mirror was not cleared.</returns>
     public long? ClearIfScattered()
     {
         var (bytes, files) = Measure();
@@ -67,7 +75,7 @@ internal sealed partial class BareRepository
         return bytes;
     }
 
-    /// <summary>Removes all. Needs the lock.</summary>
+    /// <summary>Removes all objects and refs. The caller must hold the lock.</summary>
     public void Clear() => Exchange(null);
 
     private async Task<bool> PackAsync(CancellationToken cancellationToken)
@@ -82,7 +90,7 @@ internal sealed partial class BareRepository
             _files.ExitReadLock();
         }
 
-        // Age by the clock that has stamped the files.
+        // Use the system clock, because file timestamps are based on it.
         var before = TimeProvider.System.GetUtcNow().UtcDateTime - MinAge;
         using var reserved = _options.Share?.Disk.Reserve();
         string pack;
@@ -119,7 +127,7 @@ internal sealed partial class BareRepository
         }
         catch (IOException)
         {
-            // Damaged, which the next poll tells.
+            // The mirror is corrupt. The next poll reports the error.
             return default;
         }
         finally

@@ -4,9 +4,10 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// A bare copy of a remote repository on disk that one object of one process uses. Handles are opened per call and never shared between
-/// threads; whatever moves refs or talks to the remote takes <see cref="LockAsync"/> first. A copy that turns out to be damaged is fetched
-/// anew by <see cref="RunAsync"/>, beside the old one, so that what can still be read of it can be until then.
+/// Manages a local bare mirror of a remote repository and has exclusive use of its folder. Each call opens its own libgit2 handle, so
+/// handles are never shared between threads. Callers must call <see cref="LockAsync"/> before they update refs or contact the remote. If
+/// the mirror is corrupt, <see cref="RunAsync"/> fetches a replacement into a separate folder. Intact objects remain readable until the
+/// replacement is ready.
 /// </summary>
 internal sealed partial class BareRepository : IDisposable
 {
@@ -19,7 +20,7 @@ internal sealed partial class BareRepository : IDisposable
     private readonly SemaphoreSlim _lock = new(1, 1);
     private readonly Lock _opening = new();
 
-    /// <summary>Held for writing while the files are exchanged.</summary>
+    /// <summary>The write lock is held while the mirror's files are replaced.</summary>
     private readonly ReaderWriterLockSlim _files = new();
 
     private BareFolder? _folder;
@@ -40,16 +41,16 @@ internal sealed partial class BareRepository : IDisposable
 
     public TimeProvider Time => _network.Time;
 
-    /// <summary>Whether damage that is met now leads to another copy.</summary>
+    /// <summary>Whether the rebuild backoff has expired, so that newly detected corruption triggers a rebuild.</summary>
     public bool MayRebuild => _pause.IsOver;
 
-    /// <summary>Whether the copy was fetched anew for the very work that is being done: damage that is met now is the remote's.</summary>
+    /// <summary>Whether the mirror was rebuilt for the current operation. If true, any corruption originates from the remote.</summary>
     public bool IsFresh { get; private set; }
 
-    /// <summary>Says what is used; the folder is touched at the first use, so that its errors are those of a call.</summary>
-    /// <param name="purpose">What the refs in it depend on; when it differs from last time they are dropped.</param>
-    /// <param name="followed">The fetch that brings all that the copy is for.</param>
-    /// <exception cref="ArgumentException">The options are not usable.</exception>
+    /// <summary>Creates the object without accessing the folder. Any folder errors are reported by the first operation instead.</summary>
+    /// <param name="purpose">A value that identifies the fetched refs. If it differs from the stored value, all refs are removed.</param>
+    /// <param name="followed">The fetch request that populates the mirror.</param>
+    /// <exception cref="ArgumentException">The options are invalid.</exception>
     public static BareRepository Open(
         string directory,
         RepositoryOptions options,
@@ -67,8 +68,8 @@ internal sealed partial class BareRepository : IDisposable
         return new(directory, options, network, purpose, followed);
     }
 
-    /// <summary>Uses a handle of its own. Objects never change once written, so reading waits for nobody.</summary>
-    /// <exception cref="IOException">The copy is damaged, or the disk is full or not writable; the message says which.</exception>
+    /// <summary>Runs a function with its own repository handle. Git objects are immutable, so a read does not wait for a fetch.</summary>
+    /// <exception cref="IOException">The mirror is corrupt, or the disk is full or not writable.</exception>
     public T Read<T>(Func<Repository, T> read)
     {
         _files.EnterReadLock();
@@ -98,9 +99,11 @@ internal sealed partial class BareRepository : IDisposable
         return new(_lock);
     }
 
-    /// <summary>Does work that needs the lock. Where it meets damage, or a reader has, the copy is fetched anew, and the work done on
-    /// that one.</summary>
-    /// <exception cref="IOException">The copy cannot be used, and why there is no other.</exception>
+    /// <summary>
+    /// Runs an operation that requires the lock. If the operation or an earlier read detects corruption, rebuilds the mirror and runs the
+    /// operation on the new mirror.
+    /// </summary>
+    /// <exception cref="IOException">The mirror is unusable and could not be rebuilt.</exception>
     public async Task<T> RunAsync<T>(Func<Task<T>> work, CancellationToken cancellationToken)
     {
         var damage = _damage;
@@ -127,8 +130,8 @@ internal sealed partial class BareRepository : IDisposable
         }
     }
 
-    /// <summary>One network call. Needs the lock.</summary>
-    /// <exception cref="IOException">The copy cannot be used.</exception>
+    /// <summary>Runs one network operation. The caller must hold the lock.</summary>
+    /// <exception cref="IOException">The mirror is unusable.</exception>
     public async Task<GitNetworkReply> CallAsync(GitNetworkRequest request, CancellationToken cancellationToken)
     {
         var isEmpty = Read(repository =>
@@ -154,7 +157,7 @@ internal sealed partial class BareRepository : IDisposable
         }
     }
 
-    /// <summary>The fetch that brings all that the copy is for.</summary>
+    /// <summary>Fetches the followed ref.</summary>
     public async Task<GitNetworkReply> FollowAsync(CancellationToken cancellationToken)
     {
         var reply = await CallAsync(_followed, cancellationToken);
@@ -188,34 +191,36 @@ internal sealed partial class BareRepository : IDisposable
         }
     }
 
-    /// <summary>Remembers damage until another copy is there.</summary>
+    /// <summary>Records a corruption error until the mirror is rebuilt.</summary>
     private IOException Noted(IOException error)
     {
         _damage = error as DamagedCopyException ?? _damage;
         return error;
     }
 
-    /// <param name="damage">Certain where a reader met it, and a suspicion where a call of the network failed strangely.</param>
-    /// <returns>Whether there is another copy now.</returns>
+    /// <param name="damage">
+    /// The corruption error. Corruption is certain if a read detected it, and only suspected if a network operation failed unexpectedly.
+    /// </param>
+    /// <returns>True if the mirror was replaced.</returns>
     private async Task<bool> RebuildAsync(DamagedCopyException damage, CancellationToken cancellationToken)
     {
         var isCertain = _damage is not null;
         var fresh = _directory + ".new";
         var reply = await CopyAsync(fresh, cancellationToken);
 
-        // A branch of statuses need not be there.
+        // A missing ref is acceptable for the status branch, which may not exist yet.
         if (reply.Error is { } kind && !(kind == SyncErrorKind.RefMissing && _followed.MayBeMissing))
         {
             if (!isCertain)
             {
-                // Another copy fares no better: it is the remote, and the call says so when it is made again.
+                // A new mirror fails too, so the remote is the cause. The retried operation reports the error.
                 _pause.Begin();
                 return false;
             }
 
             if (kind is SyncErrorKind.Local or SyncErrorKind.Full)
             {
-                // The damaged one may be what fills the disk.
+                // Remove the corrupt mirror, because it may be the reason that the disk is full.
                 Exchange(null);
             }
 
@@ -256,7 +261,7 @@ internal sealed partial class BareRepository : IDisposable
         }
     }
 
-    /// <param name="fresh">Null: an empty one.</param>
+    /// <param name="fresh">The folder of the replacement mirror, or null to leave the mirror empty.</param>
     private void Exchange(string? fresh)
     {
         _files.EnterWriteLock();

@@ -3,18 +3,21 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-/// <summary>What others propose to merge: fetched and merged in the object database alone. No work tree, no hook, no merge driver
-/// runs.</summary>
+/// <summary>
+/// Fetches pull requests and merges them in the object database. Merging uses no working tree and runs no hooks or merge drivers.
+/// </summary>
 public sealed partial class GitMirror
 {
     internal const string ProposalsRef = "refs/gitops/proposals/";
 
-    /// <summary>Objects of proposals that were removed may still be in the copy, also from an earlier process.</summary>
+    /// <summary>
+    /// Whether the mirror may still contain objects of removed pull requests, including objects that a previous process left.
+    /// </summary>
     private volatile bool _mayHoldRemoved = true;
 
-    /// <summary>Fetches one ref of the remote into the mirror, beside what is followed and without touching it.</summary>
-    /// <param name="name">Under which it is kept, such as a pull request's number.</param>
-    /// <returns>The commit it points to, or why it cannot be had.</returns>
+    /// <summary>Fetches one remote ref into the mirror without changing the followed ref.</summary>
+    /// <param name="name">The local name for the ref, such as a pull request number.</param>
+    /// <returns>The commit that the ref points to, or the error that prevented the fetch.</returns>
     public async Task<(string? Commit, SyncError? Error)> FetchProposalAsync(
         string remoteRef,
         string name,
@@ -54,7 +57,7 @@ public sealed partial class GitMirror
         }
     }
 
-    /// <summary>Removes a proposal, so that its objects need not be kept.</summary>
+    /// <summary>Removes a pull request's ref, so that its objects can be pruned.</summary>
     public async Task RemoveProposalAsync(string name, CancellationToken cancellationToken)
     {
         using var held = await _repository.LockAsync(cancellationToken);
@@ -70,8 +73,8 @@ public sealed partial class GitMirror
         });
     }
 
-    /// <summary>Merges two commits that are in the mirror, in memory, as a forge would.</summary>
-    /// <exception cref="IOException">A commit is not there, or the copy on disk is damaged.</exception>
+    /// <summary>Merges two commits from the mirror in memory, as a Git provider would.</summary>
+    /// <exception cref="IOException">A commit is missing, or the mirror is corrupt.</exception>
     public MergeOutcome Merge(string into, string proposed) =>
         _repository.Read<MergeOutcome>(repository =>
         {
@@ -109,12 +112,16 @@ public sealed partial class GitMirror
                 ]);
         });
 
-    /// <summary>What a commit was made on top of, a merge on top of its target; null where the mirror has not got it, or it is the
-    /// first.</summary>
+    /// <summary>
+    /// Returns a commit's first parent, which for a merge is the previous tip of the target branch. Returns null for a root commit or a
+    /// commit that is not in the mirror.
+    /// </summary>
     public string? ParentOf(string commit) =>
         _repository.Read(repository => repository.Lookup<Commit>(commit)?.Parents.FirstOrDefault()?.Sha);
 
-    /// <summary>Whether a revision descends from a commit, or is it; false where the mirror has not got the commit.</summary>
+    /// <summary>
+    /// Returns whether a revision is the given commit or one of its descendants. Returns false if the commit is not in the mirror.
+    /// </summary>
     public bool Contains(string revision, string commit) =>
         _repository.Read(repository =>
             repository.Lookup<Commit>(commit) is { } earlier

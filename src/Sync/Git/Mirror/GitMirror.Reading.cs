@@ -8,18 +8,18 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 /// <summary>Reads the manifests under the configured path.</summary>
 public sealed partial class GitMirror
 {
-    /// <summary>Renders the followed folder. If null, every YAML file is read as it is.</summary>
+    /// <summary>The renderer for the followed folder. If null, every YAML file is read without rendering.</summary>
     public ManifestRenderer? Renderer { get; private init; }
 
     /// <summary>
-    /// The mode of every reading. The operator replaces <see cref="RenderMode.Auto"/> once it has seen the live clusters.
+    /// The default render mode. The operator replaces <see cref="RenderMode.Auto"/> after it has observed the live clusters.
     /// </summary>
     public RenderMode Mode { get; set; }
 
-    /// <summary>Reads a revision that a poll has reported.</summary>
-    /// <param name="spend">Receives the bytes of each file before it is read, and throws to end the reading.</param>
-    /// <param name="mode">Overrides <see cref="Mode"/> for this reading.</param>
-    /// <exception cref="IOException">The revision is missing, or the local copy is damaged.</exception>
+    /// <summary>Reads the files of a revision that a poll has reported.</summary>
+    /// <param name="spend">A callback that receives the size of each file before the file is read. It throws to abort the read.</param>
+    /// <param name="mode">Overrides <see cref="Mode"/> for this call.</param>
+    /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public RevisionFiles ReadFiles(string revision, Action<long>? spend = null, RenderMode? mode = null) =>
         _repository.Read(repository =>
             Read(repository, Find(repository, revision).Tree, Request($"revision {revision[..12]}") with { Mode = mode ?? Mode }, spend)

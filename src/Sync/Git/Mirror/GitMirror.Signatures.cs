@@ -5,8 +5,8 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Checks of signatures. If they are required, a revision counts only once this process has checked it: an earlier process may not have had
-/// to.
+/// Verifies commit and tag signatures. If signatures are required, a revision is trusted only after this process has verified it, because a
+/// previous process may have run without verification.
 /// </summary>
 public sealed partial class GitMirror
 {
@@ -16,8 +16,8 @@ public sealed partial class GitMirror
 
     private bool IsTrusted(string revision) => !Options.IsSigned || _checked.ContainsKey(revision);
 
-    /// <param name="fetched">A commit, or a tag of one.</param>
-    /// <returns>Why it is not to be followed; null where it is, or is not there.</returns>
+    /// <param name="fetched">The ID of a commit, or of a tag that points to a commit.</param>
+    /// <returns>The verification error, or null if the commit is trusted or missing.</returns>
     private async Task<SyncError?> DistrustAsync(string fetched, CancellationToken cancellationToken)
     {
         if (!Options.IsSigned)
@@ -43,7 +43,7 @@ public sealed partial class GitMirror
         var reason = await keys.FindSignatureFaultAsync(ofCommit, cancellationToken);
         if (reason is not null && ofTag is not null)
         {
-            // Whoever signs a tag vouches for the commit that it names.
+            // A trusted signature on the tag also authenticates the tagged commit.
             reason = await keys.FindSignatureFaultAsync(ofTag, cancellationToken) is { } reasonOfTag
                 ? $"{reason}; of its tag: {reasonOfTag}"
                 : null;
@@ -59,8 +59,8 @@ public sealed partial class GitMirror
     }
 
     /// <returns>
-    /// The annotated tag that is followed, where it is of this commit. One that bears another name was put in this one's place: then its
-    /// signature says nothing.
+    /// The followed annotated tag if it points to the commit, otherwise null. A tag object with a different name is ignored, because its
+    /// signature was not made for the followed tag.
     /// </returns>
     private TagAnnotation? FollowedTag(Repository repository, Commit commit)
     {

@@ -7,16 +7,18 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// A bare copy of one repository: follows one ref of the remote, and reads documents straight from the object database,
-/// without ever writing a work tree. Methods may be called from any thread; polls wait for each other, reads for nobody.
+/// Follows one remote ref in a local bare mirror and reads manifests directly from the object database, without a working tree. All methods
+/// are thread-safe. Polls run one at a time, and reads do not wait for polls.
 /// </summary>
 public sealed partial class GitMirror : IDisposable
 {
-    /// <summary>What the remote ref pointed to when it was last fetched.</summary>
+    /// <summary>The local ref that records the remote ref's target at the last fetch.</summary>
     private const string FetchedRef = "refs/gitops/fetched";
 
-    /// <summary>The commit that was last reported as <see cref="PollResult.Advanced"/>. Differs from the fetched one while a rewrite is
-    /// refused.</summary>
+    /// <summary>
+    /// The local ref for the commit that was last reported as <see cref="PollResult.Advanced"/>. It differs from the fetched ref while the
+    /// operator rejects a force push.
+    /// </summary>
     private const string AcceptedRef = "refs/gitops/accepted";
 
     private readonly BareRepository _repository;
@@ -33,16 +35,18 @@ public sealed partial class GitMirror : IDisposable
 
     public RepositoryOptions Options => _repository.Options;
 
-    /// <summary>The revision accepted last, also by an earlier process on the same folder; null where there is none or the folder does not
-    /// tell, and polls say why.</summary>
+    /// <summary>
+    /// The most recently accepted revision, which a previous process may have stored. Null if no trusted revision is known or the folder is
+    /// unreadable. Polls report the cause.
+    /// </summary>
     public string? Revision => Accepted is { } accepted && IsTrusted(accepted) ? accepted : null;
 
-    /// <summary>Also where its signature was not checked yet, or is not good any more.</summary>
+    /// <summary>The most recently accepted revision, even if its signature is unverified or no longer valid.</summary>
     private string? Accepted => _revision ??= _accepted.Read() ?? AcceptedInCopy();
 
     /// <summary>
-    /// Says which revision was accepted last, whatever this folder remembers: another replica may have accepted newer ones since. A branch
-    /// that does not have it was rewritten.
+    /// Overrides the locally stored accepted revision, because another replica may have accepted a newer revision. A branch that does not
+    /// contain this revision is treated as force-pushed.
     /// </summary>
     public void Recall(string revision)
     {
@@ -52,10 +56,10 @@ public sealed partial class GitMirror : IDisposable
         }
     }
 
-    /// <summary>Touches no file: what is wrong with the folder is the error of a poll.</summary>
-    /// <param name="directory">Made if missing; used by this mirror alone.</param>
-    /// <param name="renderer">If null, every YAML file is read as it is.</param>
-    /// <exception cref="ArgumentException">The options are not usable.</exception>
+    /// <summary>Creates the mirror object without accessing the disk. Any folder errors are reported by a poll.</summary>
+    /// <param name="directory">The folder for this mirror's exclusive use. It is created if it does not exist.</param>
+    /// <param name="renderer">The manifest renderer. If null, every YAML file is read without rendering.</param>
+    /// <exception cref="ArgumentException">The options are invalid.</exception>
     public static GitMirror Open(
         string directory,
         RepositoryOptions options,
@@ -92,7 +96,8 @@ public sealed partial class GitMirror : IDisposable
             var result = await _repository.RunAsync(() => FollowAsync(cancellationToken), cancellationToken);
             if (result is PollResult.Failed && Options.IsSigned && Accepted is { } accepted)
             {
-                // The error is of what is there now; what was accepted before may be followed on.
+                // The error concerns the remote's current state. Verify the previously accepted revision, so that the operator can keep
+                // using it.
                 await DistrustAsync(accepted, cancellationToken);
             }
 
@@ -108,11 +113,11 @@ public sealed partial class GitMirror : IDisposable
         }
     }
 
-    /// <summary>Whether there is a file or folder of this path at a revision, also outside the configured one.</summary>
-    /// <exception cref="IOException">The revision is not there, or the copy on disk is damaged.</exception>
+    /// <summary>Returns whether a file or folder exists at a revision. The path can be outside the configured path.</summary>
+    /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public bool Has(string revision, string path) => _repository.Read(repository => Find(repository, revision)[path] is not null);
 
-    /// <exception cref="IOException">The revision is not there, or the copy on disk is damaged.</exception>
+    /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public RevisionInfo Describe(string revision) =>
         _repository.Read(repository =>
         {
@@ -120,8 +125,8 @@ public sealed partial class GitMirror : IDisposable
             return new RevisionInfo(commit.Sha, commit.Committer.When, commit.Author.Name, commit.MessageShort);
         });
 
-    /// <summary>The newest commits that a revision holds, itself among them.</summary>
-    /// <exception cref="IOException">The revision is not there, or the copy on disk is damaged.</exception>
+    /// <summary>Returns the newest commits in a revision's history, including the revision itself.</summary>
+    /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public ImmutableHashSet<string> NewestCommits(string revision, int most) =>
         _repository.Read(repository =>
             repository
@@ -132,23 +137,25 @@ public sealed partial class GitMirror : IDisposable
         );
 
     /// <summary>
-    /// Returns the commit that last changed the files of each manifest. A manifest is left out if its file does not exist, or if the
-    /// change is older than the limit on history.
+    /// Returns the commit that last changed the files of each manifest. A manifest is omitted if its file does not exist or its last change
+    /// is beyond the history limit.
     /// </summary>
-    /// <exception cref="IOException">The revision is not there, or the copy on disk is damaged.</exception>
+    /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public ImmutableDictionary<ManifestFiles, string> LastCommitsThatChanged(string revision, IEnumerable<ManifestFiles> manifests) =>
         _repository.Read(repository => _lastChanges.Find(repository, Find(repository, revision), manifests));
 
-    /// <summary>Bytes that the copy takes on disk.</summary>
+    /// <summary>The size of the mirror on disk, in bytes.</summary>
     public long Size => _repository.Size;
 
-    /// <summary>Drops what is no longer followed nor proposed, where it has become much.</summary>
-    /// <returns>Bytes before and after; null where it was not worth the work.</returns>
-    /// <exception cref="IOException">The copy cannot be used, or the disk does not take another; the message says why.</exception>
+    /// <summary>Removes unreachable objects if the mirror has grown enough to justify a repack.</summary>
+    /// <returns>The size in bytes before and after pruning, or null if pruning was not needed.</returns>
+    /// <exception cref="IOException">The mirror is unusable, or the disk has no space for the new pack.</exception>
     public Task<(long Before, long After)?> PruneAsync(CancellationToken cancellationToken) =>
         _repository.PruneAsync(growth: null, cancellationToken);
 
-    /// <summary>Whether a commit is there; one that was fetched may have gone with a damaged copy.</summary>
+    /// <summary>
+    /// Returns whether the mirror contains a commit. A previously fetched commit can be lost when a corrupt mirror is rebuilt.
+    /// </summary>
     public bool Has(string commit) => _repository.Read(repository => repository.Lookup<Commit>(commit) is not null);
 
     public void Dispose() => _repository.Dispose();
@@ -158,7 +165,7 @@ public sealed partial class GitMirror : IDisposable
         var configured = Options.Ref;
         if (RefSelector.IsCommit(configured) && Revision == configured && Has(configured))
         {
-            // A commit never becomes another one: nothing to ask.
+            // A pinned commit never changes, so no fetch is needed.
             return new PollResult.Unchanged(configured);
         }
 
@@ -217,8 +224,8 @@ public sealed partial class GitMirror : IDisposable
             throw Lost(repository, before);
         }
 
-        // Tags and commits are named by people who mean just that one; only a branch promises to go forward. A copy that was fetched anew
-        // has all of the branch's history: what is not in it, the branch has left behind.
+        // Only a branch is expected to fast-forward, because a tag or commit selects one exact revision. Even a rebuilt mirror has the
+        // branch's full history, so a missing accepted commit means that the branch was rewritten.
         var rewritten =
             before is not null
             && remoteRef.StartsWith("refs/heads/", StringComparison.Ordinal)
@@ -232,7 +239,7 @@ public sealed partial class GitMirror : IDisposable
         return new PollResult.Advanced(before, commit.Sha, rewritten);
     }
 
-    /// <summary>A person says in the new tip's message which revision it takes the place of.</summary>
+    /// <summary>Returns whether the new tip confirms a force push with a commit message trailer that names the replaced revision.</summary>
     private static bool IsMeant(Commit tip, string before) =>
         tip
             .Message.Split('\n')
@@ -242,7 +249,7 @@ public sealed partial class GitMirror : IDisposable
                 && before.StartsWith(named, StringComparison.Ordinal)
             );
 
-    /// <summary>Has the accepted commit stay in the copy, whatever becomes of the branch.</summary>
+    /// <summary>Points a ref at the accepted commit, so that pruning keeps the commit even if the branch changes.</summary>
     private static void Keep(Repository repository, Commit accepted)
     {
         if (repository.Refs[AcceptedRef]?.TargetIdentifier != accepted.Sha)
@@ -251,7 +258,7 @@ public sealed partial class GitMirror : IDisposable
         }
     }
 
-    /// <summary>Reads the accepted revision from the copy itself, for when the file beside it is missing.</summary>
+    /// <summary>Reads the accepted revision from the mirror's ref, as a fallback for a missing revision file.</summary>
     private string? AcceptedInCopy()
     {
         try
@@ -260,12 +267,12 @@ public sealed partial class GitMirror : IDisposable
         }
         catch (IOException)
         {
-            // The next poll meets the same and says it.
+            // The next poll encounters the same error and reports it.
             return null;
         }
     }
 
-    /// <summary>Returns the object that an id leads to through tags; null where the copy lacks one on the way.</summary>
+    /// <summary>Resolves an ID through any annotated tags to the final object. Returns null if an object in the chain is missing.</summary>
     private static GitObject? Peel(Repository repository, string id)
     {
         var found = repository.Lookup(id);

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
 /// Finds the commit that last changed a manifest's files, like <c>git log -1 -- PATH…</c>. The walk follows the parent in which the files
-/// are identical, until there is no such parent. All manifests are walked together, and a walk stops where an earlier walk began, so a poll
-/// only pays for its new commits.
+/// are identical, until there is no such parent. One walk handles all manifests and stops at the starting commit of the previous walk, so a
+/// poll examines only new commits.
 /// </summary>
 internal sealed class LastChanges(int maxCommits)
 {
@@ -66,7 +66,7 @@ internal sealed class LastChanges(int maxCommits)
                     waiting[parent.Sha].AddRange(unchanged);
                 }
 
-                // The newest commit comes first, so that manifests which took different branches meet again at the fork.
+                // Visit the newest commit first, so that walks along different branches are combined again at their common ancestor.
                 order.Enqueue(parent, -parent.Committer.When.ToUnixTimeSeconds());
             }
 

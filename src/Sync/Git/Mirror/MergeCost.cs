@@ -3,15 +3,15 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// What merging a proposal would make the merge read. It walks whole trees and knows no limit, and whoever opens a pull request can
-/// propose a few small trees that are nested into one of billions of entries.
+/// Checks a pull request against the size limits before it is merged. libgit2's merge walks entire trees without a limit, and a pull
+/// request can nest a few small trees so that they expand to billions of entries.
 /// </summary>
 internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
 {
     private int _entries;
 
-    /// <summary>Walks what the proposal has other than the commit that it started from.</summary>
-    /// <returns>Why it is too much, as the end of a sentence; null where it is not.</returns>
+    /// <summary>Walks the entries that differ between the pull request and its merge base.</summary>
+    /// <returns>The exceeded limit as the end of a sentence, or null if the pull request is within the limits.</returns>
     public string? Excess(Tree from, Tree proposed) => from.Id == proposed.Id ? null : Excess(from, proposed, 0);
 
     private string? Excess(Tree? from, Tree proposed, int depth)
@@ -49,7 +49,7 @@ internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
         return null;
     }
 
-    // Lines of both sides are compared in memory.
+    // A merge loads both versions of a changed file into memory to compare their lines.
     private string? ExcessOf(TreeEntry changed) =>
         repository.ObjectDatabase.RetrieveObjectMetadata(changed.Target.Id) is { } metadata && metadata.Size > limits.MaxTotalBytes
             ? $"changes a file to one of {metadata.Size} bytes"

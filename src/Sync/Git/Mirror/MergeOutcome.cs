@@ -2,18 +2,18 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-/// <summary>What came of merging in memory.</summary>
+/// <summary>The result of an in-memory merge.</summary>
 public abstract record MergeOutcome
 {
-    /// <param name="Tree">Git's id of the tree, which is in the mirror's object database.</param>
+    /// <param name="Tree">The ID of the merged tree in the mirror's object database.</param>
     public sealed record Merged(string Tree) : MergeOutcome;
 
-    /// <param name="Paths">Where both sides changed the same; fit for messages.</param>
+    /// <param name="Paths">The conflicting paths, sanitized for use in messages.</param>
     public sealed record Conflict(ImmutableArray<string> Paths) : MergeOutcome;
 
-    /// <param name="Message">Whole sentences: what is too much of it.</param>
+    /// <param name="Message">A description of the exceeded limit, in complete sentences.</param>
     public sealed record TooLarge(string Message) : MergeOutcome;
 
-    /// <summary>The two have no commit in common.</summary>
+    /// <summary>The two commits have no common ancestor.</summary>
     public sealed record Unrelated : MergeOutcome;
 }

@@ -5,24 +5,27 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Removes fetched packs that hold a huge commit, tag or folder. The size of a file is asked before it is read, but these are loaded whole,
-/// into the operator's own memory, by any walk through history. A few kilobytes of a pack can be hundreds of megabytes of them.
+/// Removes fetched packs that contain an oversized commit, tag or tree. The operator checks a blob's size before reading it, but a history
+/// walk loads these other objects fully into the operator's memory. A few kilobytes of pack data can expand to hundreds of megabytes.
 /// </summary>
 internal sealed class PackInspection
 {
-    /// <summary>A folder of 200,000 entries has half of it.</summary>
+    /// <summary>The size limit for a commit, tag or tree. A tree with 200,000 entries is about half this size.</summary>
     private const long MaxObjectBytes = 16L * 1024 * 1024;
 
-    /// <summary>An index has 8 bytes of header, 256 counts, the last of all objects, and then their ids (gitformat-pack).</summary>
+    /// <summary>
+    /// A pack index starts with an 8-byte header and 256 cumulative counts, followed by the object IDs. The last count is the total number
+    /// of objects. See gitformat-pack(5).
+    /// </summary>
     private const int HeaderBytes = 8 + (256 * 4);
 
     private const int IdBytes = 20;
 
     private HashSet<string> _inspected = [];
 
-    /// <summary>Inspects the packs that are new since the last call.</summary>
-    /// <returns>Why one was removed. Null if none was.</returns>
-    /// <exception cref="IOException">The copy is damaged.</exception>
+    /// <summary>Inspects the packs that were added since the last call and removes any pack with an oversized object.</summary>
+    /// <returns>The reason that a pack was removed, or null if all packs were kept.</returns>
+    /// <exception cref="IOException">The mirror is corrupt.</exception>
     public string? RemoveOversized(string directory)
     {
         var folder = Path.Combine(directory, "objects", "pack");
@@ -80,7 +83,7 @@ internal sealed class PackInspection
         }
     }
 
-    /// <summary>Removes a pack, and the refs that the fetch has moved into it.</summary>
+    /// <summary>Removes a pack and any refs that pointed to its objects.</summary>
     private static void Remove(string directory, string index)
     {
         File.Delete(index);

@@ -1,17 +1,17 @@
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-/// <summary>What one poll of the remote found.</summary>
+/// <summary>The result of one poll of the remote.</summary>
 public abstract record PollResult
 {
     private PollResult() { }
 
-    /// <summary>The remote still points to the revision accepted last.</summary>
+    /// <summary>The remote ref still points to the most recently accepted revision.</summary>
     public sealed record Unchanged(string Revision) : PollResult;
 
-    /// <param name="From">The revision accepted before; null at the first poll of this mirror.</param>
-    /// <param name="NotDescendant">The branch was rewritten, and the options allow it.</param>
+    /// <param name="From">The previously accepted revision, or null on the mirror's first poll.</param>
+    /// <param name="NotDescendant">True if the branch was force-pushed and the rewrite was allowed.</param>
     public sealed record Advanced(string? From, string Revision, bool NotDescendant) : PollResult;
 
-    /// <summary>Nothing is known of the remote now; the revision accepted last still counts.</summary>
+    /// <summary>The poll failed. The most recently accepted revision remains in effect.</summary>
     public sealed record Failed(SyncError Error) : PollResult;
 }

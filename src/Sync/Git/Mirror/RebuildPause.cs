@@ -3,8 +3,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>
-/// Keeps copies from being fetched anew again and again: what a remote itself has damaged arrives damaged each time, and whoever may push
-/// or propose could have the operator clone for ever.
+/// Limits how often a mirror is rebuilt. A corrupt remote produces a corrupt mirror on every fetch, so a user who can push or open a pull
+/// request could otherwise make the operator clone endlessly.
 /// </summary>
 internal sealed class RebuildPause(TimeProvider time)
 {
@@ -17,7 +17,9 @@ internal sealed class RebuildPause(TimeProvider time)
 
     public TimeSpan Left => _last is { } last ? Pause.After(_rebuilds) - time.GetElapsedTime(last) : TimeSpan.Zero;
 
-    /// <summary>Begins a pause twice as long as the one before, unless that was long ago.</summary>
+    /// <summary>
+    /// Starts a pause that is twice as long as the previous pause. The backoff resets after a long period without rebuilds.
+    /// </summary>
     public void Begin()
     {
         var isInARow = _last is { } last && time.GetElapsedTime(last) <= 4 * Pause.Max;

@@ -1,5 +1,5 @@
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-/// <param name="Time">When it was committed, as its committer's clock said.</param>
-/// <param name="Subject">First line of its message, as written by whoever wrote it: escape it where it is shown.</param>
+/// <param name="Time">The commit time according to the committer's clock.</param>
+/// <param name="Subject">The first line of the commit message. This text is untrusted and must be escaped for display.</param>
 public sealed record RevisionInfo(string Revision, DateTimeOffset Time, string Author, string Subject);

@@ -2,10 +2,12 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Network;
 
-/// <summary>Reads what refs of a repository in a folder point to, without starting a process.</summary>
+/// <summary>Resolves the refs of a repository in a local folder without starting a process.</summary>
 internal static class FolderListing
 {
-    /// <summary>Returns the first of some refs that the repository has; null where it has none or cannot be opened.</summary>
+    /// <summary>
+    /// Returns the first of the given refs that exists. Returns null if no ref matches or the repository cannot be opened.
+    /// </summary>
     public static GitNetworkReply? Find(string url, IReadOnlyList<string> refs)
     {
         try
@@ -17,7 +19,8 @@ internal static class FolderListing
         }
         catch (LibGit2SharpException)
         {
-            // git reads more than the library does, such as folders of another user, and says why where it cannot.
+            // Fall back to the git program. It can read repositories that libgit2 rejects, such as those of another user, and it reports
+            // any error.
             return null;
         }
     }

@@ -3,12 +3,12 @@ using System.Text;
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// The whole configuration that a call of <c>git</c> reads: nothing of the user's or the machine's, where an <c>insteadOf</c> or a proxy
-/// could send the token elsewhere.
+/// Builds the complete configuration for a <c>git</c> process. The user's and the system's configuration are excluded, because an
+/// <c>insteadOf</c> or proxy setting could send the token to another host.
 /// </summary>
 internal static class GitConfiguration
 {
-    /// <summary>For calls that reach no server.</summary>
+    /// <summary>The settings for commands that do not contact a server.</summary>
     public const string Local = """
         [safe]
         	directory = *
@@ -25,8 +25,8 @@ internal static class GitConfiguration
         """;
 
     /// <summary>
-    /// Every fetch leaves one pack, whose size the kernel limits. Redirects are followed by <see cref="HttpListing"/>, which stays on the
-    /// host.
+    /// Additional settings for network commands. Each fetch writes a single pack, so the kernel's file size limit caps the fetch. Redirects
+    /// are disabled, because <see cref="HttpListing"/> resolves them and restricts them to the same host.
     /// </summary>
     private const string Remote = """
         [fetch]
@@ -39,28 +39,28 @@ internal static class GitConfiguration
 
         """;
 
-    /// <param name="login">The value of the header <c>Authorization</c>; null: none is sent.</param>
-    /// <param name="proxy">Null: the server is reached directly.</param>
+    /// <param name="login">The value of the <c>Authorization</c> header, or null to omit the header.</param>
+    /// <param name="proxy">The proxy, or null for a direct connection.</param>
     public static string For(RepositoryOptions options, string? login, Uri? proxy)
     {
         var text = new StringBuilder(Local).Append(Remote).Append($"\tproxy = {Quoted(proxy?.AbsoluteUri ?? "")}\n");
         if (AuthoritiesFile(options) is { } authorities)
         {
-            // git runs in the folder of the repository.
+            // The path must be absolute, because Git runs in the repository's folder.
             text.Append($"\tsslCAInfo = {Quoted(Path.GetFullPath(authorities))}\n");
         }
 
         if (options.CaFile is not null)
         {
-            // Otherwise curl trusts the machine's folder of authorities as well.
+            // Without this setting, curl would also trust the system's CA directory.
             text.Append("\tsslCAPath = /dev/null\n");
         }
 
-        // Sent with the first request: a server that refuses it is not asked again.
+        // A header sends the credentials with the first request, so Git does not retry after the server rejects them.
         return login is null ? text.ToString() : text.Append($"\textraHeader = {Quoted($"Authorization: {login}")}\n").ToString();
     }
 
-    /// <summary>Returns the file that requests of this process use as well; null for the machine's own.</summary>
+    /// <summary>Returns the CA file that the operator's own HTTP requests also use, or null for the system's CAs.</summary>
     private static string? AuthoritiesFile(RepositoryOptions options)
     {
         var ofEnvironment = Environment.GetEnvironmentVariable("SSL_CERT_FILE");

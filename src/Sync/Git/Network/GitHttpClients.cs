@@ -3,7 +3,7 @@ using System.Net;
 
 namespace GitOpsOperator.Sync.Git.Network;
 
-/// <summary>The HTTP clients for git servers. Repositories with the same authorities and proxy share connections.</summary>
+/// <summary>Provides the HTTP clients for Git servers. Repositories with the same CA file and proxy share connections.</summary>
 internal sealed class GitHttpClients : IDisposable
 {
     private readonly ConcurrentDictionary<(string? CaFile, string? Proxy), HttpClient> _clients = [];
@@ -31,7 +31,7 @@ internal sealed class GitHttpClients : IDisposable
                 ? new()
                 : new() { RemoteCertificateValidationCallback = new PrivateAuthority(options.CaFile, isBesideOthers: false).Accepts },
 
-            // It would take the token along.
+            // An automatic redirect would send the token to the redirect target.
             AllowAutoRedirect = false,
             UseCookies = false,
             UseProxy = proxy is not null,

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace GitOpsOperator.Sync.Git.Network;
 
-/// <summary>The credentials of one call to a git server.</summary>
+/// <summary>The credentials for one call to a Git server.</summary>
 internal sealed class GitLogin
 {
     private readonly string _username;
@@ -16,13 +16,13 @@ internal sealed class GitLogin
         Id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(identity)));
     }
 
-    /// <summary>Tells one login from another, and nothing of what is in it. A file that was exchanged is another login.</summary>
+    /// <summary>A hash that identifies the credentials without revealing them. It changes when a credential file is replaced.</summary>
     public string Id { get; }
 
-    /// <summary>The value of the header <c>Authorization</c>; null without a token.</summary>
+    /// <summary>The value of the <c>Authorization</c> header, or null if no token is configured.</summary>
     public string? Header => _token is null ? null : $"Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes($"{_username}:{_token}"))}";
 
-    /// <summary>Returns the credentials as they are now, or why there are none.</summary>
+    /// <summary>Returns the current credentials, or an error if they are unavailable.</summary>
     public static async Task<(GitLogin? Login, SyncError? Error)> ReadAsync(RepositoryOptions options, CancellationToken cancellationToken)
     {
         if (RepositoryUrl.IsSsh(options.Url))
@@ -32,7 +32,7 @@ internal sealed class GitLogin
 
         if (options.Tokens is { } source)
         {
-            // Known by its source: a token that is made anew must not end the pause after a refusal.
+            // Identify the credentials by their source, so that a renewed token does not reset the backoff after an authentication failure.
             var (made, error) = await source.GetAsync(cancellationToken);
             return error is null ? (new(source.Username, made, source.Name), null) : (null, error);
         }
@@ -48,7 +48,7 @@ internal sealed class GitLogin
         }
     }
 
-    /// <summary>Returns a text without the token, in any of its forms.</summary>
+    /// <summary>Returns the text with all encodings of the token removed.</summary>
     public string Redact(string text) => new Redaction(_username, _token).Apply(text);
 
     private static (GitLogin? Login, SyncError? Error) ForSsh(string[] files) =>

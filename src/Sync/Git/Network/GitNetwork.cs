@@ -3,14 +3,16 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// Talks to git servers: by the program <c>git</c>, and directly where a folder or a server over http is only asked what a ref points
-/// to. Ends calls whose server is silent or that go on for too long. Text from a remote enters here alone, and leaves redacted.
+/// Fetches from and pushes to Git servers by running <c>git</c>. For local folders and HTTP servers, this class looks up refs without
+/// starting a process. It cancels a call if the server is unresponsive or the call takes too long. All text from a remote passes through
+/// this class, which redacts it.
 /// </summary>
-/// <param name="git">The program, by its path or by its name in PATH.</param>
+/// <param name="git">The path of the Git executable, or its name in PATH.</param>
 public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposable
 {
     /// <summary>
-    /// So many times its timeout a call may take while something arrives all the time: half a gigabyte in 10 minutes.
+    /// The maximum duration of a call that keeps receiving data, as a multiple of the network timeout. By default, this allows 10 minutes
+    /// for a fetch of 512 MiB.
     /// </summary>
     private const int MostTimeouts = 20;
 
@@ -21,10 +23,10 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
     internal TimeProvider Time => time;
 
-    /// <summary>Process id of the program last started, so that tests can see it gone.</summary>
+    /// <summary>The ID of the most recently started process, so that tests can verify that the process has exited.</summary>
     internal int LastChild => _program.LastId;
 
-    /// <summary>How often something has come in the call that heard of some last, for the same reason.</summary>
+    /// <summary>The number of progress notifications received, so that tests can observe a transfer.</summary>
     internal long LastArrived { get; private set; }
 
     public void Dispose() => _listing.Dispose();
@@ -41,9 +43,9 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         return reply;
     }
 
-    /// <summary>Joins all that refs of a repository on this side lead to in one pack.</summary>
-    /// <returns>The name of the pack, which is in place beside what was there.</returns>
-    /// <exception cref="IOException">It cannot be done, and why.</exception>
+    /// <summary>Packs all reachable objects of a local repository into a single pack.</summary>
+    /// <returns>The name of the new pack. The existing packs are kept.</returns>
+    /// <exception cref="IOException">Packing failed.</exception>
     internal async Task<string> PackAsync(
         string directory,
         RepositoryOptions options,
@@ -198,7 +200,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         string[] depth = call.Request.IsShallow ? ["--depth=1"] : [];
         string[] fetch = ["fetch", "--stdin", "--no-tags", "--no-write-fetch-head", "--progress", .. depth];
 
-        // Room for the refs themselves where there is none for objects.
+        // Allow at least enough space to write the refs, even if no space is left for objects.
         var maxBytes = Math.Max(call.Request.MaxBytes, 4096);
         var answer = await RunAsync(call, fetch, [], string.Join('\n', refspecs), maxBytes, cancellationToken);
         if (answer.ExitCode == 0)
@@ -206,7 +208,8 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             return new();
         }
 
-        // The kernel has ended the process that wrote the pack, and git says only that it is incomplete.
+        // If the pack reached the size limit, the kernel terminated the process that was writing it. Git reports only an incomplete pack in
+        // that case.
         return HasPackOf(maxBytes, call.Request.Directory)
             ? new()
             {
@@ -222,7 +225,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var options = call.Options;
         var request = call.Request;
 
-        // A call that has failed since the last fetch leaves open where the repository is.
+        // A failed call since the last fetch has cleared the cached repository URL, so resolve the URL again.
         if (IsHttp(options) && _listing.PlaceOf(options.Url) is null)
         {
             var listed = await _listing.FindAsync(options, [], call.Login.Header, call.Heard, cancellationToken);
@@ -239,7 +242,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             return new() { RemoteRef = request.RemoteRefs[0], RemoteId = request.Commit };
         }
 
-        // "!", what was to be pushed, and why it was not, parted by tabs (git-push, --porcelain).
+        // A rejected ref is printed as "!", the refspec and the reason, separated by tabs. See --porcelain in git-push(1).
         return answer.Output.Split('\n').FirstOrDefault(line => line.StartsWith("!\t", StringComparison.Ordinal)) is { } refused
             ? new() { Rejected = true, Message = $"{refused.Split('\t')[^1]} {GitNetworkErrors.Reason(answer.Errors)}".Trim() }
             : Failure(call, answer);
@@ -258,7 +261,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var place = _listing.PlaceOf(options.Url);
         var address = RemoteAddress.Create(options, place?.Url ?? options.Url);
 
-        // Whoever pushes is asked for a login; whoever reads over plain http need not be.
+        // A push always sends the token. A fetch over plain HTTP sends it only if the server has requested authentication.
         var needsToken = place is null || place.TakesLogin || call.Request.Operation == GitNetworkOperation.Push;
         var proxy =
             address.Protocol == "https" ? ProxyChoice.For(new(address.Url), options.Proxy, Environment.GetEnvironmentVariable) : null;
@@ -286,11 +289,11 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             ? new() { Error = SyncErrorKind.TooLarge, Message = excess }
             : GitNetworkErrors.From(answer.Errors, RepositoryUrl.IsSsh(call.Options.Url), call.Options.Limits);
 
-    /// <summary>Whether a pack or an index that is not complete has reached a size.</summary>
+    /// <summary>Returns whether a temporary pack or index file has reached the given size.</summary>
     private static bool HasPackOf(long bytes, string directory) =>
         new DirectoryInfo(directory).EnumerateFiles("objects/pack/tmp_*").Any(file => file.Length >= bytes);
 
-    /// <summary>What the copy has of the remote ref.</summary>
+    /// <summary>Returns the ID that the mirror has stored for the remote ref, or null if the ref has not been fetched.</summary>
     private static string? LocalId(GitNetworkRequest request)
     {
         try
@@ -304,12 +307,12 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         }
     }
 
-    /// <param name="progress">What came last; empty where nothing has.</param>
+    /// <param name="progress">The most recent progress message, or an empty string if no message was received.</param>
     private static string Silence(TimeSpan timeout, string progress) =>
         progress.Length > 0
             ? $"nothing more came for {timeout.TotalSeconds:0.###} s after \"{progress}\""
             : $"no answer within {timeout.TotalSeconds:0.###} s";
 
-    /// <param name="Heard">To be called whenever something has come from the server, with words that say what.</param>
+    /// <param name="Heard">A callback that receives a progress message whenever data arrives from the server.</param>
     private sealed record Call(RepositoryOptions Options, GitNetworkRequest Request, GitLogin Login, Action<string> Heard);
 }

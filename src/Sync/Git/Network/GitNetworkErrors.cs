@@ -3,17 +3,17 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Sync.Git.Network;
 
-/// <summary>Tells from the words of <c>git</c> why a call failed. Its exit code is the same for all.</summary>
+/// <summary>Classifies a <c>git</c> failure by its error output, because Git uses the same exit code for all failures.</summary>
 internal static partial class GitNetworkErrors
 {
     public const string OtherObjectFormat = "it names objects by SHA-256, and only SHA-1 is supported";
 
     private const int MaxLines = 3;
 
-    /// <summary>A longer line is left out and not cut: half a token could not be told from other words.</summary>
+    /// <summary>Longer lines are dropped rather than truncated, because redaction cannot recognize a partial token.</summary>
     private const int MaxLineLength = 500;
 
-    /// <summary>The texts that identify each kind of error. The first match counts.</summary>
+    /// <summary>The message fragments that identify each kind of error. The first match wins.</summary>
     private static readonly (string Text, SyncErrorKind Kind)[] Kinds =
     [
         ("couldn't find remote ref", SyncErrorKind.RefMissing),
@@ -21,7 +21,7 @@ internal static partial class GitNetworkErrors
         ("could not read Username", SyncErrorKind.Auth),
         ("could not read Password", SyncErrorKind.Auth),
         ("Authentication failed", SyncErrorKind.Auth),
-        // A repository with holes, on either side.
+        // These two messages mean that the local or the remote repository is missing objects.
         ("did not send all necessary objects", SyncErrorKind.Refused),
         ("not our ref", SyncErrorKind.Refused),
         ("does not appear to be a git repository", SyncErrorKind.NotFound),
@@ -33,10 +33,10 @@ internal static partial class GitNetworkErrors
         ("hung up", SyncErrorKind.Unreachable),
     ];
 
-    /// <summary>Programs that git itself starts.</summary>
+    /// <summary>Message fragments that indicate that Git cannot find one of its helper programs.</summary>
     private static readonly string[] MissingPrograms = ["cannot run ssh", "is not a git command", "unable to find remote helper"];
 
-    /// <summary>What git met on this side, where the remote has nothing to do with it.</summary>
+    /// <summary>Message fragments that can indicate a corrupt local repository.</summary>
     private static readonly string[] Damages =
     [
         "not a git repository",
@@ -57,7 +57,7 @@ internal static partial class GitNetworkErrors
         "did not send all necessary objects",
     ];
 
-    /// <summary>Lines that say nothing of the reason.</summary>
+    /// <summary>The prefixes of lines that do not help to explain a failure.</summary>
     private static readonly string[] Noise =
     [
         "Please make sure you have the correct access rights",
@@ -73,8 +73,8 @@ internal static partial class GitNetworkErrors
         "@",
     ];
 
-    /// <param name="said">Its standard error.</param>
-    /// <param name="limits">That it was held to.</param>
+    /// <param name="said">The standard error output of the process.</param>
+    /// <param name="limits">The limits that applied to the process.</param>
     public static GitNetworkReply From(string said, bool isSsh, RepositoryLimits limits)
     {
         var own = OwnWords(said);
@@ -113,7 +113,7 @@ internal static partial class GitNetworkErrors
         };
     }
 
-    /// <param name="status">Of an answer over http that is no success.</param>
+    /// <param name="status">The status code of an unsuccessful HTTP response.</param>
     public static SyncErrorKind Kind(int status) =>
         status switch
         {
@@ -124,14 +124,18 @@ internal static partial class GitNetworkErrors
             _ => SyncErrorKind.Unreachable,
         };
 
-    /// <summary>Whether another copy may help: something that is kept on this side cannot be used, and the disk as such can.</summary>
+    /// <summary>
+    /// Returns whether a rebuild could fix the error. That is the case if the output indicates corrupt local data and not a disk problem.
+    /// </summary>
     public static bool MayBeDamage(string said)
     {
         var own = OwnWords(said);
         return !LibGit2.IsOfTheDisk(own) && Array.Exists(Damages, text => Says(own, text));
     }
 
-    /// <summary>What is not known counts as unreachable: the remote did not give what a git server gives.</summary>
+    /// <summary>
+    /// Classifies an error. An unrecognized error counts as unreachable, because the remote did not respond like a Git server.
+    /// </summary>
     private static SyncErrorKind Kind(string said, bool isSsh)
     {
         if (isSsh && SshCommand.Kind(said) is { } ofSsh)
@@ -152,7 +156,7 @@ internal static partial class GitNetworkErrors
         return MayBeDamage(said) ? SyncErrorKind.Local : SyncErrorKind.Unreachable;
     }
 
-    /// <summary>Returns what git, ssh and the server say of the reason, without progress and advice.</summary>
+    /// <summary>Extracts the cause from the output of Git, SSH and the server, omitting progress lines and hints.</summary>
     public static string Reason(string said)
     {
         var lines = said.Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
@@ -163,7 +167,7 @@ internal static partial class GitNetworkErrors
         return string.Join("; ", lines.TakeLast(MaxLines));
     }
 
-    /// <summary>Returns what was said last, such as how far a transfer is; null where there is nothing.</summary>
+    /// <summary>Returns the last line of the output, such as a progress report, or null if the output is blank.</summary>
     public static string? LastLine(string said) =>
         said.Split(['\n', '\r'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).LastOrDefault() is { } line
             ? Redaction.Printable(line)
@@ -184,7 +188,7 @@ internal static partial class GitNetworkErrors
         return line;
     }
 
-    /// <summary>Returns what git and ssh say themselves. Words of the server, addresses and names may contain anything.</summary>
+    /// <summary>Removes server messages, URLs and quoted names from the output, because they can contain arbitrary text.</summary>
     private static string OwnWords(string said)
     {
         var lines = said.Split(['\n', '\r']).Where(line => !line.StartsWith("remote:", StringComparison.Ordinal));

@@ -6,63 +6,65 @@ internal enum GitNetworkOperation
     Push,
 }
 
-/// <summary>One call to a remote repository.</summary>
+/// <summary>Describes one fetch from or push to a remote repository.</summary>
 internal sealed record GitNetworkRequest
 {
     public required GitNetworkOperation Operation { get; init; }
 
-    /// <summary>The bare repository on this side.</summary>
+    /// <summary>The folder of the local bare repository.</summary>
     public string Directory { get; init; } = "";
 
-    /// <summary>Fetch: remote refs in the order of preference; none means all branches and tags. Push: the one ref to update.</summary>
+    /// <summary>
+    /// The remote refs. A fetch tries them in order, and an empty list selects all branches and tags. A push requires exactly one ref.
+    /// </summary>
     public IReadOnlyList<string> RemoteRefs { get; init; } = [];
 
-    /// <summary>Fetch: that the remote has none of the refs is no error to whoever asks.</summary>
+    /// <summary>Whether the caller of a fetch accepts a remote that has no matching ref.</summary>
     public bool MayBeMissing { get; init; }
 
-    /// <summary>Fetch: where the mirror keeps what the remote ref pointed to.</summary>
+    /// <summary>The local ref in which a fetch stores the remote ref's target.</summary>
     public string LocalRef { get; init; } = "";
 
-    /// <summary>Fetch: only the newest commit, without what came before it.</summary>
+    /// <summary>Whether a fetch retrieves only the newest commit, without its history.</summary>
     public bool IsShallow { get; init; }
 
     public long MaxBytes { get; init; }
 
-    /// <summary>Fetch: of something that anybody may have proposed.</summary>
+    /// <summary>Whether the fetch is for a pull request, whose content is untrusted.</summary>
     public bool IsProposal { get; init; }
 
-    /// <summary>Push: the commit that the remote ref shall point to.</summary>
+    /// <summary>The commit to push to the remote ref.</summary>
     public string Commit { get; init; } = "";
 
-    /// <summary>Push: also where the remote ref points to what is no ancestor of the commit.</summary>
+    /// <summary>Whether a push can update the remote ref even if the update is not a fast-forward.</summary>
     public bool Force { get; init; }
 }
 
-/// <summary>What came of a call.</summary>
+/// <summary>The result of a fetch or push.</summary>
 internal sealed record GitNetworkReply
 {
     public SyncErrorKind? Error { get; init; }
 
     public string Message { get; init; } = "";
 
-    /// <summary>The error may come from the repository on this side as well as from the remote.</summary>
+    /// <summary>Whether the cause of the error may be a corrupt local repository rather than the remote.</summary>
     public bool MayBeDamage { get; init; }
 
-    /// <summary>Fetch: it was ended at <see cref="GitNetworkRequest.MaxBytes"/>.</summary>
+    /// <summary>Whether the fetch was terminated because it reached <see cref="GitNetworkRequest.MaxBytes"/>.</summary>
     public bool HasPassedMaxBytes { get; init; }
 
-    /// <summary>The server counts calls, and not only those to this repository.</summary>
+    /// <summary>Whether the server reported a rate limit, which also applies to other repositories on that server.</summary>
     public bool IsRateLimit { get; init; }
 
-    /// <summary>For how long the server would like to be left alone; null where it does not say.</summary>
+    /// <summary>The delay that the server requested before the next call, or null if it specified no delay.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>Fetch: the remote ref that was found.</summary>
+    /// <summary>The remote ref that the fetch found.</summary>
     public string RemoteRef { get; init; } = "";
 
-    /// <summary>Fetch: what it points to, a tag object for annotated tags.</summary>
+    /// <summary>The object ID that the remote ref points to. For an annotated tag, this is the ID of the tag object.</summary>
     public string RemoteId { get; init; } = "";
 
-    /// <summary>Push: the server did not move the ref; the message says why.</summary>
+    /// <summary>Whether the server rejected the push. <c>Message</c> contains the reason.</summary>
     public bool Rejected { get; init; }
 }

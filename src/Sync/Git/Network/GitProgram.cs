@@ -7,29 +7,33 @@ using GitOpsOperator.Sync.Budgets;
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// Runs <c>git</c> in a repository on this side, within limits. Ends it, with all that it has started, when nobody waits any more.
+/// Runs <c>git</c> in a local repository with resource limits. If the call is canceled, this class kills the entire process tree.
 /// </summary>
-/// <param name="file">The program, by its path or by its name in PATH.</param>
+/// <param name="file">The path of the Git executable, or its name in PATH.</param>
 internal sealed partial class GitProgram(string file)
 {
-    /// <summary>What to do where a program is missing or too old.</summary>
+    /// <summary>The fix to suggest if a required program is missing or too old.</summary>
     public const string Requirement = "install git 2.32 or newer, and ssh for repositories over ssh";
 
-    /// <summary>The first that reads GIT_CONFIG_GLOBAL: without it there is neither a token nor a proxy.</summary>
+    /// <summary>The first Git version that supports GIT_CONFIG_GLOBAL, which the operator uses to pass the token and the proxy.</summary>
     private static readonly Version Oldest = new(2, 32);
 
     private const int MaxOutputBytes = 64 * 1024;
 
-    /// <summary>The length of git's error output that is kept, from its end: the reason for a failure comes last.</summary>
+    /// <summary>
+    /// The maximum length of error output to keep. The end of the output is kept, because Git prints the cause of a failure last.
+    /// </summary>
     private const int MaxErrorLength = 16 * 1024;
 
     private bool _isVersionChecked;
 
-    /// <summary>Process id of the one that was started last, so that tests can see it gone.</summary>
+    /// <summary>The ID of the most recently started process, so that tests can verify that the process has exited.</summary>
     public int LastId { get; private set; }
 
-    /// <param name="heard">Called with what it says: with <c>--progress</c> at least once a second while something arrives.</param>
-    /// <exception cref="IOException">It cannot be started or is too old, and why.</exception>
+    /// <param name="heard">
+    /// A callback that receives the error output. With <c>--progress</c>, Git writes at least once a second while it receives data.
+    /// </param>
+    /// <exception cref="IOException">Git cannot be started or is too old.</exception>
     public async Task<GitAnswer> RunAsync(GitCall call, Action<string> heard, CancellationToken cancellationToken)
     {
         if (!_isVersionChecked)
@@ -63,12 +67,12 @@ internal sealed partial class GitProgram(string file)
         CancellationToken cancellationToken
     )
     {
-        // What was redirected is the caller's to close: a process that is disposed of leaves its pipes open until a collection.
+        // Close the redirected streams explicitly. Disposing a Process leaves their pipes open until garbage collection.
         using var output = process.StandardOutput;
         using var errors = process.StandardError;
         try
         {
-            // A fetch waits for its input, and so does nothing before its limits are set.
+            // A fetch waits for its standard input, so it cannot start working before the limits are set.
             ProcessLimits.Set(process.Id, call.Limits.MaxMemoryBytes, call.MaxFileBytes);
             var answered = ReadAsync(output.BaseStream, cancellationToken);
             var said = ListenAsync(errors, heard, cancellationToken);
@@ -82,7 +86,7 @@ internal sealed partial class GitProgram(string file)
             {
                 process.Kill(entireProcessTree: true);
 
-                // It must have ended before anyone cleans up behind it.
+                // The process must have exited before the caller removes its leftover files.
                 await process.WaitForExitAsync(CancellationToken.None);
             }
         }
@@ -102,17 +106,17 @@ internal sealed partial class GitProgram(string file)
         start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
         start.Environment["LC_ALL"] = "C";
 
-        // Without it, a login in the user's .netrc would be sent.
+        // Override HOME so that Git does not send credentials from the user's .netrc file.
         start.Environment["HOME"] = call.Directory;
         start.Environment["GIT_CONFIG_NOSYSTEM"] = "1";
         start.Environment["GIT_CONFIG_GLOBAL"] = configuration;
         start.Environment["GIT_TERMINAL_PROMPT"] = "0";
         start.Environment["GIT_ALLOW_PROTOCOL"] = call.Protocol;
 
-        // A damaged repository must not be taken for a part of one around it.
+        // If the repository is corrupt, Git must not fall back to a repository in a parent folder.
         start.Environment["GIT_CEILING_DIRECTORIES"] = Path.GetDirectoryName(call.Directory);
 
-        // For servers that are reached by a command: over http, git says it by itself.
+        // Request protocol version 2 for transports that run a command. Over HTTP, Git requests that version automatically.
         start.Environment["GIT_PROTOCOL"] = "version=2";
         try
         {
@@ -142,7 +146,7 @@ internal sealed partial class GitProgram(string file)
         }
         catch (IOException)
         {
-            // It has ended without reading all of it; its exit code and its words say why.
+            // The process exited before it read all of its input. The exit code and the error output report the cause.
         }
     }
 
@@ -172,38 +176,38 @@ internal sealed partial class GitProgram(string file)
     private static partial Regex VersionNumber();
 }
 
-/// <summary>One call of <c>git</c>.</summary>
+/// <summary>Describes one invocation of <c>git</c>.</summary>
 internal sealed record GitCall
 {
-    /// <summary>A bare repository, in which it runs.</summary>
+    /// <summary>The bare repository in which the command runs.</summary>
     public required string Directory { get; init; }
 
     public required IReadOnlyList<string> Arguments { get; init; }
 
-    /// <summary>What it reads from its standard input.</summary>
+    /// <summary>The text to write to standard input.</summary>
     public string Input { get; init; } = "";
 
-    /// <summary>The text of its only file of configuration, which may hold a token.</summary>
+    /// <summary>The content of the only configuration file that Git reads. It may contain a token.</summary>
     public string Configuration { get; init; } = GitConfiguration.Local;
 
-    /// <summary>The one kind of remote that it may talk to, as GIT_ALLOW_PROTOCOL names it; empty for none.</summary>
+    /// <summary>The only permitted transport, as a GIT_ALLOW_PROTOCOL value. An empty string disables all transports.</summary>
     public string Protocol { get; init; } = "";
 
     public required RepositoryLimits Limits { get; init; }
 
     public RepositoryShare? Share { get; init; }
 
-    /// <summary>Size of the largest file that it may write.</summary>
+    /// <summary>The maximum size of a file that the process can write, in bytes.</summary>
     public long MaxFileBytes { get; init; } = long.MaxValue;
 
-    // A record prints its members; this one must never show what is in it.
+    // The generated ToString method would print the configuration, which may contain a token.
     public override string ToString() => $"git {Arguments[0]} in {Directory}";
 }
 
-/// <param name="Output">What it wrote, as far as it is kept.</param>
-/// <param name="Errors">The end of what it said beside that.</param>
+/// <param name="Output">The standard output, truncated to the size limit.</param>
+/// <param name="Errors">The last part of the standard error output.</param>
 internal sealed record GitAnswer(int ExitCode, string Output, string Errors)
 {
-    /// <summary>Why it was ended for the memory that it took. Null if it was not.</summary>
+    /// <summary>The reason that the process was terminated for excessive memory use, or null if it was not terminated.</summary>
     public string? Excess { get; init; }
 }

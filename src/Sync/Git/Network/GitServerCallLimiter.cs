@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace GitOpsOperator.Sync.Git.Network;
 
-/// <summary>Limits the calls that one server has at a time. Calls that wait for a silent server keep none to another waiting.</summary>
+/// <summary>Limits the number of concurrent calls to each server. An unresponsive server does not delay calls to other servers.</summary>
 internal sealed class GitServerCallLimiter
 {
     public const int CallsAtOnce = 10;

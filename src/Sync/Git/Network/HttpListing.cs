@@ -7,9 +7,9 @@ using System.Text;
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// Asks a git server over http what refs point to, without starting a process: a poll that finds nothing new is one small request on a
-/// connection that is open already. By protocol 2 the server names only the refs that are asked for; of one that knows only the first
-/// protocol, the whole list is read (gitprotocol-http, gitprotocol-v2).
+/// Lists the refs of a Git server over HTTP without starting a process. A poll of an unchanged repository therefore costs one small request
+/// on an open connection. With protocol version 2, the server returns only the requested refs. With the older protocol, this class reads
+/// the full list. See gitprotocol-http(5) and gitprotocol-v2(5).
 /// </summary>
 internal sealed class HttpListing : IDisposable
 {
@@ -20,16 +20,20 @@ internal sealed class HttpListing : IDisposable
 
     private readonly GitHttpClients _clients = new();
 
-    /// <summary>The real locations of repositories, keyed by the configured URL. A renamed repository is redirected.</summary>
+    /// <summary>
+    /// The resolved location of each repository, keyed by the configured URL. The two differ if the server redirects a renamed repository.
+    /// </summary>
     private readonly ConcurrentDictionary<string, HttpPlace> _places = [];
 
-    /// <summary>Returns what is known of a repository since it was last asked for something; null where that has failed.</summary>
+    /// <summary>
+    /// Returns the location that the last listing resolved, or null if the repository has not been listed or the last listing failed.
+    /// </summary>
     public HttpPlace? PlaceOf(string url) => _places.GetValueOrDefault(url);
 
-    /// <summary>Returns the first of some refs that the repository has, and what it points to.</summary>
-    /// <param name="refs">In the order of preference; none: it is only seen whether the server answers.</param>
-    /// <param name="login">The value of the header <c>Authorization</c>; null without a token.</param>
-    /// <param name="heard">Called whenever something has come.</param>
+    /// <summary>Returns the first of the given refs that exists, together with its object ID.</summary>
+    /// <param name="refs">The refs in order of preference. If the list is empty, the call only checks that the server responds.</param>
+    /// <param name="login">The value of the <c>Authorization</c> header, or null if no token is configured.</param>
+    /// <param name="heard">A callback that is invoked whenever data arrives.</param>
     public async Task<GitNetworkReply> FindAsync(
         RepositoryOptions options,
         IReadOnlyList<string> refs,
@@ -58,7 +62,8 @@ internal sealed class HttpListing : IDisposable
             }
             else
             {
-                // The next call begins at the configured URL: the repository may be elsewhere now, or be served by another program.
+                // Start the next call from the configured URL, because the repository may have moved or the server software may have
+                // changed.
                 _places.TryRemove(options.Url, out _);
             }
         }
@@ -161,7 +166,7 @@ internal sealed class HttpListing : IDisposable
         return Choose(refs, await ReadListAsync(lines, first, refs, call.Heard, cancellationToken));
     }
 
-    /// <summary>Reads lines of an id and a name, and keeps those that are asked for.</summary>
+    /// <summary>Reads lines that consist of an object ID and a ref name, and returns the requested refs.</summary>
     private static async Task<Dictionary<string, string>> ReadListAsync(
         PacketLines lines,
         string? line,
@@ -175,7 +180,7 @@ internal sealed class HttpListing : IDisposable
         {
             heard("the list of refs");
 
-            // In the first protocol what the server can do follows the first name.
+            // In the older protocol, the server's capabilities follow the first ref name.
             var (id, name) = line.Split('\0')[0].Split(' ', 2) is [var before, var after] ? (before, after) : (line, "");
             if (line.StartsWith("ERR ", StringComparison.Ordinal))
             {
@@ -203,9 +208,12 @@ internal sealed class HttpListing : IDisposable
             : new() { Error = SyncErrorKind.RefMissing };
     }
 
-    /// <summary>Sends the login at once over https, and over plain http only where the server has asked for it.</summary>
-    /// <param name="path">Below the repository.</param>
-    /// <param name="question">The body; null: nothing is posted.</param>
+    /// <summary>
+    /// Sends a request. Over HTTPS, the first request includes the credentials. Over plain HTTP, they are sent only after the server
+    /// requests authentication.
+    /// </summary>
+    /// <param name="path">The path relative to the repository URL.</param>
+    /// <param name="question">The body of a POST request, or null for a GET request.</param>
     private async Task<HttpResponseMessage> SendAsync(Call call, string path, string? question, CancellationToken cancellationToken)
     {
         var url = new Uri(call.Place.Url + path);
@@ -217,7 +225,7 @@ internal sealed class HttpListing : IDisposable
             request.Content.Headers.ContentType = new("application/x-git-upload-pack-request");
         }
 
-        // Some servers let in only what calls itself git.
+        // Some servers accept only clients that identify themselves as Git.
         request.Headers.UserAgent.Add(new ProductInfoHeaderValue("git", "2.0"));
         request.Headers.Add("Git-Protocol", "version=2");
         if (login is not null)
@@ -237,7 +245,9 @@ internal sealed class HttpListing : IDisposable
         return await SendAsync(call, path, question, cancellationToken);
     }
 
-    /// <returns>The repository that a redirect leads to; null where that is on another server, or no longer encrypted.</returns>
+    /// <returns>
+    /// The repository URL that a redirect points to, or null if the redirect leads to another server or downgrades to plain HTTP.
+    /// </returns>
     private static string? Follow(string url, Uri location)
     {
         var from = new Uri(url);
@@ -269,8 +279,10 @@ internal sealed class HttpListing : IDisposable
         };
     }
 
-    /// <summary>What the server says to people, such as that a repository is archived or that a token is not authorised for single
-    /// sign-on.</summary>
+    /// <summary>
+    /// Returns the server's plain-text error message, which may report an archived repository or a token that is not authorized for single
+    /// sign-on.
+    /// </summary>
     private static async Task<string> WordsAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         if (response.Content.Headers.ContentType?.MediaType != "text/plain")
@@ -286,13 +298,13 @@ internal sealed class HttpListing : IDisposable
 
     private static GitNetworkReply Failed(SyncErrorKind kind, string message) => new() { Error = kind, Message = message };
 
-    /// <summary>What the requests of one listing have in common.</summary>
+    /// <summary>Holds the state that the requests of one listing share.</summary>
     private sealed record Call(RepositoryOptions Options, string? Login, Action<string> Heard)
     {
-        /// <summary>What the answers so far have told of the repository.</summary>
+        /// <summary>The repository's location and capabilities, according to the responses so far.</summary>
         public required HttpPlace Place { get; set; }
 
-        // A record prints its members; this one must never show what is in it.
+        // The generated ToString method would print the credentials.
         public override string ToString() => $"listing of {Options.Url}";
     }
 }

@@ -1,14 +1,17 @@
 namespace GitOpsOperator.Sync.Git.Network;
 
-/// <summary>What is known of a repository on a server over http.</summary>
-/// <param name="Url">Where redirects have led to.</param>
-/// <param name="HasProtocol2">It can be asked for single refs at once.</param>
-/// <param name="HasAskedForLogin">A request without one was refused.</param>
+/// <summary>The resolved location and capabilities of a repository on an HTTP server.</summary>
+/// <param name="Url">The repository URL after redirects.</param>
+/// <param name="HasProtocol2">True if the server supports protocol version 2, so a single request can query specific refs.</param>
+/// <param name="HasAskedForLogin">True if the server rejected a request that had no credentials.</param>
 internal sealed record HttpPlace(string Url, bool HasProtocol2, bool HasAskedForLogin)
 {
-    /// <summary>Whether the login goes with the first request. Over plain http whoever is on the way can read it.</summary>
+    /// <summary>
+    /// Whether to send credentials with the first request. Plain HTTP exposes them to the network, so it requires a prior challenge from
+    /// the server.
+    /// </summary>
     public bool TakesLogin => HasAskedForLogin || Url.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Begins at the URL that the configuration has.</summary>
+    /// <summary>Creates the initial state for a configured URL.</summary>
     public static HttpPlace From(string url) => new(url.TrimEnd('/'), HasProtocol2: false, HasAskedForLogin: false);
 }

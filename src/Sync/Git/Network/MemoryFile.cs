@@ -5,17 +5,17 @@ using Microsoft.Win32.SafeHandles;
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// A file in memory that a child process opens by name. What it holds, such as a token, is on no disk, in no argument and in no
-/// environment.
+/// Creates an in-memory file that a child process can open by path. This keeps secrets such as tokens off the disk and out of arguments and
+/// environment variables.
 /// </summary>
 internal sealed class MemoryFile : IDisposable
 {
-    /// <summary>MFD_CLOEXEC: children open it by its name and inherit nothing.</summary>
+    /// <summary>MFD_CLOEXEC. Child processes open the file by path and do not inherit the descriptor.</summary>
     private const uint CloseOnExecute = 1;
 
     private readonly SafeFileHandle _handle;
 
-    /// <exception cref="IOException">The kernel gives none.</exception>
+    /// <exception cref="IOException">The kernel cannot create the file.</exception>
     public MemoryFile(string content)
     {
         var descriptor = Create("gitops-operator", CloseOnExecute);
@@ -29,7 +29,7 @@ internal sealed class MemoryFile : IDisposable
         RandomAccess.Write(_handle, Encoding.UTF8.GetBytes(content), fileOffset: 0);
     }
 
-    /// <summary>Processes of the same user can open it as long as this object lives.</summary>
+    /// <summary>The path that processes of the same user can open until this object is disposed.</summary>
     public string Path { get; }
 
     public void Dispose() => _handle.Dispose();

@@ -3,13 +3,15 @@ using System.Text;
 
 namespace GitOpsOperator.Sync.Git.Network;
 
-/// <summary>Lines of git's protocol: each begins with its length in four hexadecimal digits (gitprotocol-common).</summary>
+/// <summary>
+/// Reads and writes Git's pkt-line format, in which each line starts with its length as four hexadecimal digits. See gitprotocol-common(5).
+/// </summary>
 internal sealed class PacketLines(Stream stream)
 {
-    /// <summary>Ends a list.</summary>
+    /// <summary>The packet that ends a list.</summary>
     public const string Flush = "0000";
 
-    /// <summary>Parts the arguments of a command from what comes before them.</summary>
+    /// <summary>The packet that separates a command from its arguments.</summary>
     public const string Delimiter = "0001";
 
     private const int HeadLength = 4;
@@ -19,9 +21,9 @@ internal sealed class PacketLines(Stream stream)
     public static string Write(string line) =>
         string.Create(CultureInfo.InvariantCulture, $"{HeadLength + Encoding.UTF8.GetByteCount(line):x4}{line}");
 
-    /// <returns>The line without its end; null where a list ends.</returns>
-    /// <exception cref="InvalidDataException">The length is none.</exception>
-    /// <exception cref="EndOfStreamException">The answer ends in the middle.</exception>
+    /// <returns>The line without its trailing newline, or null at the end of a list.</returns>
+    /// <exception cref="InvalidDataException">The length prefix is invalid.</exception>
+    /// <exception cref="EndOfStreamException">The response is truncated.</exception>
     public async Task<string?> ReadAsync(CancellationToken cancellationToken)
     {
         await stream.ReadExactlyAsync(_buffer.AsMemory(0, HeadLength), cancellationToken);

@@ -2,24 +2,26 @@ using System.Runtime.InteropServices;
 
 namespace GitOpsOperator.Sync.Git.Network;
 
-/// <summary>Limits that the kernel holds a process to, and all that it starts from then on.</summary>
+/// <summary>Sets kernel resource limits on a process. Any child process that it starts afterward inherits the limits.</summary>
 internal static class ProcessLimits
 {
     private const int FileSize = 1;
     private const int CoreSize = 4;
 
-    /// <summary>Counts what is written to and not what is reserved (setrlimit(2), Linux 4.7).</summary>
+    /// <summary>
+    /// RLIMIT_DATA. Since Linux 4.7, it counts writable memory but not address space that is only reserved. See setrlimit(2).
+    /// </summary>
     private const int Data = 2;
 
-    /// <param name="memory">Bytes that each of the processes may allocate.</param>
-    /// <param name="file">Size of the largest file that they may write.</param>
-    /// <exception cref="IOException">The kernel does not take them.</exception>
+    /// <param name="memory">The number of bytes that each process can allocate.</param>
+    /// <param name="file">The maximum size of a file that the processes can write, in bytes.</param>
+    /// <exception cref="IOException">The kernel rejected the limits.</exception>
     public static void Set(int process, long memory, long file)
     {
         Lower(process, Data, (ulong)memory);
         Lower(process, FileSize, (ulong)file);
 
-        // A process that passes the size of a file is ended with a core file, which would lie in the repository.
+        // Disable core dumps. A process that exceeds the file size limit would otherwise leave a core file in the repository.
         Lower(process, CoreSize, 0);
     }
 
@@ -28,7 +30,7 @@ internal static class ProcessLimits
         var isSet = Read(process, resource, 0, out var former) == 0;
         if (isSet)
         {
-            // Where the machine allows less, only root could raise that.
+            // Keep an existing lower hard limit, because only root can raise it.
             var value = Math.Min(most, former.Hard);
             isSet = Change(process, resource, new() { Soft = value, Hard = value }, 0) == 0;
         }
@@ -39,7 +41,7 @@ internal static class ProcessLimits
         }
     }
 
-    /// <summary>ESRCH: it has ended, and its exit code says why.</summary>
+    /// <summary>ESRCH, which means that the process has already exited. Its exit code reports the cause.</summary>
     private const int NoSuchProcess = 3;
 
     [DllImport("libc", EntryPoint = "prlimit", SetLastError = true)]

@@ -1,11 +1,11 @@
 namespace GitOpsOperator.Sync.Git.Network;
 
-/// <summary>How <c>git</c> is told where a repository is.</summary>
-/// <param name="Url">For its command line.</param>
-/// <param name="Protocol">Its name in GIT_ALLOW_PROTOCOL.</param>
+/// <summary>The address of a remote repository in the form that is passed to <c>git</c>.</summary>
+/// <param name="Url">The URL for the command line.</param>
+/// <param name="Protocol">The transport's name in GIT_ALLOW_PROTOCOL.</param>
 internal sealed record RemoteAddress(string Url, string Protocol)
 {
-    /// <param name="url">Where a server over http has the repository now; others are as the options say.</param>
+    /// <param name="url">The URL after redirects for an HTTP server, or the configured URL for other transports.</param>
     public static RemoteAddress Create(RepositoryOptions options, string url)
     {
         if (RepositoryUrl.IsSsh(url))
@@ -16,13 +16,13 @@ internal sealed record RemoteAddress(string Url, string Protocol)
         return RepositoryUrl.IsLocal(url) ? Command(["git", "%s", Escaped(RepositoryUrl.FolderOf(url))]) : new(url, new Uri(url).Scheme);
     }
 
-    /// <summary>Has a word reach the command as it is.</summary>
+    /// <summary>Escapes an argument so that git-remote-ext passes it to the command unchanged.</summary>
     public static string Escaped(string word) =>
         word.Replace("%", "%%", StringComparison.Ordinal).Replace(" ", "% ", StringComparison.Ordinal);
 
     /// <summary>
-    /// A command that git starts by itself and talks to (git-remote-ext). For ssh and for folders it would otherwise need a shell, which
-    /// the image does not have.
+    /// Creates an address that makes Git run a command directly (see git-remote-ext). Git's normal SSH and local transports require a
+    /// shell, which the container image does not include.
     /// </summary>
     private static RemoteAddress Command(IEnumerable<string> words) => new($"ext::{string.Join(' ', words)}", "ext");
 }

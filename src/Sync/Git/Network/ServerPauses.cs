@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// Until when servers are left alone. One that is busy or failing is asked less and less often. A refused login is not repeated before its
-/// file has changed or minutes have passed: servers lock accounts and addresses after a few.
+/// Tracks the backoff for Git servers. The delay grows while a server is busy or failing. Rejected credentials are retried only after their
+/// file changes or several minutes pass, because servers block accounts and IP addresses after a few failed logins.
 /// </summary>
 internal sealed class ServerPauses(TimeProvider time)
 {
@@ -13,22 +13,26 @@ internal sealed class ServerPauses(TimeProvider time)
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan AfterRefusedLogin = TimeSpan.FromMinutes(5);
 
-    /// <summary>What a limit on calls without a time named is met with, as the large forges ask.</summary>
+    /// <summary>The initial delay after a rate limit response without a retry time, as the major Git providers recommend.</summary>
     private static readonly TimeSpan AfterRateLimit = TimeSpan.FromMinutes(1);
 
-    /// <summary>No server has a reason to ask for more, and a wrong one must not silence us for a day.</summary>
+    /// <summary>
+    /// The upper limit for a delay that the server requests. An incorrect value must not suspend polling for a whole day.
+    /// </summary>
     private static readonly TimeSpan LongestAskedFor = TimeSpan.FromHours(1);
 
     private readonly ConcurrentDictionary<string, Pause> _pauses = [];
 
-    /// <summary>Returns what the server said last, while it is too early to ask again; null once it may be asked.</summary>
-    /// <param name="login">By what it is told who calls, as one word that says nothing of it.</param>
+    /// <summary>Returns the server's last error while a backoff is active, or null if the call can proceed.</summary>
+    /// <param name="login">An opaque ID of the credentials.</param>
     public GitNetworkReply? AnswerOf(RepositoryOptions options, string login, GitNetworkOperation operation) =>
         Standing(Repository(options, login))
         ?? Standing(Server(options, login))
         ?? (operation == GitNetworkOperation.Push ? Standing(Writing(options, login)) : null);
 
-    /// <summary>Each further answer that it cannot serve doubles the pause; any other ends it.</summary>
+    /// <summary>
+    /// Records a reply. Each consecutive busy or authentication error doubles the backoff. Any other reply resets the backoff.
+    /// </summary>
     public void Answered(RepositoryOptions options, string login, GitNetworkOperation operation, GitNetworkReply reply)
     {
         var isWriting = operation == GitNetworkOperation.Push;
@@ -44,7 +48,8 @@ internal sealed class ServerPauses(TimeProvider time)
             return;
         }
 
-        // Limits hold for whoever calls, and not for one repository. Who may not write may still read.
+        // A rate limit applies to the credentials across the whole server. A rejected push pauses only pushes, because the credentials may
+        // still allow reads.
         var (key, first) = reply switch
         {
             { IsRateLimit: true } => (Server(options, login), AfterRateLimit),
@@ -70,7 +75,7 @@ internal sealed class ServerPauses(TimeProvider time)
 
     private sealed record Pause(GitNetworkReply Reply, long Since, Backoff Backoff, int Failures)
     {
-        /// <summary>No less than the server has asked for.</summary>
+        /// <summary>The backoff delay, extended if the server requested a longer delay.</summary>
         public TimeSpan Whole => Reply.RetryAfter is { } asked && asked > Length ? Min(asked, LongestAskedFor) : Length;
 
         private TimeSpan Length => Backoff.After(Failures);

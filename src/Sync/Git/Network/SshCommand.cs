@@ -4,12 +4,12 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>
-/// How the ssh client is called: with the one key and the known hosts that the configuration names, and with nothing of the user's or the
-/// machine's. Both files are read by ssh itself at each call, so rotated ones are used at once.
+/// Builds the SSH client's command line. The client uses only the configured key and known hosts file, and ignores the user's and the
+/// system's SSH configuration. It reads both files on every call, so rotated files take effect immediately.
 /// </summary>
 internal static partial class SshCommand
 {
-    /// <summary>Returns the words of the command, for <see cref="RemoteAddress"/>.</summary>
+    /// <summary>Returns the command and its arguments for <see cref="RemoteAddress"/>.</summary>
     public static IReadOnlyList<string> Arguments(RepositoryOptions options)
     {
         var seconds = string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1, (int)options.NetworkTimeout.TotalSeconds)}");
@@ -34,22 +34,25 @@ internal static partial class SshCommand
             .. (string[])["ssh", "-F", "/dev/null", "-i", options.SshKeyFile!],
             .. settings.SelectMany(setting => (string[])["-o", setting]),
             .. (string[])["-p", url.IsDefaultPort || url.Port < 0 ? "22" : $"{url.Port}", $"{url.UserInfo}@{url.Host}"],
-            // The shell on the other side reads these two as one line.
+            // The remote shell parses these two arguments as one command line.
             .. (string[])["%S", $"'{RemoteAddress.Escaped(PathOf(options.Url))}'"],
         ];
     }
 
-    /// <summary>The path as it is written: Azure DevOps reads <c>%20</c> itself. Before a home folder there is no slash.</summary>
+    /// <summary>
+    /// Returns the URL's path without decoding it, because Azure DevOps decodes <c>%20</c> on the server. Removes the leading slash from a
+    /// path that starts with <c>/~</c>.
+    /// </summary>
     private static string PathOf(string url)
     {
         var path = url[url.IndexOf('/', "ssh://".Length)..];
         return path.StartsWith("/~", StringComparison.Ordinal) ? path[1..] : path;
     }
 
-    /// <summary>Whether a file's path can stand in the command and in ssh's own options as it is.</summary>
+    /// <summary>Returns whether a file path is safe to use without quoting in the command and in SSH options.</summary>
     public static bool IsUsable(string path) => PlainPath().IsMatch(path);
 
-    /// <summary>Returns what kind of error ssh itself speaks of; null where it is none of ssh's.</summary>
+    /// <summary>Classifies an SSH error message. Returns null if the output contains no known SSH error.</summary>
     public static SyncErrorKind? Kind(string said)
     {
         bool Says(string text) => said.Contains(text, StringComparison.OrdinalIgnoreCase);

@@ -3,16 +3,19 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Signatures;
 
-/// <summary>The signature of a commit or a tag.</summary>
-/// <param name="Text">As it stands there, armored.</param>
-/// <param name="Signed">The commit or tag without it: all that it vouches for.</param>
+/// <summary>The signature of a commit or tag.</summary>
+/// <param name="Text">The ASCII-armored signature.</param>
+/// <param name="Signed">The signed payload, which is the commit or tag without its signature.</param>
 internal sealed record GitSignature(string Text, string Signed)
 {
     private const string SshBeginning = "-----BEGIN SSH SIGNATURE-----";
 
     private const string OpenPgpBeginning = "-----BEGIN PGP SIGNATURE-----";
 
-    /// <summary>What stands where text was not UTF-8: of that it is not known any more what was signed.</summary>
+    /// <summary>
+    /// The character that replaces invalid UTF-8 during decoding. If the payload contains it, the original signed bytes cannot be
+    /// recovered.
+    /// </summary>
     private const char Replaced = '\uFFFD';
 
     public bool IsOfSsh => Text.StartsWith(SshBeginning, StringComparison.Ordinal);
@@ -21,7 +24,7 @@ internal sealed record GitSignature(string Text, string Signed)
 
     public bool IsWhole => !Signed.Contains(Replaced, StringComparison.Ordinal);
 
-    /// <returns>Null where the commit has none.</returns>
+    /// <returns>The signature, or null if the commit is unsigned.</returns>
     public static GitSignature? FromCommit(Repository repository, Commit commit)
     {
         try
@@ -36,10 +39,11 @@ internal sealed record GitSignature(string Text, string Signed)
     }
 
     /// <summary>
-    /// It stands at the end of the tag's message. The library does not give the tag as it is stored, so it is written down again: where
-    /// that were not the same, the signature would be bad, and a good one is of just this commit and name.
+    /// Extracts the signature from the end of a tag's message. LibGit2Sharp does not expose the raw tag, so this method reconstructs the
+    /// payload. An incorrect reconstruction can only make verification fail. A valid signature therefore covers exactly this commit and tag
+    /// name.
     /// </summary>
-    /// <returns>Null where the tag has none.</returns>
+    /// <returns>The signature, or null if the tag is unsigned.</returns>
     public static GitSignature? FromTag(TagAnnotation tag)
     {
         var message = tag.Message;

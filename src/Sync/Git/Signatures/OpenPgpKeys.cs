@@ -7,8 +7,8 @@ using Org.BouncyCastle.Bcpg.OpenPgp;
 namespace GitOpsOperator.Sync.Git.Signatures;
 
 /// <summary>
-/// The OpenPGP keys of a file. Whose key stands there is trusted until it is taken out, has ended or has a revocation. That is judged by
-/// now, not by when a signature says that it was made: whoever has an old key could say anything.
+/// Verifies signatures against the OpenPGP keys in a file. A key is trusted until it is removed from the file, expires or is revoked.
+/// Validity is checked at the current time, because the holder of an expired key could backdate a signature.
 /// </summary>
 internal sealed class OpenPgpKeys
 {
@@ -20,16 +20,16 @@ internal sealed class OpenPgpKeys
 
     private OpenPgpKeys(string file, ImmutableArray<PgpPublicKeyRing> keys, DateTimeOffset now) => (_file, _keys, _now) = (file, keys, now);
 
-    /// <exception cref="IOException">It cannot be read, or has no keys.</exception>
+    /// <exception cref="IOException">The file is unreadable or contains no keys.</exception>
     public static async Task<OpenPgpKeys> ReadAsync(string file, DateTimeOffset now, CancellationToken cancellationToken)
     {
-        // As people append one to the other; a parser stops at the end of the first.
+        // Users concatenate exported keys, but the parser stops after the first armored block. Parse each block separately.
         var blocks = (await File.ReadAllTextAsync(file, cancellationToken)).Split(Beginning)[1..];
         try
         {
             var keys = blocks
                 .SelectMany(block => new PgpPublicKeyRingBundle(PgpUtilities.GetDecoderStream(AsStream(Beginning + block))).GetKeyRings())
-                // A key that stands there twice was prolonged or revoked meanwhile.
+                // Merge duplicate keys, because a later export may contain a new expiration date or a revocation.
                 .GroupBy(ring => Convert.ToHexString(ring.GetPublicKey().GetFingerprint()))
                 .Select(copies => copies.Aggregate(PgpPublicKeyRing.Join))
                 .ToImmutableArray();
@@ -43,7 +43,7 @@ internal sealed class OpenPgpKeys
         }
     }
 
-    /// <returns>Why the signature does not count; null where it does.</returns>
+    /// <returns>The reason that the signature is rejected, or null if it is valid.</returns>
     public string? FindSignatureFault(GitSignature signature)
     {
         try
@@ -54,7 +54,7 @@ internal sealed class OpenPgpKeys
                 ? FindSignatureFault(made[0], signature.Signed)
                 : TrustedKeys.Bad;
         }
-#pragma warning disable CA1031 // Whoever pushes writes these bytes. Whatever they do to the parser, they are no good signature.
+#pragma warning disable CA1031 // The signature is untrusted input, so any parser exception means that it is invalid.
         catch (Exception)
 #pragma warning restore CA1031
         {
@@ -96,8 +96,8 @@ internal sealed class OpenPgpKeys
         return signature.SignatureType == PgpSignature.BinaryDocument && signature.Verify() ? null : TrustedKeys.Bad;
     }
 
-    /// <param name="primary">Of a subkey; null for a primary key.</param>
-    /// <returns>Why the key does not count, as the rest of a sentence; null where it does.</returns>
+    /// <param name="primary">The primary key if the key is a subkey, otherwise null.</param>
+    /// <returns>The reason that the key is rejected as the end of a sentence, or null if the key is valid.</returns>
     private string? FindSignatureFault(PgpPublicKey key, PgpPublicKey? primary)
     {
         if (key.HasRevocation())

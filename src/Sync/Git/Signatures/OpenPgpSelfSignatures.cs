@@ -3,34 +3,36 @@ using Org.BouncyCastle.Bcpg.OpenPgp;
 namespace GitOpsOperator.Sync.Git.Signatures;
 
 /// <summary>
-/// What the owner of a key has signed about it: until when it counts, and what a subkey may do. Whoever can add to a key that is published
-/// can add such statements, so only those count that the primary key has made. The newest holds, as in GnuPG.
+/// Reads a key's expiration time and subkey capabilities from its self-signatures. A third party can attach signatures to a published key,
+/// so only signatures by the primary key are accepted. As in GnuPG, the newest self-signature takes precedence.
 /// </summary>
 internal static class OpenPgpSelfSignatures
 {
-    /// <returns>Null where the key has no end.</returns>
+    /// <returns>The expiration time, or null if the key does not expire.</returns>
     public static DateTimeOffset? EndOf(PgpPublicKey primary)
     {
-        // What is said of the key itself comes before what is said beside one of its names.
+        // A direct-key signature takes precedence over the certifications of user IDs.
         var ofKey = Newest(primary.GetSignaturesOfType(PgpSignature.DirectKey), primary, made => made.VerifyCertification(primary));
         var all = primary.GetUserIds().Select(name => StatementOn(name, primary)).Where(name => name.Made is not null).ToList();
 
-        // A key whose names are all revoked keeps the end that they had.
+        // If all user IDs are revoked, their expiration times still apply to the key.
         var counted = all.TrueForAll(name => name.IsRevoked) ? all : all.Where(name => !name.IsRevoked);
         var ofNames = counted.Select(name => name.Made).OrderByDescending(made => made!.CreationTime);
         return ((PgpSignature?[])[ofKey, .. ofNames]).Select(made => EndIn(made, primary)).FirstOrDefault(end => end is not null);
     }
 
-    /// <returns>Null where the primary key has not made it one of its own.</returns>
+    /// <returns>The newest binding signature, or null if the primary key has not signed the subkey.</returns>
     public static PgpSignature? BindingOf(PgpPublicKey subkey, PgpPublicKey primary) =>
         Newest(subkey.GetSignaturesOfType(PgpSignature.SubkeyBinding), primary, made => made.VerifyCertification(primary, subkey));
 
-    /// <returns>Null where it sets no end.</returns>
+    /// <returns>The key expiration time that the signature specifies, or null if it specifies no expiration.</returns>
     public static DateTimeOffset? EndIn(PgpSignature? statement, PgpPublicKey key) =>
         statement?.GetHashedSubPackets()?.GetKeyExpirationTime() is > 0 and var seconds ? Utc(key.CreationTime).AddSeconds(seconds) : null;
 
-    /// <summary>Whether a subkey is for signing, and has itself agreed to belong to the primary key: else anybody could put somebody
-    /// else's below his own.</summary>
+    /// <summary>
+    /// Returns whether a subkey has the signing flag and a valid back signature. Without the back signature, an attacker could bind another
+    /// user's subkey to the attacker's primary key.
+    /// </summary>
     public static bool MaySign(PgpSignature binding, PgpPublicKey subkey, PgpPublicKey primary) =>
         (binding.GetHashedSubPackets().GetKeyFlags() & PgpKeyFlags.CanSign) != 0
         && ((PgpSignatureSubpacketVector?[])[binding.GetHashedSubPackets(), binding.GetUnhashedSubPackets()])
@@ -44,7 +46,7 @@ internal static class OpenPgpSelfSignatures
 
     public static DateTimeOffset Utc(DateTime time) => new(DateTime.SpecifyKind(time, DateTimeKind.Utc));
 
-    /// <summary>Returns the newest certification of a user id, and whether the owner has revoked the id since.</summary>
+    /// <summary>Returns the newest certification of a user ID, and whether the owner has since revoked the ID.</summary>
     private static (PgpSignature? Made, bool IsRevoked) StatementOn(string name, PgpPublicKey primary)
     {
         var certified = NewestOf(made => made.IsCertification());

@@ -1,13 +1,15 @@
 namespace GitOpsOperator.Sync.Git.Signatures;
 
-/// <summary>The SSH key that status commits are signed with. Its file is read for each signature, so a new key is used at once.</summary>
+/// <summary>
+/// Signs status commits with an SSH key. The key file is read for each signature, so a rotated key takes effect immediately.
+/// </summary>
 public static class SigningKey
 {
-    /// <summary>Returns the signature of a text, as git stores it in a commit.</summary>
-    /// <exception cref="IOException">The key cannot sign; the message says why and what to do.</exception>
+    /// <summary>Signs a text and returns the signature in the format that Git stores in a commit.</summary>
+    /// <exception cref="IOException">The key is unusable. The message includes the cause and the fix.</exception>
     public static async Task<string> SignAsync(string keyFile, string text, CancellationToken cancellationToken)
     {
-        // With an empty passphrase, a key that has one is refused and nobody is asked.
+        // Pass an empty passphrase, so that ssh-keygen rejects an encrypted key instead of prompting.
         var answer = await SshKeygen.RunAsync(["sign", "-n", SshKeygen.Purpose, "-P", "", "-f", keyFile], text, cancellationToken);
         return answer.IsGood ? answer.Output.TrimEnd('\n') : throw new IOException(Unusable(keyFile, answer.Reason));
     }

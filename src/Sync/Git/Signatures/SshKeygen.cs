@@ -3,17 +3,17 @@ using System.Diagnostics;
 
 namespace GitOpsOperator.Sync.Git.Signatures;
 
-/// <summary>Runs OpenSSH's own program for signatures, without the user's agent.</summary>
+/// <summary>Runs <c>ssh-keygen</c> to create and verify signatures, without access to the user's SSH agent.</summary>
 internal static class SshKeygen
 {
-    /// <summary>What git has ssh sign for, so that a signature for something else is none.</summary>
+    /// <summary>The signature namespace that Git uses. A signature that was made for another namespace is invalid.</summary>
     public const string Purpose = "git";
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
-    /// <param name="arguments">What follows <c>-Y</c>.</param>
-    /// <param name="input">The text that is signed, or whose signature is checked.</param>
-    /// <exception cref="IOException">The program does not start or end.</exception>
+    /// <param name="arguments">The arguments that follow <c>-Y</c>.</param>
+    /// <param name="input">The text to sign or verify.</param>
+    /// <exception cref="IOException">The program failed to start or timed out.</exception>
     public static async Task<SshKeygenAnswer> RunAsync(string[] arguments, string input, CancellationToken cancellationToken)
     {
         using var process = Start(["-Y", .. arguments]);
@@ -21,7 +21,7 @@ internal static class SshKeygen
         deadline.CancelAfter(Deadline);
         try
         {
-            // Disposed of here: a process leaves the pipes open that were read.
+            // Dispose the readers explicitly, because disposing a Process leaves their pipes open.
             using var output = process.StandardOutput;
             using var errors = process.StandardError;
             var said = output.ReadToEndAsync(deadline.Token);
@@ -49,7 +49,7 @@ internal static class SshKeygen
         }
         catch (IOException)
         {
-            // It has ended without reading all of it; its exit code says the rest.
+            // The process exited before it read all of its input. The exit code reports the result.
         }
     }
 
@@ -78,7 +78,7 @@ internal static class SshKeygen
 
 internal sealed record SshKeygenAnswer(bool IsGood, string Output, string Errors)
 {
-    /// <summary>The last line of its complaints, with what to do where the user has no name.</summary>
+    /// <summary>The last line of the error output. A fix is appended if the process's user ID has no passwd entry.</summary>
     public string Reason
     {
         get

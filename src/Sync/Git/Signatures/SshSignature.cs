@@ -1,18 +1,17 @@
 namespace GitOpsOperator.Sync.Git.Signatures;
 
 /// <summary>
-/// A signature by an SSH key. It is judged for now, not for when the commit says that it was made: whoever has an old key could say
-/// anything.
+/// Verifies an SSH signature. Key validity is checked at the current time, because the holder of an expired key could backdate a commit.
 /// </summary>
-/// <param name="file">File with the signature.</param>
-/// <param name="signed">The text that it is to be of.</param>
+/// <param name="file">The file that contains the signature.</param>
+/// <param name="signed">The signed payload.</param>
 internal sealed class SshSignature(string file, string signed)
 {
-    /// <summary>Returns whether one of the keys of the file has made it.</summary>
-    /// <exception cref="IOException">ssh-keygen does not start or end.</exception>
+    /// <summary>Returns whether any key in the allowed signers file made the signature.</summary>
+    /// <exception cref="IOException">ssh-keygen failed to start or timed out.</exception>
     public async Task<bool> IsByAnyAsync(string keysFile, CancellationToken cancellationToken)
     {
-        // ssh-keygen wants to be told who is said to have signed, and says itself who may be meant.
+        // The verify command requires a principal, so first look up the principals that match the signature's key.
         var names = await AskAsync(["find-principals", "-f", keysFile], cancellationToken);
         foreach (var name in names.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
@@ -25,8 +24,11 @@ internal sealed class SshSignature(string file, string signed)
         return false;
     }
 
-    /// <summary>Returns the key that has made it, whoever's that is, as <c>ED25519 key SHA256:…</c>; null where none has.</summary>
-    /// <exception cref="IOException">ssh-keygen gives no verdict.</exception>
+    /// <summary>
+    /// Returns the signing key in the form <c>ED25519 key SHA256:…</c>, even if the key is not trusted. Returns null if the signature is
+    /// invalid.
+    /// </summary>
+    /// <exception cref="IOException">ssh-keygen failed without checking the signature.</exception>
     public async Task<string?> FindKeyAsync(CancellationToken cancellationToken)
     {
         var answer = await AskAsync(["check-novalidate", "-n", SshKeygen.Purpose], cancellationToken);
@@ -35,7 +37,7 @@ internal sealed class SshSignature(string file, string signed)
             return answer.Output.Split(" with ")[^1].Trim();
         }
 
-        // Any other failure is the program's own, and says nothing of the signature.
+        // Any other failure is an error in ssh-keygen and does not mean that the signature is invalid.
         return answer.Output.Contains("Could not verify signature", StringComparison.Ordinal)
             ? null
             : throw new IOException($"ssh-keygen could not check a signature: {answer.Reason}");

@@ -2,16 +2,16 @@ using System.Text;
 
 namespace GitOpsOperator.Sync.Git.Signatures;
 
-/// <summary>Whose signatures count. The files are read at each check.</summary>
-/// <param name="sshFile">As ssh's <c>allowed_signers</c>; null: no SSH key counts.</param>
-/// <param name="openPgpFile">Armored public keys; null: no OpenPGP key counts.</param>
+/// <summary>Verifies signatures against the trusted keys. The key files are read for each verification.</summary>
+/// <param name="sshFile">An SSH <c>allowed_signers</c> file, or null if no SSH key is trusted.</param>
+/// <param name="openPgpFile">A file with ASCII-armored public keys, or null if no OpenPGP key is trusted.</param>
 internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProvider time)
 {
-    /// <summary>The message for something that is no signature, or the signature of something else.</summary>
+    /// <summary>The message for a signature that is malformed or does not match the payload.</summary>
     public const string Bad = "its signature is not of this commit";
 
-    /// <returns>Why a commit or tag with this signature is not to be followed; null where it is.</returns>
-    /// <exception cref="IOException">It cannot be told; the message says why.</exception>
+    /// <returns>The reason to reject the commit or tag, or null if the signature is valid and trusted.</returns>
+    /// <exception cref="IOException">The verification could not be performed.</exception>
     public async Task<string?> FindSignatureFaultAsync(GitSignature? signature, CancellationToken cancellationToken) =>
         signature switch
         {
@@ -28,7 +28,7 @@ internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProv
 
     private static async Task<string?> WhyNotOfSshAsync(string file, GitSignature signature, CancellationToken cancellationToken)
     {
-        // ssh-keygen itself takes a file that it cannot read for one without keys.
+        // Read the file first to detect errors, because ssh-keygen treats an unreadable file as empty.
         await File.ReadAllBytesAsync(file, cancellationToken);
         var folder = Directory.CreateTempSubdirectory("signature-");
         try

@@ -2,18 +2,22 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Status;
 
-/// <summary>What is read back of the branch.</summary>
+/// <summary>Reads files from the status branch.</summary>
 public sealed partial class StatusBranch
 {
-    /// <summary>The files of one folder of the branch, content by path; none where there is no branch yet. Too large ones are left
-    /// out.</summary>
-    /// <exception cref="UnreadableTipException">The branch was fetched, and cannot be read.</exception>
-    /// <exception cref="IOException">The branch cannot be asked for; the message says why.</exception>
+    /// <summary>
+    /// Returns the content of the files in one folder of the branch, keyed by path. Oversized files are skipped. The result is empty if the
+    /// branch does not exist.
+    /// </summary>
+    /// <exception cref="UnreadableTipException">The branch was fetched, but its tip is unreadable.</exception>
+    /// <exception cref="IOException">The branch could not be fetched.</exception>
     public Task<IReadOnlyDictionary<string, string>> ReadAsync(string folder, CancellationToken cancellationToken) =>
         ReadAsync(folder, _ => { }, cancellationToken);
 
     /// <inheritdoc cref="ReadAsync(string, CancellationToken)"/>
-    /// <param name="spend">Gets the bytes that each file takes as text before it is read, and throws to end the reading.</param>
+    /// <param name="spend">
+    /// A callback that receives each file's in-memory size in bytes before the file is read. It throws to abort the read.
+    /// </param>
     public async Task<IReadOnlyDictionary<string, string>> ReadAsync(string folder, Action<long> spend, CancellationToken cancellationToken)
     {
         using var held = await _repository.LockAsync(cancellationToken);
@@ -41,7 +45,10 @@ public sealed partial class StatusBranch
         );
     }
 
-    /// <summary>Whether the branch itself is so: a copy that was fetched for just this tip has had the same error.</summary>
+    /// <summary>
+    /// Returns whether the remote branch itself is corrupt. That is the case if reading the same tip also failed in a newly rebuilt local
+    /// copy.
+    /// </summary>
     private bool IsOfRemote(LibGit2SharpException e, Repository repository)
     {
         if (LibGit2.IsOfTheDisk(e.Message))

@@ -6,8 +6,8 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Status;
 
 /// <summary>
-/// The orphan branch <c>gitops-status/ID</c> on which one operator reports what it sees and does. Of a
-/// cluster that is there nothing is decided from it. In a folder of its own, so that a push that hangs never holds up a poll.
+/// Manages the orphan branch <c>gitops-status/ID</c>, on which one operator reports its observations and actions. The operator never bases
+/// decisions about an existing cluster on this branch. The branch has its own local repository, so a stalled push cannot block a poll.
 /// </summary>
 public sealed partial class StatusBranch : IDisposable
 {
@@ -16,7 +16,7 @@ public sealed partial class StatusBranch : IDisposable
     private const string FetchedRef = "refs/gitops/fetched";
     private const int MaxTries = 5;
 
-    /// <summary>For how long the branch is taken to be as we left it, without asking.</summary>
+    /// <summary>How long the operator assumes that the remote branch is unchanged before it fetches the branch again.</summary>
     private static readonly TimeSpan CacheTtl = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
@@ -26,10 +26,10 @@ public sealed partial class StatusBranch : IDisposable
     private readonly Random _random;
     private long? _lastSeen;
 
-    /// <summary>A commit of the remote that no copy could be used of.</summary>
+    /// <summary>A remote tip that was unreadable even after the local copy was rebuilt.</summary>
     private string? _unusableTip;
 
-    /// <summary>A tip, and a status that it is known to have: of the next one, only what differs is written.</summary>
+    /// <summary>The last known tip and its status, which allow the next commit to write only the files that changed.</summary>
     private (string Tip, StatusCommit Status)? _written;
 
     private StatusBranch(BareRepository repository, string name, TimeProvider time, Random random)
@@ -40,10 +40,12 @@ public sealed partial class StatusBranch : IDisposable
         _random = random;
     }
 
-    /// <summary>Without <c>refs/heads/</c>.</summary>
+    /// <summary>The branch name without the <c>refs/heads/</c> prefix.</summary>
     public string Name { get; }
 
-    /// <summary>That the branch has the status of another Kubernetes cluster; null where it has not, or was not asked yet.</summary>
+    /// <summary>
+    /// The error to report if the branch contains another Kubernetes cluster's status. Null if no conflict has been detected.
+    /// </summary>
     public SyncError? Conflict { get; private set; }
 
     private string RemoteRef => $"refs/heads/{Name}";
@@ -52,11 +54,13 @@ public sealed partial class StatusBranch : IDisposable
 
     private bool IsCached => _lastSeen is { } seen && _time.GetElapsedTime(seen) < CacheTtl;
 
-    /// <param name="directory">Made if missing; used by this branch alone, not by the mirror.</param>
-    /// <param name="options">Where to push; may hold other credentials than the mirror's.</param>
-    /// <param name="id">What its name ends with, after <c>gitops-status/</c>.</param>
-    /// <param name="random">Spreads the tries of writers that collide.</param>
-    /// <exception cref="ArgumentException">The options or the id are not usable.</exception>
+    /// <param name="directory">
+    /// The folder for this branch's exclusive use, separate from the mirror. It is created if it does not exist.
+    /// </param>
+    /// <param name="options">The repository to push to. The credentials can differ from the mirror's credentials.</param>
+    /// <param name="id">The part of the branch name that follows <c>gitops-status/</c>.</param>
+    /// <param name="random">The source of jitter for retries after concurrent pushes.</param>
+    /// <exception cref="ArgumentException">The options or the ID are invalid.</exception>
     public static StatusBranch Open(
         string directory,
         RepositoryOptions options,
@@ -91,14 +95,16 @@ public sealed partial class StatusBranch : IDisposable
             MaxBytes = options.Limits.MaxFetchBytes,
             MayBeMissing = true,
 
-            // Only the tip is read and built on; what came before it grows for ever.
+            // Only the tip is needed to read and write the status, and the history grows without limit.
             IsShallow = true,
         };
         return new(BareRepository.Open(directory, options, network, name, tip), name, time ?? TimeProvider.System, random ?? Random.Shared);
     }
 
-    /// <summary>Whatever is wrong is a result: a status that cannot be written keeps nothing else from being done.</summary>
-    /// <exception cref="ArgumentException">What is to be written has no form that the branch may have.</exception>
+    /// <summary>
+    /// Commits and pushes a status. Failures are returned rather than thrown, so that a failed status update does not block other work.
+    /// </summary>
+    /// <exception cref="ArgumentException">The status has an invalid file path or source commit.</exception>
     public async Task<StatusWriteResult> WriteAsync(StatusCommit status, CancellationToken cancellationToken)
     {
         status.ThrowIfUnusable();
@@ -133,7 +139,7 @@ public sealed partial class StatusBranch : IDisposable
                 : SyncErrors.Writing(SyncErrorKind.OtherCluster, $"its id is {other}", _repository.Options, Name);
             if (Conflict is not null)
             {
-                // The way out is to delete the branch: it has to be seen.
+                // Users resolve the conflict by deleting the branch, so the next write must fetch the branch again.
                 _lastSeen = null;
                 return new StatusWriteResult.Failed(Conflict);
             }
@@ -146,7 +152,7 @@ public sealed partial class StatusBranch : IDisposable
 
             commit = await SignAsync(commit, cancellationToken);
 
-            // Whatever comes of it, the branch is known again only once the answer is: a push that timed out may have arrived.
+            // Invalidate the cached tip until the server responds, because a push that times out may still have succeeded.
             _lastSeen = null;
             var reply = await PushAsync(commit, force: unreadable is not null, cancellationToken);
             if (reply.Error is { } error)
@@ -169,7 +175,7 @@ public sealed partial class StatusBranch : IDisposable
 
             if (Fetched() == parent)
             {
-                // Nobody else wrote: it is not a race, the server does not want the commit.
+                // The tip has not moved, so the server rejected the commit itself and a retry would not help.
                 return Failed(SyncErrorKind.Refused, reply.Message);
             }
 
@@ -182,8 +188,10 @@ public sealed partial class StatusBranch : IDisposable
         }
     }
 
-    /// <summary>Each status that is written is some small files here; where they are many, they are fetched anew as one.</summary>
-    /// <returns>Bytes before and after; null where it was not worth the work.</returns>
+    /// <summary>
+    /// Clears the local copy if status commits have created too many small files. The next fetch stores the tip as a single pack.
+    /// </summary>
+    /// <returns>The size in bytes before and after pruning, or null if pruning was not needed.</returns>
     public async Task<(long Before, long After)?> PruneAsync(CancellationToken cancellationToken)
     {
         using var held = await _repository.LockAsync(cancellationToken);
@@ -201,7 +209,7 @@ public sealed partial class StatusBranch : IDisposable
     private StatusWriteResult.Failed Failed(SyncErrorKind kind, string reason) =>
         new(SyncErrors.Writing(kind, reason, _repository.Options, Name));
 
-    /// <summary>Brings the tip here, or learns that there is none. Returns the error or null.</summary>
+    /// <summary>Fetches the tip of the branch. Returns the error, or null if the fetch succeeded or the branch does not exist.</summary>
     private async Task<SyncError?> FetchAsync(CancellationToken cancellationToken)
     {
         var reply = await _repository.FollowAsync(cancellationToken);
@@ -210,7 +218,7 @@ public sealed partial class StatusBranch : IDisposable
             case null:
                 break;
             case SyncErrorKind.RefMissing when Fetched() is not null:
-                // Somebody has deleted the branch. Nothing can be built on its last commit alone, without those before it.
+                // The remote branch was deleted. Clear the shallow local copy, because a commit cannot be pushed without its history.
                 _repository.Clear();
                 break;
             case SyncErrorKind.RefMissing:
@@ -235,7 +243,7 @@ public sealed partial class StatusBranch : IDisposable
             cancellationToken
         );
 
-    /// <summary>Returns the commit with a signature; the commit itself where no key is configured.</summary>
+    /// <summary>Returns the ID of a signed copy of the commit, or the original ID if no signing key is configured.</summary>
     private async Task<string> SignAsync(string commit, CancellationToken cancellationToken)
     {
         if (Author.SigningKeyFile.Length == 0)
@@ -281,8 +289,10 @@ public sealed partial class StatusBranch : IDisposable
     private void SetFetched(string commit) =>
         _repository.Read(repository => repository.Refs.Add(FetchedRef, new ObjectId(commit), allowOverwrite: true).CanonicalName);
 
-    /// <param name="Commit">What to push; null where there is nothing.</param>
-    /// <param name="Unreadable">Why the commit does not follow the tip; null where it does.</param>
-    /// <param name="OtherCluster">The Kubernetes cluster whose status the branch has, where that is another one.</param>
+    /// <param name="Commit">The commit to push, or null if no push is needed.</param>
+    /// <param name="Unreadable">The reason that the commit replaces the branch's history, or null if the commit builds on the tip.</param>
+    /// <param name="OtherCluster">
+    /// The ID of another Kubernetes cluster whose status is on the branch, or null if there is no conflict.
+    /// </param>
     private sealed record Draft(string? Tip, string? Commit = null, string? Unreadable = null, string? OtherCluster = null);
 }

@@ -4,37 +4,41 @@ using System.Text;
 
 namespace GitOpsOperator.Sync.Git.Status;
 
-/// <summary>What one commit of the status branch shall say. Together with its parent it determines the commit, down to its id.</summary>
+/// <summary>
+/// The content of one commit on the status branch. This content and the parent commit fully determine the commit, including its ID.
+/// </summary>
 public sealed record StatusCommit
 {
-    /// <summary>Content by path, with forward slashes.</summary>
+    /// <summary>The file contents, keyed by path. Paths use forward slashes.</summary>
     public required ImmutableSortedDictionary<string, string> Files { get; init; }
 
     /// <summary>
-    /// The revision of the watched branch that the status is about. Null while none can be read: then the commit repeats the revision of
-    /// its parent, and does not claim the branch for <see cref="KubernetesCluster"/>.
+    /// The revision of the watched branch that the status describes, or null if no revision is readable. If null, the commit reuses the
+    /// source revision of its parent and does not claim the branch for <see cref="KubernetesCluster"/>.
     /// </summary>
     public required string? SourceCommit { get; init; }
 
-    /// <summary>When it was written: the same for each attempt, so that all of them make the same commit.</summary>
+    /// <summary>The commit time. It is the same for every retry, so that retries produce the same commit.</summary>
     public required DateTimeOffset Time { get; init; }
 
     public required string Subject { get; init; }
 
-    /// <summary>More lines for people, between the subject and the trailers.</summary>
+    /// <summary>Additional text for the commit message, between the subject and the trailers.</summary>
     public string Body { get; init; } = "";
 
-    /// <summary>Folders whose files are exactly those given here: others in them are removed. None keeps every file that is not
-    /// given.</summary>
+    /// <summary>
+    /// The folders whose content this commit replaces. Files in these folders are removed unless they are in <c>Files</c>. If the list is
+    /// empty, no files are removed.
+    /// </summary>
     public ImmutableArray<string> Owned { get; init; } = [];
 
     /// <summary>
-    /// Which Kubernetes cluster the status is of, by an id that it keeps for its life; null where that is not known. A branch that bears
-    /// another one is not written.
+    /// The permanent ID of the Kubernetes cluster that the status describes, or null if the ID is unknown. The operator does not write to a
+    /// branch that records a different ID.
     /// </summary>
     public string? KubernetesCluster { get; init; }
 
-    /// <summary>The same for the same files, whoever writes them.</summary>
+    /// <summary>A digest that depends only on the paths and contents of the files.</summary>
     public string ReportDigest
     {
         get
@@ -42,7 +46,7 @@ public sealed record StatusCommit
             using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
             foreach (var (path, content) in Files)
             {
-                // Lengths first, so that no content can pass for the next path.
+                // Include the lengths, so that a file's content cannot be mistaken for the next path.
                 var bytes = Encoding.UTF8.GetBytes(content);
                 hash.AppendData(Encoding.UTF8.GetBytes($"{path.Length} {path} {bytes.Length}\n"));
                 hash.AppendData(bytes);
@@ -52,7 +56,7 @@ public sealed record StatusCommit
         }
     }
 
-    /// <summary>On the same tip both have the same tree.</summary>
+    /// <summary>Returns whether both statuses produce the same tree when they are applied to the same tip.</summary>
     internal bool HasFilesOf(StatusCommit other) =>
         KubernetesCluster == other.KubernetesCluster
         && Owned.SequenceEqual(other.Owned)

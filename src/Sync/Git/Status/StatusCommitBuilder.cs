@@ -5,19 +5,21 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Status;
 
 /// <summary>
-/// Builds the commit in the object database. A pure function of the tip, the files and the source commit: after a lost race
-/// the same is built on the new tip, and there is never anything to merge.
+/// Builds a status commit in the object database. The result depends only on the tip, the files and the source commit. After a concurrent
+/// push, the caller therefore rebuilds the commit on the new tip and never needs to merge.
 /// </summary>
 internal static class StatusCommitBuilder
 {
-    /// <summary>Holds <see cref="StatusCommit.KubernetesCluster"/>.</summary>
+    /// <summary>The file that stores <see cref="StatusCommit.KubernetesCluster"/>.</summary>
     private const string ClusterFile = "kubernetes-cluster";
 
     private const string SourceTrailer = "Source-Commit: ";
     private const int MaxSubjectLength = 120;
 
-    /// <param name="ofTip">What the tip was built from: only what differs from it is written. Null where that is not known.</param>
-    /// <returns>The commit without a signature; null when the tip's tree is already the desired one.</returns>
+    /// <param name="ofTip">
+    /// The status that the tip was built from, or null if it is unknown. Only files that differ from this status are written.
+    /// </param>
+    /// <returns>The unsigned commit, or null if the tip already has the desired tree.</returns>
     public static Commit? Build(Repository repository, Commit? tip, StatusCommit status, StatusAuthor author, StatusCommit? ofTip = null)
     {
         var tree = BuildTree(repository, tip, status, ofTip);
@@ -37,11 +39,13 @@ internal static class StatusCommitBuilder
         );
     }
 
-    /// <summary>Returns a commit as git stores it, which is what a signature is made of.</summary>
+    /// <summary>Returns the raw text of a commit, which is the payload to sign.</summary>
     public static string Text(Commit commit) =>
         Commit.CreateBuffer(commit.Author, commit.Committer, commit.Message, commit.Tree, commit.Parents, prettifyMessage: false, null);
 
-    /// <summary>The Kubernetes cluster whose status the branch has, where that is another one than the commit's.</summary>
+    /// <summary>
+    /// Returns the Kubernetes cluster ID that is recorded on the branch if it conflicts with the status's ID. Otherwise, returns null.
+    /// </summary>
     public static string? OtherCluster(Repository repository, Commit? tip, StatusCommit status) =>
         status.KubernetesCluster is { } own
         && tip?[ClusterFile] is { Mode: Mode.NonExecutableFile, Target: Blob blob }
@@ -51,7 +55,9 @@ internal static class StatusCommitBuilder
             ? Redaction.Printable(written)
             : null;
 
-    /// <summary>An id may name a shard after a space. A branch goes on between a whole operator and one shard of it.</summary>
+    /// <summary>
+    /// An ID can end with a space and a shard name. An unsharded operator and one of its shards count as the same writer.
+    /// </summary>
     private static bool IsSameWriter(string one, string other) => one == other || one == other.Split(' ')[0] || one.Split(' ')[0] == other;
 
     private static Tree BuildTree(Repository repository, Commit? tip, StatusCommit status, StatusCommit? ofTip)
@@ -80,7 +86,9 @@ internal static class StatusCommitBuilder
             definition.Add(path, repository.ObjectDatabase.Write<Blob>(Encoding.UTF8.GetBytes(content)), Mode.NonExecutableFile);
     }
 
-    /// <param name="there">The files of the tip. Empty if they are unknown; then all owned paths are written anew.</param>
+    /// <param name="there">
+    /// The files of the tip, or an empty dictionary if they are unknown. In that case, all owned folders are rewritten.
+    /// </param>
     private static IEnumerable<string> FindPathsToRemove(StatusCommit status, ImmutableSortedDictionary<string, string> there)
     {
         if (there.IsEmpty)
@@ -91,7 +99,7 @@ internal static class StatusCommitBuilder
         return status.Owned.IsEmpty ? [] : there.Keys.Where(path => !status.Files.ContainsKey(path));
     }
 
-    // Never before its parent, whatever clock that was written by: git's walks rely on it.
+    // A commit must not be older than its parent, even with clock skew, because Git's history walks rely on that order.
     private static DateTimeOffset Time(Commit? tip, StatusCommit status)
     {
         var written = DateTimeOffset.FromUnixTimeSeconds(status.Time.ToUnixTimeSeconds());

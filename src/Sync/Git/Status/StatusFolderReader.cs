@@ -3,10 +3,13 @@ using LibGit2Sharp;
 namespace GitOpsOperator.Sync.Git.Status;
 
 /// <summary>
-/// Reads the text files below one folder of the status branch. Whoever may push may have put anything there, and the same file or folder
-/// many times costs nothing to fetch. The limits are far beyond what the operator writes; what lies past them is left out.
+/// Reads the text files under one folder of the status branch. The content is untrusted, because any user with push access can change it. A
+/// small fetch can also contain many copies of the same file or folder. Content beyond the limits is skipped, and the limits far exceed the
+/// operator's own output.
 /// </summary>
-/// <param name="spend">Gets the bytes that each file takes as text before it is read, and throws to end the reading.</param>
+/// <param name="spend">
+/// A callback that receives each file's in-memory size in bytes before the file is read. It throws to abort the read.
+/// </param>
 internal sealed class StatusFolderReader(Repository repository, Action<long> spend)
 {
     private const int MaxDepth = 4;
@@ -19,8 +22,8 @@ internal sealed class StatusFolderReader(Repository repository, Action<long> spe
     private int _entries;
     private long _bytes;
 
-    /// <summary>Returns content by path.</summary>
-    /// <param name="folder">Null if the branch has no such folder.</param>
+    /// <summary>Returns the file contents, keyed by path.</summary>
+    /// <param name="folder">The folder to read, or null if the branch has no such folder.</param>
     public IReadOnlyDictionary<string, string> Read(TreeEntry? folder)
     {
         Collect(folder);
@@ -47,7 +50,8 @@ internal sealed class StatusFolderReader(Repository repository, Action<long> spe
 
     private void Collect(string path, Blob blob)
     {
-        // Every property of a blob loads all of it, so the size comes from the object's header. A missing object fails when it is read.
+        // Read the size from the object's header, because accessing any Blob property loads the whole blob. A missing object causes an
+        // error when it is read.
         var size = repository.ObjectDatabase.RetrieveObjectMetadata(blob.Id)?.Size ?? blob.Size;
         if (size > MaxFileBytes || _bytes + size > MaxBytes)
         {

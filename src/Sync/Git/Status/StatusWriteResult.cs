@@ -4,13 +4,13 @@ public abstract record StatusWriteResult
 {
     private StatusWriteResult() { }
 
-    /// <summary>The branch says all of it already; no commit was made.</summary>
+    /// <summary>The branch already contains this status, so no commit was created.</summary>
     public sealed record Unchanged : StatusWriteResult;
 
-    /// <param name="Tries">More than one when others wrote to the branch at the same time.</param>
+    /// <param name="Tries">The number of push attempts. It is greater than 1 if other writers pushed concurrently.</param>
     public sealed record Written(string Commit, int Tries) : StatusWriteResult
     {
-        /// <summary>Set where the branch was begun anew, since its tip could not be used: which commit that was, and why.</summary>
+        /// <summary>The ID of the unusable tip and the reason, if this commit replaced the branch's history. Otherwise null.</summary>
         public string? Replaced { get; init; }
     }
 

@@ -1,4 +1,6 @@
 namespace GitOpsOperator.Sync.Git.Status;
 
-/// <summary>The status branch is there, and what it points to cannot be read. The next status that is written takes its place.</summary>
+/// <summary>
+/// Reports that the status branch exists but its tip is unreadable. The next status commit replaces the branch's history.
+/// </summary>
 public sealed class UnreadableTipException(string message, Exception inner) : IOException(message, inner);

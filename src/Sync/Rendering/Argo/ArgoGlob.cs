@@ -8,7 +8,7 @@ namespace GitOpsOperator.Sync.Rendering.Argo;
 /// </summary>
 internal static class ArgoGlob
 {
-    /// <summary>An invalid pattern matches nothing, as in Argo CD.</summary>
+    /// <summary>Compiles a pattern. As in Argo CD, an invalid pattern matches no path.</summary>
     public static Func<string, bool> Compile(string pattern)
     {
         try

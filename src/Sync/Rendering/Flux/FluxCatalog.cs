@@ -3,10 +3,11 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>
-/// The GitRepositories, ConfigMaps and Secrets that Flux Kustomizations refer to. Flux reads them from the cluster, so a Kustomization can
-/// depend on one that a later build defines. The repository is therefore walked repeatedly, each time with the previous walk's catalog.
+/// Collects the GitRepositories, ConfigMaps and Secrets that Flux Kustomizations refer to. Flux reads these objects from the cluster, so a
+/// Kustomization can depend on an object that a later build defines. The repository is therefore walked repeatedly, each time with the
+/// previous walk's catalog.
 /// </summary>
-/// <param name="previous">Null in the first walk.</param>
+/// <param name="previous">The previous walk's catalog, or null in the first walk.</param>
 internal sealed class FluxCatalog(FluxCatalog? previous)
 {
     private readonly Dictionary<(string Kind, string Name), List<DeliveryManifest>> _manifests = [];

@@ -88,7 +88,9 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
                 + "manifests, add a repository entry for the folder";
     }
 
-    /// <summary>The API server rejects such a manifest. Following it without the field could move or shrink a cluster.</summary>
+    /// <summary>
+    /// Rejects misspelled and misindented fields, as the API server does. Ignoring such a field could move or shrink a cluster.
+    /// </summary>
     private static void RejectMisplacedFields(YamlMapping manifest)
     {
         var misindented = manifest.Entries.Select(entry => entry.Key).Where(key => AppliedFields.Contains(key.Text));

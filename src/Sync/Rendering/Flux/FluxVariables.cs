@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sync.Rendering.Flux;
 /// <summary>Collects the variables of a Flux Kustomization's <c>postBuild</c>, and reports the variables that have no value.</summary>
 internal static class FluxVariables
 {
-    /// <returns>Null if Flux substitutes nothing, which is the case when no variable is defined.</returns>
+    /// <returns>The variables, or null if Flux skips substitution because no variable is defined.</returns>
     public static VariableSet? Read(DeliveryManifest kustomization, FluxCatalog catalog)
     {
         var postBuild = kustomization.Manifest.At("spec", "postBuild");
@@ -23,8 +23,8 @@ internal static class FluxVariables
                 missing.Add(Shown.Shorten($"{reference.Text("kind")} {reference.Text("name")}", 100));
             }
 
-            // A later source overrides earlier ones. A Secret is assumed to add credentials, but a required ConfigMap may override
-            // anything.
+            // A later source overrides earlier sources. A missing Secret is assumed to add only credentials, but a missing required
+            // ConfigMap could override any variable.
             if (definitions.Count == 0 && reference.Text("kind") == "ConfigMap" && !reference.IsTrue("optional"))
             {
                 hasUnknownValues = true;
@@ -34,7 +34,7 @@ internal static class FluxVariables
             inputs.AddRange(definitions.SelectMany(definition => definition.Inputs));
             foreach (var variable in definitions.SelectMany(ReadData).GroupBy(pair => pair.Name, pair => pair.Value))
             {
-                // A folder that covers several clusters can define one ConfigMap twice. Neither value is known to be the right one.
+                // A folder that covers several clusters can define the same ConfigMap twice. Conflicting values are treated as unknown.
                 values[variable.Key] = variable.Distinct().ToList() is [var only] ? only : null;
             }
         }
@@ -49,7 +49,7 @@ internal static class FluxVariables
     }
 
     /// <summary>Adds a finding for each variable of a manifest that was not substituted as Flux would substitute it.</summary>
-    /// <param name="manifest">Its nodes already point to the source files.</param>
+    /// <param name="manifest">The manifest, whose nodes must already point to the source files.</param>
     public static void Report(YamlNode manifest, IEnumerable<VariableProblem> problems, VariableSet variables, FindingList findings)
     {
         foreach (var problem in problems.Distinct().Take(MaxReported))
@@ -69,7 +69,7 @@ internal static class FluxVariables
         }
     }
 
-    /// <summary>Returns true if the substituted text differs from what Flux would apply.</summary>
+    /// <summary>Returns true if the substituted text differs from the text that Flux would apply.</summary>
     public static bool IsError(VariableProblem problem, VariableSet variables) => Explain(problem, variables) is (FindingSeverity.Error, _);
 
     private const int MaxReported = 50;

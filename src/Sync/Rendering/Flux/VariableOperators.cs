@@ -4,7 +4,7 @@ using System.Text.Unicode;
 
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
-/// <summary>The string operators of an expression. Where Flux differs from Bash, they follow Flux.</summary>
+/// <summary>Implements the string operators of an expression. If Flux and Bash differ, this class follows Flux.</summary>
 internal static class VariableOperators
 {
     /// <summary>Returns null if Flux fails for these arguments.</summary>

@@ -32,7 +32,10 @@ internal sealed class VariableParser(string text)
             ?? new InvalidPart(text[_partStart.._position], DescribeCurrentPart(VariableProblemKind.InvalidSyntax));
     }
 
-    /// <summary>Quotes the latest top-level expression, which may be unterminated or huge, up to the end of its line.</summary>
+    /// <summary>
+    /// Creates a problem that quotes the current top-level expression. The expression may be unterminated or very long, so the quote stops
+    /// at the end of the line.
+    /// </summary>
     public VariableProblem DescribeCurrentPart(VariableProblemKind kind)
     {
         var excerpt = text.AsSpan(_partStart, Math.Min(MaxExcerptLength, text.Length - _partStart));

@@ -3,8 +3,8 @@ using System.Text;
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>
-/// Removes a prefix or suffix that matches a pattern with <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[^a-z]</c> and backslash escapes.
-/// Wildcards also match slashes. As in Flux, a match is never empty, and a malformed pattern matches nothing.
+/// Removes a prefix or suffix that matches a pattern with <c>*</c>, <c>?</c>, <c>[a-z]</c>, <c>[^a-z]</c> and backslash escapes. Wildcards
+/// also match slashes. As in Flux, a match is never empty, and a malformed pattern never matches.
 /// </summary>
 internal static class VariablePattern
 {

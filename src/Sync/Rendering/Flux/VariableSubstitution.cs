@@ -4,8 +4,8 @@ using System.Text;
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>
-/// Expands the <c>${VARIABLE}</c> expressions in one manifest like Flux's <c>postBuild</c> step, except that undefined variables and the
-/// capture groups of a relabeling are left unchanged. Flux would erase or reject both.
+/// Expands the <c>${VARIABLE}</c> expressions in one manifest like Flux's <c>postBuild</c> step. Unlike Flux, this class keeps undefined
+/// variables and the capture group references of relabeling rules. Flux would erase or reject both.
 /// </summary>
 internal static class VariableSubstitution
 {
@@ -39,7 +39,7 @@ internal static class VariableSubstitution
 
 internal sealed record SubstitutionResult(string Text, ImmutableArray<VariableProblem> Problems);
 
-/// <param name="Name">The variable's name, or "" if the expression has none.</param>
+/// <param name="Name">The variable's name, or an empty string if the expression has no name.</param>
 /// <param name="Expression">The literal text, such as <c>${CLUSTER}</c>. It never contains the value of a variable.</param>
 internal sealed record VariableProblem(VariableProblemKind Kind, string Name, string Expression);
 

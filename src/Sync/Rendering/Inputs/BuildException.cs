@@ -8,5 +8,7 @@ internal sealed class BuildException(SourceLocation location, string message, st
     public Finding Finding => new(FindingSeverity.Error, location, fieldPath, Message, RenderRules.BuildFailed.Id);
 }
 
-/// <summary>A reading exceeds one of the repository's limits. The message continues a sentence whose subject is the revision.</summary>
+/// <summary>
+/// Reports that rendering exceeded one of the repository's limits. The message completes a sentence whose subject is the revision.
+/// </summary>
 internal sealed class RenderLimitException(string message) : Exception(message);

@@ -12,7 +12,9 @@ internal static partial class DeliveryManifests
     public const string FluxSourceGroup = "source.toolkit.fluxcd.io";
     public const string ArgoGroup = "argoproj.io";
 
-    /// <summary>Returns false if the text certainly contains no such manifest. The text is not parsed.</summary>
+    /// <summary>
+    /// Returns whether the text may contain a Flux or Argo CD manifest, without parsing the text. A false result is definitive.
+    /// </summary>
     public static bool MayContain(string text, ManifestFilter filter) =>
         Has(text, $"{FluxKustomizeGroup}/v")
         || (Has(text, $"{FluxSourceGroup}/v") && Has(text, "GitRepository"))
@@ -21,10 +23,11 @@ internal static partial class DeliveryManifests
         || Has(text, "ResourceSet");
 
     /// <summary>
-    /// Parses a YAML document. A manifest that decides what is applied must be well formed, or some settings would be lost.
+    /// Parses a YAML document. Flux and Argo CD manifests and their ConfigMaps must be well formed, because a partial parse would lose
+    /// settings.
     /// </summary>
     /// <param name="isTemplate">True if the file has Helm expressions. A document with an unquoted expression is then ignored.</param>
-    /// <exception cref="BuildException">Such a manifest has a syntax error.</exception>
+    /// <exception cref="BuildException">One of these manifests has a syntax error.</exception>
     public static YamlNode? Parse(string path, DocumentSplitter.Part part, bool isTemplate)
     {
         var document = YamlTrees.Parse(path, part);
@@ -69,8 +72,8 @@ internal static partial class DeliveryManifests
     private static partial Regex DecidingKind();
 }
 
-/// <summary>A manifest of Flux or Argo CD, or a ConfigMap or Secret that may provide variables.</summary>
-/// <param name="Manifest">Its nodes point to the source files.</param>
+/// <summary>A Flux or Argo CD manifest, or a ConfigMap or Secret that may provide variables.</summary>
+/// <param name="Manifest">The parsed manifest, whose nodes point to the source files.</param>
 /// <param name="Inputs">The files that determine the manifest's content.</param>
 /// <param name="UnresolvedExpressions">The variables that remain in the manifest because they have no value.</param>
 internal sealed record DeliveryManifest(YamlMapping Manifest, IReadOnlyList<string> Inputs, IReadOnlyList<string> UnresolvedExpressions)

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 /// <summary>Writes a tree as flow-style YAML without aliases, tags or comments, which every YAML parser reads the same way.</summary>
 internal static class FlowYaml
 {
-    /// <summary>Aliases let a small file expand to gigabytes.</summary>
+    /// <summary>Limits the output, because aliases can expand a small file to gigabytes.</summary>
     private const int MaxLength = 4 * 1024 * 1024;
 
     /// <exception cref="BuildException">The tree is too large, or contains a value that could not be parsed.</exception>

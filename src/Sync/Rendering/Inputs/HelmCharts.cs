@@ -28,7 +28,7 @@ internal static class HelmCharts
         return AdviseMigration(manifest.Location, names, filter);
     }
 
-    /// <summary>Keeps only the first advice for each chart, because one line is enough for a repository.</summary>
+    /// <summary>Removes duplicate migration warnings, so that each chart is reported once per repository.</summary>
     public static IEnumerable<Finding> WithoutRepeatedAdvice(IEnumerable<Finding> findings) =>
         findings.DistinctBy(finding => finding.Rule == RenderRules.HelmMigration.Id ? finding with { Location = default } : finding);
 

@@ -10,10 +10,10 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
     /// <summary>Fields to merge into the folder's kustomization. Scalars replace, lists append and mappings merge.</summary>
     public YamlMapping? Overrides { get; init; }
 
-    /// <summary>Null if no variables are substituted.</summary>
+    /// <summary>The variables to substitute, or null if substitution is disabled.</summary>
     public VariableSet? Variables { get; init; }
 
-    /// <summary>The namespace for manifests that have none.</summary>
+    /// <summary>The namespace for manifests that do not specify a namespace, or null if there is no default.</summary>
     public YamlScalar? DefaultNamespace { get; init; }
 
     /// <summary>Selects the files of an Argo CD directory by their relative path. Null for Flux and Kustomize.</summary>

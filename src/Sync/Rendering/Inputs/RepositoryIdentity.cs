@@ -13,7 +13,9 @@ public sealed record RepositoryIdentity(ImmutableArray<string> Urls, string? Ref
     /// <summary>The name or server URL by which Argo CD knows this cluster, if that is not <c>in-cluster</c>.</summary>
     public string ArgoDestination { get; init; } = "";
 
-    /// <summary>A local path cannot be compared with the URL that a cluster uses to reach the same repository.</summary>
+    /// <summary>
+    /// Whether the repository has a remote URL. A local path cannot be compared with the URL that a cluster uses for the same repository.
+    /// </summary>
     internal bool HasRemoteUrl => Urls.Any(url => !RepositoryUrl.IdentityOf(url).StartsWith('/'));
 
     internal bool HasUrl(string url) => Urls.Any(own => RepositoryUrl.IdentityOf(own) == RepositoryUrl.IdentityOf(url));

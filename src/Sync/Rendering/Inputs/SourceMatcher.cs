@@ -7,7 +7,9 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 /// <summary>Resolves the repository and path of a Flux Kustomization or an Argo CD Application, and warns if it is not followed.</summary>
 internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity, List<Finding> warnings)
 {
-    /// <summary>The folders that a skipped source applies with settings of its own. They must not be read without those settings.</summary>
+    /// <summary>
+    /// The folders that a skipped source applies with its own settings. The operator must not read these folders without those settings.
+    /// </summary>
     public HashSet<string> ClaimedFolders { get; } = new(StringComparer.Ordinal);
 
     public List<SkippedSource> Skipped { get; } = [];
@@ -15,8 +17,8 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     public RepositoryIdentity Identity => identity;
 
     /// <summary>Returns the folder that a manifest applies, or null if the manifest is not followed.</summary>
-    /// <param name="url">Null if the source's definition is not in the repository.</param>
-    /// <param name="obstacle">A reason not to follow the manifest even if it refers to this repository. Null if there is none.</param>
+    /// <param name="url">The source's URL, or null if the source is not defined in the repository.</param>
+    /// <param name="obstacle">A reason to skip the manifest even if it refers to this repository, or null if no such reason exists.</param>
     /// <param name="isBootstrapSource">True if the source is this repository by convention, unless its URL proves otherwise.</param>
     public string? FindFolder(
         YamlMapping manifest,
@@ -61,7 +63,8 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     }
 
     /// <summary>
-    /// Skips a source of this repository. A manifest inside the folder claims nothing, because that would hide the manifest.
+    /// Skips a source in this repository and adds its folder to <c>ClaimedFolders</c>. The folder is not added if it contains the manifest,
+    /// because that would hide the manifest.
     /// </summary>
     /// <returns>Always null.</returns>
     public string? Claim(YamlMapping manifest, string path, string reason)
@@ -74,7 +77,10 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
         return Skip(manifest, path, reason);
     }
 
-    /// <summary>Every repository has a root folder, so only a subfolder is evidence that a source refers to this repository.</summary>
+    /// <summary>
+    /// Returns the subfolder at the path, or null. The root does not count, because every repository has a root, so it cannot identify this
+    /// repository.
+    /// </summary>
     private string? FindSubfolder(string path) =>
         ResolveFromRoot(path) is { } folder && TreePath.Join("", path.TrimStart('/')) != "" && tree.IsFolder(folder) ? folder : null;
 
@@ -87,7 +93,10 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
             $"cannot follow {Shown.Quoted(path)}: it is outside the repository. Correct the path"
         );
 
-    /// <summary>Without a working copy, the nearest parent folder that contains the path is taken as the root.</summary>
+    /// <summary>
+    /// Resolves a path from the repository root. Outside a Git working copy, the nearest parent folder that contains the path serves as the
+    /// root.
+    /// </summary>
     private string? ResolveFromRoot(string path)
     {
         var relative = path.TrimStart('/');
@@ -115,7 +124,7 @@ internal sealed class SourceMatcher(SourceTree tree, RepositoryIdentity identity
     public void Warn(YamlMapping manifest, string predicate) =>
         warnings.Add(RenderRules.Warn(RenderRules.SourceDiffers, manifest.Location, $"{Describe(manifest)} {predicate}"));
 
-    /// <summary>Removes credentials, and the query string because it can contain a token.</summary>
+    /// <summary>Formats a URL for display. Removes the credentials and also the query string, which can contain a token.</summary>
     public static string ShowUrl(string url) => Shown.Shorten(Redaction.WithoutSecret.Apply(url.Split('?')[0]), 250);
 
     private static string Describe(YamlMapping manifest) => $"{manifest.Text("kind")} {Shown.Shorten(manifest.Text("metadata", "name"))}";

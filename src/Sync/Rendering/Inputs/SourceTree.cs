@@ -6,8 +6,12 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
-/// <summary>Gives one reading access to the files of a revision or working copy. No path resolves to a file outside the root.</summary>
-/// <param name="spend">Receives the bytes that the reading keeps, and throws if the repository's budget is exhausted.</param>
+/// <summary>
+/// Provides access to the files of a revision or working copy during one render. No path resolves to a file outside the root.
+/// </summary>
+/// <param name="spend">
+/// A callback that receives the number of bytes kept in memory. It throws if the repository's budget is exhausted.
+/// </param>
 internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, ManifestFilter filter, Action<long>? spend)
 {
     private const int MaxLinks = 16;
@@ -60,7 +64,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
 
     public bool IsFolder(string path) => path.Length == 0 || Find(path)?.Kind == SourceEntryKind.Folder;
 
-    /// <summary>Resolves a reference from a folder, and follows symbolic links that stay inside the repository.</summary>
+    /// <summary>Resolves a reference relative to a folder, following symbolic links whose targets are inside the repository.</summary>
     /// <param name="links">Receives the links that were followed.</param>
     public (PathKind Kind, string Path) Resolve(string folder, string reference, ICollection<string> links)
     {

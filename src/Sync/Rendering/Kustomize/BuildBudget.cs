@@ -3,8 +3,8 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>The resources that all builds of one reading share.</summary>
-/// <param name="share">Null in a command, which shares memory with no other repository.</param>
+/// <summary>Tracks the resources that all builds of one render share.</summary>
+/// <param name="share">The repository's part of the shared budgets, or null in a CLI command.</param>
 internal sealed class BuildBudget(RepositoryLimits limits, RepositoryShare? share, bool isPullRequest)
 {
     private readonly TimeSpan _total = TimeSpan.FromSeconds(limits.MaxReadSeconds) / (isPullRequest ? 4 : 1);

@@ -3,13 +3,13 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>The outcome of one build.</summary>
-/// <param name="Error">Null if the build succeeded. It contains no value of a generated Secret.</param>
+/// <param name="Error">The error message, or null if the build succeeded. It never contains a value of a generated Secret.</param>
 internal sealed record BuildResult(ImmutableArray<BuiltManifest> Manifests, string? Error)
 {
     /// <summary>The time after which a failed build runs again, because the cause may be temporary. Null for a success.</summary>
     public DateTimeOffset? RetryAt { get; init; }
 
-    /// <summary>True if Kustomize did not finish, so the error is the operator's own text.</summary>
+    /// <summary>True if Kustomize did not finish. In that case, the operator generated the error message.</summary>
     public bool IsAborted { get; init; }
 
     public long Bytes { get; } = 512 + ((Manifests.Sum(manifest => 256L + manifest.Text.Length) + (Error?.Length ?? 0)) * sizeof(char));
@@ -21,7 +21,9 @@ internal sealed record BuildResult(ImmutableArray<BuiltManifest> Manifests, stri
 /// </summary>
 internal sealed class BuildCache(TimeProvider time)
 {
-    /// <summary>Waves read earlier revisions between two readings of the newest revision.</summary>
+    /// <summary>
+    /// The number of renders whose results are kept. A wave rollout renders older revisions between two renders of the newest revision.
+    /// </summary>
     private const int KeptReadings = 4;
 
     private const long MaxPullRequestBytes = 8 * 1024 * 1024;
@@ -37,12 +39,12 @@ internal sealed class BuildCache(TimeProvider time)
             var followed = _readings.Select(reading => reading.GetValueOrDefault(key)).LastOrDefault(IsUsable);
             var proposed = _pullRequests.GetValueOrDefault(key);
 
-            // A pull request has a smaller time limit, so its failed build proves nothing about the same build after the merge.
+            // A pull request has a lower time limit, so a build that failed for a pull request may succeed after the merge.
             return followed ?? (IsUsable(proposed) && (isPullRequest || proposed!.Error is null) ? proposed : null);
         }
     }
 
-    /// <summary>Stores all the results that one reading has used.</summary>
+    /// <summary>Stores all results that one render used.</summary>
     public void Keep(Dictionary<string, BuildResult> results, bool isPullRequest)
     {
         lock (_lock)

@@ -11,7 +11,8 @@ internal static partial class BuildErrors
     private const int MaxLength = 450;
 
     /// <summary>
-    /// Removes deprecation notices, the temporary folder and the chain of including kustomizations. The cause comes last.
+    /// Removes deprecation notices, the temporary folder and the chain of parent kustomizations from an error. Truncation preserves the end
+    /// of the message, where Kustomize prints the cause.
     /// </summary>
     /// <param name="keepsRoot">True to show absolute paths.</param>
     public static string Shorten(string errors, string buildFolder, bool keepsRoot)

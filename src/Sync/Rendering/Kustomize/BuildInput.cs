@@ -81,7 +81,10 @@ internal sealed class BuildInput
         }
     }
 
-    /// <summary>A file that is also a patch or a generator's input must stay unchanged.</summary>
+    /// <summary>
+    /// Reads a file and adds the source annotation to its manifests. A file that is also a patch or a generator input is returned
+    /// unchanged.
+    /// </summary>
     private byte[] ReadMarked(string file, HashSet<string> settings)
     {
         var content = _tree.ReadBytes(file);
@@ -110,8 +113,8 @@ internal sealed class BuildInput
     }
 
     /// <summary>
-    /// Keeps a build working although a remote base was left out. Kustomize rejects a patch that matches nothing unless it has a target,
-    /// and a generator that merges into a missing object.
+    /// Adjusts a kustomization so that it builds without a skipped remote base. Kustomize rejects a patch that has neither a match nor an
+    /// explicit target. It also rejects a generator that merges into a missing object.
     /// </summary>
     private YamlMapping TolerateMissingTargets(Kustomization kustomization)
     {
@@ -142,7 +145,8 @@ internal sealed class BuildInput
             .Any(manifest => manifest.Text("kind") is "ConfigMap" or "Secret" && manifest.Text("metadata", "name") == name);
 
     /// <summary>
-    /// If the repository defines such an object itself, a patch without a match is more likely a typo that would revert it.
+    /// Returns whether patches for this kind must have a match. If the repository defines objects of the kind, an unmatched patch probably
+    /// has a typo. Ignoring that patch would revert its changes.
     /// </summary>
     private bool MustMatch(string kind) =>
         (_tree.Filter.IsClusterKind(kind) || kind is "Kustomization" or "Application")

@@ -7,8 +7,10 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>One manifest of Kustomize's output.</summary>
-/// <param name="SourceFile">The repository file that the manifest is marked with. Empty if it has no mark.</param>
+/// <summary>One manifest from Kustomize's output.</summary>
+/// <param name="SourceFile">
+/// The repository file from the manifest's source annotation, or an empty string if the annotation is missing.
+/// </param>
 /// <param name="IsOwn">False for a manifest that is only needed to follow Flux or Argo CD.</param>
 internal sealed record BuiltManifest(string Text, string Kind, string Namespace, string Name, string SourceFile, bool IsOwn)
 {
@@ -58,7 +60,10 @@ internal static partial class BuildOutput
         return [.. manifests.Select(manifest => manifest with { ContainsSecret = ContainsAny(manifest, secretValues, checkBudget) })];
     }
 
-    /// <summary>A replacement copies the base64 value as it is. A long value is wrapped, so its first line is enough evidence.</summary>
+    /// <summary>
+    /// Returns whether a manifest contains a Secret's value. Kustomize replacements copy the base64 value unchanged. Long values are
+    /// wrapped, so only the first line is compared.
+    /// </summary>
     private static bool ContainsAny(BuiltManifest manifest, HashSet<string> secretValues, Action checkBudget)
     {
         checkBudget();

@@ -6,7 +6,9 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 /// <summary>The sources of one built manifest.</summary>
 /// <param name="File">The repository file that contains the manifest, or else the top-level kustomization.</param>
 /// <param name="Inputs">The other files that can change the manifest. Manifests of the same kustomization share the list.</param>
-/// <param name="MapToSources">Points a parsed manifest to its sources. It may be called after the repository is closed.</param>
+/// <param name="MapToSources">
+/// Maps the nodes of a parsed manifest to their source locations. It can be called after the repository is closed.
+/// </param>
 internal sealed record ManifestSources(string File, IReadOnlyList<string> Inputs, Func<YamlNode, YamlNode> MapToSources);
 
 /// <summary>Traces the manifests of one build back to the files and patches that produced them.</summary>
@@ -57,7 +59,8 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     }
 
     /// <summary>
-    /// Finds the file of a manifest without a mark, such as an item of a list or one whose annotations a patch has replaced.
+    /// Finds the file of a manifest that has no source annotation. This applies to list items and to manifests whose annotations a patch
+    /// has replaced.
     /// </summary>
     private string? SearchFile(BuiltManifest manifest)
     {
@@ -92,7 +95,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
 
         return [.. chain.Distinct()];
 
-        // Sibling overlays can include the same base. Their namespace, prefix and suffix tell which one built this manifest.
+        // Sibling overlays can include the same base. The namespace, prefix and suffix identify the overlay that built this manifest.
         Kustomization? FindIncluding(Kustomization parent) =>
             file is null ? null : parent.Bases.Where(child => child.Includes(file)).MaxBy(child => child.All.Sum(CountEvidence));
 
@@ -113,7 +116,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     private List<Patch> PatchesOf(Kustomization kustomization) =>
         _patches.TryGetValue(kustomization, out var known) ? known : _patches[kustomization] = Patch.ReadAll(tree, kustomization);
 
-    /// <summary>Reads a file now and parses it on first use. The reader does not parse a manifest that is unchanged.</summary>
+    /// <summary>Reads a file immediately but parses it on first use, because the manifest reader skips unchanged manifests.</summary>
     private Lazy<ILookup<string, YamlMapping>> ParseLater(string file)
     {
         if (!_files.TryGetValue(file, out var manifests))
@@ -137,7 +140,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         );
     }
 
-    /// <summary>Returns what one kustomization sets: its patches, then its namespace, labels and annotations.</summary>
+    /// <summary>Returns the values that one kustomization sets: first its patches, then its namespace, labels and annotations.</summary>
     private static IEnumerable<YamlNode> ToLayers(YamlMapping fields, IEnumerable<Patch> patches)
     {
         var labels = fields.Items("labels").Select(entry => entry.At("pairs")).Append(fields.At("commonLabels"));

@@ -39,7 +39,8 @@ internal sealed class Kustomization(string path, YamlMapping fields)
     public List<SkippedSource> Skipped { get; } = [];
 
     /// <summary>
-    /// An unusable patch, generator or plugin. It only matters if the folder has to be built, and the build must not run then.
+    /// The error for an invalid patch, generator or plugin, or null if all are valid. The error is reported only if the folder must be
+    /// built, and it prevents that build.
     /// </summary>
     public BuildException? SettingsError { get; set; }
 
@@ -47,14 +48,14 @@ internal sealed class Kustomization(string path, YamlMapping fields)
 
     public bool IsComponent => Fields.Text("kind") == "Component";
 
-    /// <summary>This kustomization and all that it includes, each once.</summary>
+    /// <summary>This kustomization and every kustomization that it includes, without duplicates.</summary>
     public IReadOnlyList<Kustomization> All =>
         field ??= [.. Bases.Concat(Components).Concat(PluginFolders).SelectMany(child => child.All).Prepend(this).Distinct()];
 
     /// <summary>Every repository file that the build reads.</summary>
     public IEnumerable<string> Inputs => All.SelectMany(one => one.Resources.Concat(one.Settings)).Distinct();
 
-    /// <summary>Returns the name of a folder's kustomization file, or null if it has none.</summary>
+    /// <summary>Returns the name of a folder's kustomization file, or null if the folder has no such file.</summary>
     public static string? FindFileName(SourceEntry folder) =>
         Array.Find(FileNames, name => folder.FindChild(name)?.Kind is SourceEntryKind.File or SourceEntryKind.SymbolicLink);
 

@@ -6,8 +6,8 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
 /// <summary>
-/// Parses and validates the top-level fields of a kustomization. A build without relevant inputs never reaches Kustomize, so a misspelled
-/// <c>resources</c> field has to fail here. Otherwise it would look like the removal of every manifest.
+/// Parses and validates the top-level fields of a kustomization. A build without relevant inputs never reaches Kustomize, so this class
+/// must reject a misspelled <c>resources</c> field. Otherwise, the typo would appear to remove every manifest.
 /// </summary>
 internal static class KustomizationFile
 {

@@ -4,14 +4,14 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>Loads the kustomizations of one reading. A base that several overlays share is loaded once.</summary>
+/// <summary>Loads the kustomizations for one render. A base that several overlays share is loaded once.</summary>
 internal sealed class KustomizationLoader(SourceTree tree)
 {
     private readonly Dictionary<string, Kustomization> _loaded = new(StringComparer.Ordinal);
     private readonly HashSet<string> _loading = new(StringComparer.Ordinal);
 
     /// <param name="reference">The field that names the folder.</param>
-    /// <exception cref="BuildException">The kustomization, or one that it includes, is invalid.</exception>
+    /// <exception cref="BuildException">The kustomization or an included kustomization is invalid.</exception>
     public Kustomization Load(string folder, SourceLocation reference, YamlMapping? overrides = null)
     {
         var isShared = overrides is not { Entries.Count: > 0 };
@@ -40,7 +40,9 @@ internal sealed class KustomizationLoader(SourceTree tree)
         return isShared ? _loaded[folder] = kustomization : kustomization;
     }
 
-    /// <summary>Loads a kustomization to inspect it. Returns null if it is invalid, which is reported if the folder is built.</summary>
+    /// <summary>
+    /// Loads a kustomization for inspection, or returns null if it is invalid. The error is reported later if the folder is built.
+    /// </summary>
     public Kustomization? TryLoad(string folder)
     {
         try

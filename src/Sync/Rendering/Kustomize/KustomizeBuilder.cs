@@ -3,7 +3,7 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>Runs the builds of one reading, or takes their results from the cache.</summary>
+/// <summary>Runs the builds for one render, using cached results where possible.</summary>
 internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program, BuildCache cache, BuildBudget budget, TimeProvider time)
 {
     /// <summary>Without a pause, every poll would repeat a failed build.</summary>
@@ -31,12 +31,13 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
     }
 
     /// <summary>
-    /// Stores the results. Call it after a failed reading too, so that the next attempt continues instead of starting over.
+    /// Stores the results in the cache. Call this method even after a failed render, so that the next attempt can reuse completed builds.
     /// </summary>
     public void KeepResults() => cache.Keep(_used, budget.IsPullRequest);
 
     /// <summary>
-    /// Kustomize quotes invalid input in its errors. A build with generated Secrets is therefore repeated without their values.
+    /// Runs a build without leaking Secrets in its error. Kustomize quotes invalid input, so a failed build with generated Secrets is
+    /// repeated without their values.
     /// </summary>
     private BuildResult RunWithSafeError(BuildInput input)
     {

@@ -68,7 +68,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
         };
         start.Environment.Clear();
 
-        // The shims of version managers such as asdf need these two.
+        // The shims of version managers such as asdf need PATH and HOME.
         start.Environment["PATH"] = Environment.GetEnvironmentVariable("PATH");
         start.Environment["HOME"] = Environment.GetEnvironmentVariable("HOME");
         start.Environment["KUBECONFIG"] = "/dev/null";
@@ -113,7 +113,10 @@ internal sealed class KustomizeProgram(params string[] candidates)
         }
     }
 
-    /// <summary>Kustomize exits with 1 for invalid input. Other codes come from a crash or a signal.</summary>
+    /// <summary>
+    /// Classifies the result of a build. Kustomize exits with code 1 for invalid input. Any other nonzero code indicates a crash or a
+    /// signal.
+    /// </summary>
     private static KustomizeExit Classify(int exitCode, string errors, string? excess, RepositoryLimits limits)
     {
         var isOutOfMemory =
@@ -141,7 +144,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
         }
     }
 
-    /// <returns>Null if the process has exited in the meantime.</returns>
+    /// <returns>The CPU time used so far, or null if the process has already exited.</returns>
     private static TimeSpan? SampleCpuTime(Process process)
     {
         try
@@ -164,8 +167,10 @@ internal sealed class KustomizeProgram(params string[] candidates)
     }
 }
 
-/// <param name="Error">Null if the build succeeded.</param>
-/// <param name="IsAborted">True if Kustomize did not finish, so the error is the operator's own text and a retry may succeed.</param>
+/// <param name="Error">The error message, or null if the build succeeded.</param>
+/// <param name="IsAborted">
+/// True if Kustomize did not finish. In that case, the operator generated the error message, and a retry may succeed.
+/// </param>
 internal sealed record KustomizeExit(string? Error, bool IsAborted)
 {
     public static KustomizeExit Aborted(string reason) => new(reason, IsAborted: true);

@@ -33,7 +33,8 @@ internal static class OfflineProcess
             return Process.Start(start)!;
         }
 
-        // The first Process.Start creates the runtime's signal thread, which must not inherit the filter. A registration creates it here.
+        // The runtime's signal thread must not inherit the filter. The first Process.Start would create that thread, so register a signal
+        // handler to create it beforehand.
         PosixSignalRegistration.Create(PosixSignal.SIGCONT, _ => { }).Dispose();
 
         Process? process = null;

@@ -8,7 +8,9 @@ internal static class PluginConfigurations
 {
     private static readonly string[] FileKeys = ["path", "paths", "files", "envs", "env", "targetFilePath"];
 
-    /// <summary>Any other field could change a configuration after it was checked.</summary>
+    /// <summary>
+    /// The fields that a plugin folder's kustomization can use. Any other field could change a configuration after it was checked.
+    /// </summary>
     private static readonly string[] FolderFields = ["apiVersion", "kind", "resources", "bases"];
 
     /// <param name="folder">The kustomization that the entry names. Null if the entry is a file or inline YAML.</param>

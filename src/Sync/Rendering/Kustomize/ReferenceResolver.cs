@@ -13,8 +13,8 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization target, Func<string, SourceLocation, Kustomization> load)
 {
     /// <summary>
-    /// Flux allows files above the kustomization's folder. They are copied into this subfolder, so that Kustomize can keep its own
-    /// restriction against reading other files of the machine.
+    /// The subfolder that receives copies of files from outside the kustomization's folder, which Flux allows. Copying them lets Kustomize
+    /// keep its load restriction, which protects the other files on the host.
     /// </summary>
     private const string OutsideFolder = ".outside";
 

@@ -29,10 +29,12 @@ internal static partial class SourceAnnotation
         return marked.Append(text, position, text.Length - position).ToString();
     }
 
-    /// <returns>An empty string if the manifest has no mark.</returns>
+    /// <returns>The source file, or an empty string if the manifest has no source annotation.</returns>
     public static string Read(YamlNode? manifest) => Uri.UnescapeDataString(manifest.Text("metadata", "annotations", Key));
 
-    /// <param name="source">The manifest as it is written. An empty <c>annotations</c> field is kept only if the source has one.</param>
+    /// <param name="source">
+    /// The manifest as written in the repository. An empty <c>annotations</c> field is kept only if the source has that field.
+    /// </param>
     public static YamlNode Remove(YamlNode built, YamlMapping? source)
     {
         if (
@@ -49,7 +51,10 @@ internal static partial class SourceAnnotation
         return root.With("metadata", metadata.With("annotations", isKept ? annotations : null));
     }
 
-    /// <summary>A manifest that cannot be marked safely, such as one whose metadata has an anchor, is later found by its name.</summary>
+    /// <summary>
+    /// Adds the annotation if that is safe. Other manifests, such as those with a YAML anchor on their metadata, are traced by name
+    /// instead.
+    /// </summary>
     private static string AddToManifest(string text, string file)
     {
         var root = YamlTrees.ParseHeader(text);
@@ -77,7 +82,7 @@ internal static partial class SourceAnnotation
             : text.Insert(offset, $"{inserted}\n{new string(' ', mapping.Location.Column - 1)}");
     }
 
-    /// <summary>Returns the offset of a flow mapping's brace or a block mapping's first key. Null if something else is there.</summary>
+    /// <summary>Returns the offset of a flow mapping's brace or a block mapping's first key. Returns null for any other syntax.</summary>
     private static int? FindOffset(string text, YamlNode mapping)
     {
         var lineStart = 0;
@@ -97,7 +102,9 @@ internal static partial class SourceAnnotation
         return text[offset] == '{' || isFirstKey ? offset : null;
     }
 
-    /// <summary>Matches metadata or annotations that are an alias. The mark would then change the anchored node too.</summary>
+    /// <summary>
+    /// Matches metadata or annotations that use a YAML alias. Adding the annotation there would also change the anchored node.
+    /// </summary>
     [GeneratedRegex(@"(?:metadata|annotations|<<): *\*", RegexOptions.CultureInvariant)]
     private static partial Regex SharedNode();
 }

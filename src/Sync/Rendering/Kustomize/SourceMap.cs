@@ -42,7 +42,7 @@ internal static class SourceMap
         var mapped = new YamlMapping(layers.Count > 0 ? layers[0].Location : fallback) { IsWhole = built.IsWhole };
         var sources = layers.SelectMany(layer => layer.Entries).Index().ToLookup(entry => entry.Item.Key.Text);
 
-        // Kustomize sorts keys. The source's order is restored, so a build that changes nothing renders the same configuration.
+        // Kustomize sorts keys. Restore the source's order, so that a build without changes renders the same configuration.
         foreach (
             var (key, value) in built.Entries.OrderBy(entry => sources[entry.Key.Text].Select(one => (int?)one.Index).Min() ?? int.MaxValue)
         )
