@@ -1,6 +1,6 @@
-# Two stages: the SDK builds, an image without shell or package manager runs. `make image` builds it.
-# These tags move with each patch of .NET and of Ubuntu. A build by hand takes the newest; a release takes their digests and one day of Ubuntu's
-# archive, which its provenance names (.github/workflows/release.yaml).
+# Builds the operator with the .NET SDK and copies it into an image that has no shell or package manager. Run `make image` to build it.
+# The tags below change with each .NET or Ubuntu patch, so a local build uses the latest images. A release pins the image digests and a
+# snapshot of Ubuntu's archive, and records them in its provenance (.github/workflows/release.yaml).
 ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0-noble
 ARG BASE=mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
 
@@ -9,7 +9,7 @@ ARG TARGETARCH
 ENV DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 WORKDIR /source
 
-# What restore reads, and nothing else, so that a change of code leaves the layer with the packages as it was.
+# Copy only the inputs of the restore, so that a code change does not invalidate the cached package layer.
 COPY global.json Directory.Build.props Directory.Packages.props ./
 COPY src/Specs/Specs.csproj src/Specs/packages.lock.json src/Specs/
 COPY src/Sync/Sync.csproj src/Sync/packages.lock.json src/Sync/
@@ -21,8 +21,8 @@ COPY src/Domains/Etcd/Domains.Etcd.csproj src/Domains/Etcd/packages.lock.json sr
 COPY src/Domains/Prometheus/Domains.Prometheus.csproj src/Domains/Prometheus/packages.lock.json src/Domains/Prometheus/
 COPY src/Operator/Operator.csproj src/Operator/packages.lock.json src/Operator/
 
-# Twice: the lock files name no runtime, and locked mode refuses any that they do not name (NU1004). So the first restore holds every
-# package to its locked hash and unpacks it; the second takes those and adds the runtime itself, which no lock file covers.
+# The lock files list no runtime identifier, so locked mode rejects -r (NU1004). The first restore verifies and unpacks the locked packages.
+# The second restore reuses those packages and adds the .NET runtime, which the lock files do not cover.
 RUN case "${TARGETARCH:-amd64}" in \
       amd64) rid=linux-x64 ;; \
       arm64) rid=linux-arm64 ;; \
@@ -32,9 +32,9 @@ RUN case "${TARGETARCH:-amd64}" in \
  && dotnet restore src/Operator/Operator.csproj --locked-mode \
  && dotnet restore src/Operator/Operator.csproj -r "$rid" -p:SelfContained=true -p:PublishReadyToRun=true
 
-# ReadyToRun: every network call of git is a short-lived child of this same program, and code compiled ahead halves what a start costs
-# (measured: 0.15 s instead of 0.3 s). Together with the runtime (composite), since generic code of the runtime over this program's types
-# cannot be compiled ahead otherwise: that saves another 0.3 s. src/Operator/CompiledAhead.targets leaves out what is called rarely.
+# Each Git network call starts this program as a short-lived child process. ReadyToRun reduces its startup cost from 0.3 s to 0.15 s.
+# Composite mode saves another 0.3 s, because it also precompiles the runtime's generic code for this program's types.
+# src/Operator/CompiledAhead.targets excludes rarely used code from precompilation.
 COPY BannedSymbols.txt .editorconfig ./
 COPY src/ src/
 COPY deploy/rbac.yaml deploy/
@@ -47,8 +47,8 @@ RUN dotnet publish src/Operator/Operator.csproj -c Release -r "$(cat /rid)" --se
  && ls /app/libgit2-*.so \
  && mkdir /state
 
-# What the operator starts: git and ssh, with ssh-keygen, which checks signatures of commits. Beside them the time zones that documents name.
-# This stage and the base are of the same release of Ubuntu.
+# This stage collects git, ssh, ssh-keygen (to verify commit signatures) and the time zone database (for schedules in manifests).
+# It must use the same Ubuntu release as the base image.
 FROM build AS programs
 ARG UBUNTU_SNAPSHOT
 COPY scripts/image-programs.sh scripts/image-base.txt scripts/
@@ -67,9 +67,9 @@ RUN scripts/image-kustomize.sh /programs "${TARGETARCH:-amd64}"
 FROM $BASE
 COPY --from=programs /programs/usr /usr
 COPY --from=build /app /app
-# The mirrors of the repositories; mount a volume where the root is read-only. Losing it costs one clone.
+# This folder stores the Git mirrors. Mount a volume here if the root file system is read-only. The operator clones a lost mirror again.
 COPY --from=build --chown=1654:1654 /state /var/lib/gitops-operator
-# The C library keeps memory apart for each thread otherwise: 20 MB more while much happens.
+# By default, glibc creates a malloc arena for each thread, which uses 20 MB more under load.
 ENV MALLOC_ARENA_MAX=2
 USER $APP_UID
 ENTRYPOINT ["/app/gitops-operator"]

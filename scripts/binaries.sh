@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# Fetches the programs that the sandbox runs and unpacks them (nothing is installed) into a cache, several versions side by side:
+# Downloads the programs that the sandbox runs and unpacks them into a cache, without installing them. The cache holds several versions:
 #   <cache>/etcd/3.5.16/{etcd,etcdctl,...}   <cache>/prometheus/2.53.3/prometheus   <cache>/alertmanager/0.33.1/{alertmanager,amtool}
 #   <cache>/tools/{kubectl,kustomize,helm,helm3,bwrap,ip,...}
-#   <cache>/versions   one line "product version role" for each; role is old, patch or newest
+#   <cache>/versions   one "PRODUCT VERSION ROLE" line for each version, where ROLE is old, patch or newest
 #
-# GITOPS_SANDBOX_BINARIES  another cache folder (default: binaries/ in the project's cache, see debian-packages.sh)
-# GITOPS_ETCD_RELEASES     a folder of official releases, one subfolder a version with etcd, etcdctl and etcdutl in it. Tests, storms and the demo take
-#                          them instead of Debian's: <cache>/releases is <cache> with these in the place of etcd/
-# Arguments: what to fetch, of etcd, prometheus, alertmanager, tools, helm, shellcheck, actionlint (default: all but the last two, which scripts/lint.sh asks for).
+# GITOPS_SANDBOX_BINARIES  The cache folder. The default is binaries/ in the project's cache (see debian-packages.sh).
+# GITOPS_ETCD_RELEASES     A folder of official etcd releases. Each version has a subfolder that contains etcd, etcdctl and etcdutl.
+#                          Tests, storms and the demo then use <cache>/releases, which has these releases instead of Debian's builds.
+# The arguments select the products: etcd, prometheus, alertmanager, tools, helm, shellcheck and actionlint.
+# The default excludes the two linters, which scripts/lint.sh downloads on demand.
 set -euo pipefail
 
 project=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-# How long the newest version in sid is believed before Debian is asked again.
+# The number of days after which the script checks Debian sid for a newer version.
 newest_days=7
 
 if [ $# -eq 0 ]; then
@@ -33,17 +34,17 @@ mkdir -p "$cache" || fail "cannot write to $cache; set GITOPS_SANDBOX_BINARIES t
 work=$(mktemp -d "$cache/.work.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
-# Two runs at once would unpack into each other's folders.
+# The lock prevents concurrent runs from overwriting each other's files.
 exec 9>"$cache/.lock"
 flock 9
 
-# record PRODUCT ROLE VERSION: the file .roles/PRODUCT-ROLE says which version plays which role.
+# record PRODUCT ROLE VERSION: stores the version for a role in .roles/PRODUCT-ROLE.
 record() {
   mkdir -p "$cache/.roles"
   echo "$3" >"$cache/.roles/$1-$2"
 }
 
-# cached PRODUCT ROLE MAX_DAYS (0: for ever): whether the version with that role is there.
+# cached PRODUCT ROLE MAX_DAYS: succeeds if the version for the role is cached and has not expired. A MAX_DAYS of 0 means no expiry.
 cached() {
   local role_file=$cache/.roles/$1-$2
   [ -f "$role_file" ] || return 1
@@ -51,7 +52,7 @@ cached() {
   [ "$3" -eq 0 ] || [ -n "$(find "$role_file" -mtime "-$3")" ]
 }
 
-# place PRODUCT ROLE VERSION FOLDER: moves the folder's programs to their place; a rename, so a killed run leaves nothing half done.
+# place PRODUCT ROLE VERSION FOLDER: moves a folder into the cache. The rename is atomic, so an interrupted run leaves no partial folder.
 place() {
   local target=$cache/$1/$3
   mkdir -p "$cache/$1"
@@ -94,7 +95,7 @@ prometheus_from_debian() { # SUITE ROLE MAX_DAYS
   cached prometheus "$2" "$3" && return 0
   local tree=$work/prometheus-$1
   fetch_deb "$1" prometheus "$tree/server" || fail "cannot fetch prometheus of Debian $1 (see the lines above)"
-  # Newer suites have promtool in a package of its own.
+  # Newer suites ship promtool in a separate package.
   if [ ! -e "$tree/server/usr/bin/promtool" ]; then
     fetch_deb "$1" promtool "$tree/client" || fail "cannot fetch promtool of Debian $1 (see the lines above)"
   fi
@@ -110,7 +111,7 @@ alertmanager_from_debian() { # SUITE ROLE MAX_DAYS
   cached alertmanager "$2" "$3" && return 0
   local tree=$work/alertmanager-$1 version
   fetch_deb "$1" prometheus-alertmanager "$tree/server" || fail "cannot fetch prometheus-alertmanager of Debian $1 (see the lines above)"
-  # Debian's build reads its own templates from /usr/share; an official one has them in it.
+  # Debian's build reads the default templates from /usr/share. Official builds embed them.
   mkdir -p "$tree/bin/share/prometheus/alertmanager"
   cp "$tree/server/usr/bin/prometheus-alertmanager" "$tree/bin/alertmanager"
   cp "$tree/server/usr/bin/amtool" "$tree/bin/amtool"
@@ -132,7 +133,7 @@ tool() { # PROGRAM SUITE PACKAGE
   echo "binaries.sh: $1"
 }
 
-# The programs of OpenSSH, for tests of git over ssh, with the one library that a machine without a server may lack.
+# Downloads OpenSSH for the tests of Git over SSH. Includes libwrap, which may be missing on a machine without an SSH server.
 ssh_programs() {
   [ -x "$cache/tools/ssh/sshd" ] && return 0
   local tree=$work/ssh target=$work/ssh-programs
@@ -148,7 +149,7 @@ ssh_programs() {
   echo "binaries.sh: sshd, ssh"
 }
 
-# strace for the fault slow-disk, with the libraries that a machine without it may lack.
+# Downloads strace and its libraries for the slow-disk fault.
 strace_program() {
   [ -x "$cache/tools/strace" ] && return 0
   local tree=$work/strace target=$work/strace-program
@@ -160,14 +161,14 @@ strace_program() {
   mkdir -p "$cache/tools"
   rm -rf "$cache/tools/strace.d"
   mv "$target" "$cache/tools/strace.d"
-  # shellcheck disable=SC2016 # for the script that is written
+  # shellcheck disable=SC2016 # The generated script expands the variables.
   printf '%s\n' '#!/bin/sh' 'here=$(dirname "$0")/strace.d' 'LD_LIBRARY_PATH=$here exec "$here/strace" "$@"' >"$cache/tools/strace.new"
   chmod +x "$cache/tools/strace.new"
   mv "$cache/tools/strace.new" "$cache/tools/strace"
   echo "binaries.sh: strace"
 }
 
-# What lets the wall clock of a program jump in a storm; preloaded, it serves every program that is not static.
+# Downloads libfaketime, which storms preload to shift a program's wall clock. It works only with dynamically linked programs.
 clock_library() {
   [ -e "$cache/tools/libfaketime.so.1" ] && return 0
   fetch_deb bookworm libfaketime "$work/libfaketime" || fail "cannot fetch libfaketime of Debian bookworm (see the lines above)"
@@ -177,7 +178,7 @@ clock_library() {
   echo "binaries.sh: libfaketime"
 }
 
-# Debian has no helm. Tests of the chart need it, and are skipped without.
+# Debian does not package Helm, so it is downloaded from conda-forge. The chart tests are skipped if the download fails.
 helm_program() { # NAME VERSION
   local stamp=$cache/tools/.helm-$2
   [ -x "$cache/tools/$1" ] && [ -f "$stamp" ] && return 0
@@ -218,12 +219,12 @@ for product in "$@"; do
       command -v bwrap >/dev/null || tool bwrap bookworm bubblewrap
       command -v strace >/dev/null || strace_program
       clock_library
-      # Debian's ip needs libraries that a machine without it may lack, so the machine's own is preferred.
+      # Prefer the host's ip command, because Debian's build needs libraries that the host may lack.
       command -v ip >/dev/null || [ -x /sbin/ip ] || [ -x /usr/sbin/ip ] || tool ip bookworm iproute2
       ;;
     helm)
       helm_program helm 4.2.0
-      # The oldest that docs/install.md names.
+      # The oldest supported release, as listed in docs/compatibility.md.
       helm_program helm3 3.14.4
       ;;
     shellcheck) tool shellcheck bookworm shellcheck ;;

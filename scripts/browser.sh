@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Fetches a browser without a window and axe-core into the project's cache, for the tests of the operator's page:
-#   .cache/browser/chromium      starts it
-#   .cache/browser/axe.min.js    finds what keeps people from reading a page
-# The browser comes from the Debian release of this machine, with the libraries that the machine lacks; axe-core from npm. Both are
-# unpacked and never installed.
+# Downloads a headless browser and axe-core to the project's cache for the tests of the web UI:
+#   .cache/browser/chromium      starts the browser
+#   .cache/browser/axe.min.js    checks a page for accessibility problems
+# The browser and its missing libraries are downloaded from the host's Debian release, and axe-core from npm. The packages are only
+# unpacked, not installed.
 set -euo pipefail
 
 axe=4.14.1
@@ -36,7 +36,7 @@ suite_apt "$suite" apt-get install --download-only --yes --no-install-recommends
   chromium-headless-shell fonts-inter fonts-jetbrains-mono > "$work/apt.log" 2>&1 || { cat "$work/apt.log" >&2; fail "Debian $suite does not give its browser"; }
 for package in "$work"/packages/*.deb; do dpkg -x "$package" "$work/root"; done
 
-# Pictures look alike on every machine, whatever fonts it has.
+# Use fixed fonts so that screenshots look the same on every machine.
 cat > "$work/root/fonts.conf" <<EOF
 <?xml version="1.0"?>
 <!DOCTYPE fontconfig SYSTEM "fonts.dtd">

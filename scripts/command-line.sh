@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# Builds the command line for people without a checkout. It publishes nothing.
+# Builds the CLI packages for a release, without publishing them.
 # Usage: command-line.sh FOLDER
-#   ARCHIVES       where the archives will be downloaded from, for the manifest (default: FOLDER)
+#   ARCHIVES       the download URL of the archives, which is written to the krew manifest (default: FOLDER)
 #   ARCHITECTURES  default: amd64 arm64
 #
-#   gitops-operator.VERSION.nupkg            a .NET tool; it needs the runtime of ASP.NET Core
-#   kubectl-gitops-linux-ARCHITECTURE.tar.gz the program with its runtime, as a plugin of kubectl
-#   gitops.yaml                              the manifest by which krew installs these
+#   gitops-operator.VERSION.nupkg            a .NET tool, which requires the ASP.NET Core runtime
+#   kubectl-gitops-linux-ARCHITECTURE.tar.gz a self-contained kubectl plugin
+#   gitops.yaml                              the krew manifest for the plugin
 set -euo pipefail
 
 folder=${1:?FOLDER is missing}
@@ -17,7 +17,7 @@ version=$(sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# Lock files name no runtime, and a restore for one writes it into them: so it is done in a copy, once the packages were held to their hashes.
+# A restore for a specific runtime modifies the lock files, so build in a copy. The locked restore below verifies the package hashes first.
 tar c --exclude=bin --exclude=obj src deploy examples global.json BannedSymbols.txt .editorconfig Directory.Build.props Directory.Packages.props \
   | tar x -C "$work"
 project=$work/src/Operator/Operator.csproj

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Compiles the programs that tests start ahead of time, as the image's are: hundreds of them live for some seconds, most of which would go
-# into being compiled. Saves more than the half a minute that it takes; without its compiler the tests only take longer. The next build
-# puts the others back.
+# Compiles the programs that tests start ahead of time (ReadyToRun), as the image build does. Tests start hundreds of short-lived processes,
+# which would otherwise spend most of their time in the JIT compiler. The script takes about 30 seconds and saves more time than that.
+# If crossgen2 is unavailable, the tests still work but run more slowly. The next build restores the original assemblies.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -32,7 +32,7 @@ references=(-r "$from/*.dll")
 for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
   references+=(-r "$(dotnet --list-runtimes | awk -v name=$framework '$1 == name && $2 ~ /^10\./ { print substr($3, 2, length($3) - 2) "/" $2 }' | tail -n 1)/*.dll")
 done
-# What was compiled before is kept by the checksum of its source. Two at a time: most of a small one is the compiler's own start.
+# The output is cached by the checksum of the input. Two compilers run in parallel, because startup time dominates for small assemblies.
 assemblies=(gitops-operator gitops-sandbox GitOpsOperator.{Specs,Sync,Drift,Reconcile,Servers,Domains.{Alertmanager,Etcd,Prometheus}}
   KubernetesClient LibGit2Sharp YamlDotNet System.CommandLine Quartz OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client)
 compile() {

@@ -1,8 +1,8 @@
-# Programs of conda-forge, unpacked into a folder and never installed. To be sourced:
+# Source this file to download programs from conda-forge without installing them:
 #
-#   fetch_conda DESTDIR PACKAGE=VERSION PROGRAM...   puts those programs of the package into DESTDIR
+#   fetch_conda DESTDIR PACKAGE=VERSION PROGRAM...   extracts the given programs from the package to DESTDIR
 #
-# Which client there is does not matter: micromamba, mamba or conda.
+# Requires micromamba, mamba or conda.
 # shellcheck shell=bash
 
 fetch_conda() {

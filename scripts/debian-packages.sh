@@ -1,19 +1,18 @@
-# Debian packages by name, unpacked into a folder and never installed. To be sourced:
+# Source this file to download Debian packages without installing them:
 #
-#   fetch_deb SUITE PACKAGE DESTDIR      a binary package, unpacked (a DESTDIR that is already filled is left alone)
-#   deb_version SUITE PACKAGE            the version the suite offers now
+#   fetch_deb SUITE PACKAGE DESTDIR      unpacks a binary package, unless DESTDIR already exists
+#   deb_version SUITE PACKAGE            prints the suite's current version of the package
 #
-# Works as root and as an ordinary user: apt gets its own sources, lists and cache under $PACKAGE_CACHE and never touches the
-# machine's. Where the packages come from is taken from the machine's own configuration, so a mirror, a proxy or apt.conf stay in force;
-# only the suite's name differs.
+# The functions do not require root. apt uses private sources, lists and caches under $PACKAGE_CACHE and does not modify the host's state.
+# The archive URL is read from the host's apt configuration, so mirrors, proxies and apt.conf still apply.
 # shellcheck shell=bash
 
-# The one cache of the project: .cache/ beside the scripts, or another folder by PROJECT_CACHE.
+# The project's cache folder. The default is .cache/ in the repository root.
 PROJECT_CACHE=${PROJECT_CACHE:-$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)/.cache}
 PACKAGE_CACHE=${PACKAGE_CACHE:-$PROJECT_CACHE/apt}
 
-# Where Debian is, as this machine sees it: the base address before /dists/ of its first plain suite (not -updates, not -security).
-# --print-uris asks the configuration and not the network, so it also works where apt was never updated and without root.
+# Prints the base URL (before /dists/) of the host's first Debian suite, excluding -updates and -security.
+# --print-uris reads only the configuration, so it needs neither root nor an earlier apt-get update.
 debian_base() {
   local base
   base=$(apt-get update --print-uris -o Dir::State::Lists="$PACKAGE_CACHE/none" -o Acquire::Languages=none 2>/dev/null |
@@ -25,7 +24,7 @@ debian_base() {
   printf '%s\n' "$base"
 }
 
-# apt for one suite, reading nothing but this suite.
+# Runs an apt command that uses only the given suite.
 suite_apt() {
   local suite=$1 tool=$2; shift 2
   local home=$PACKAGE_CACHE/$suite
@@ -36,7 +35,7 @@ suite_apt() {
     -o Acquire::Languages=none -o Acquire::Retries=3 -o APT::Sandbox::User=root -o Debug::NoLocking=true "$@"
 }
 
-# The suite's lists, fetched when there are none or they are older than a day (sid moves: a stale list names files that are gone).
+# Downloads the suite's package lists if they are missing or older than a day. In sid, older lists can refer to deleted files.
 refresh_suite() {
   local suite=$1 home=$PACKAGE_CACHE/$1 base keyring=/usr/share/keyrings/debian-archive-keyring.gpg signed=
   mkdir -p "$home/lists/partial" "$home/cache/archives/partial"
@@ -67,16 +66,16 @@ fetch_deb() {
   refresh_suite "$suite" || return 1
   mkdir -p "$(dirname "$destination")"
   download=$(mktemp -d "$destination.XXXXXX") || return 1
-  # Unpacked aside and renamed at the end: an interrupted run leaves no half-filled folder that looks whole.
+  # Unpack to a temporary folder and rename it, so that an interrupted run does not leave a partial DESTDIR.
   if (cd "$download" && suite_apt "$suite" apt-get download "$package" > download.log 2>&1 && dpkg -x ./*.deb unpacked); then
     chmod 755 "$download/unpacked"
-    # Two at once: the second finds the folder there and leaves its own.
+    # If a concurrent run created DESTDIR first, discard this copy.
     mv -T "$download/unpacked" "$destination" 2>/dev/null || [ -d "$destination" ]
     rm -rf "$download"
   else
     echo "debian-packages: package $package of Debian $suite cannot be fetched:" >&2
     cat "$download/download.log" >&2
-    # The list may name a file that the archive has replaced since: the next try begins with fresh lists.
+    # The package list may be outdated, so force a refresh on the next attempt.
     rm -rf "$download" "$PACKAGE_CACHE/$suite/fetched"
     return 1
   fi

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fetches a real Gitea from conda-forge into the project's cache, for the tests of pull requests:
+# Downloads Gitea from conda-forge to the project's cache for the pull request tests:
 #   <cache>/gitea/gitea
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)

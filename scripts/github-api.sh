@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Fetches GitHub's published OpenAPI description of its API into the project's cache, for the tests of pull requests:
+# Downloads the OpenAPI description of GitHub's API to the project's cache for the pull request tests:
 #   <cache>/github-api/VERSION/api.github.com.json
-# It comes from the npm package @octokit/openapi through the ordinary npm client and its settings; nothing of the package is run.
+# The file is extracted from the npm package @octokit/openapi, using the host's npm settings. No code from the package is executed.
 set -euo pipefail
 
 version=23.0.2

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Makes a root folder with the files that the image has, from the packages of this machine (Debian or Ubuntu), so that the operator can be tried with
-# no more than it has there. Folders to mount the program (/app), the .NET runtime (/usr/share/dotnet) and a test's own files (/test) are empty.
+# Builds a root file system that resembles the image from the host's packages (Debian or Ubuntu). Tests use it to check that the operator
+# needs no other files. The mount points for the operator (/app), the .NET runtime (/usr/share/dotnet) and test files (/test) are empty.
 #   image-root.sh ROOT
 set -eu
 root=$1

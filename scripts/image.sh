@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Builds the container image with docker, podman or buildah, whichever is here and works.
-#   IMAGE          its name (default: gitops-operator:VERSION, which deploy/ names)
-#   IMAGE_BUILDER  docker, podman or buildah; the others are then not tried
-# Arguments go on to the builder: scripts/image.sh --build-arg TARGETARCH=arm64
+# Builds the container image with the first working builder: docker, podman or buildah.
+#   IMAGE          the image name (default: gitops-operator:VERSION, which matches deploy/)
+#   IMAGE_BUILDER  docker, podman or buildah, to use only that builder
+# Arguments are passed to the builder: scripts/image.sh --build-arg TARGETARCH=arm64
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -14,7 +14,7 @@ fail() {
   exit 1
 }
 
-# Whether a builder is usable, else why not. That docker is installed says little: without its daemon it can do nothing.
+# Succeeds and prints the reason if a builder is unusable. For example, docker can be installed while its daemon is not running.
 unusable() {
   command -v "$1" >/dev/null || { echo "not installed"; return 0; }
   local said

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# make kube: a real kube-apiserver and kube-controller-manager of conda-forge, and beside them a real etcd and a kubectl.
-# The last line printed is their folder, in the form that KUBEBUILDER_ASSETS takes; a folder of envtest is as good.
-# The contract tests hold the sandbox's API server to it, and end-to-end tests run on it (make test-kube).
-#   KUBERNETES  another version, such as 1.21.2
+# Implements make kube. Downloads kube-apiserver and kube-controller-manager from conda-forge, and etcd and kubectl from Debian.
+# The last line of output is their folder, which has the envtest layout and can be used as KUBEBUILDER_ASSETS.
+# The contract tests compare the sandbox's API server with this server, and make test-kube runs the end-to-end tests against it.
+#   KUBERNETES  the Kubernetes version, such as 1.21.2
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=scripts/debian-packages.sh
@@ -28,7 +28,7 @@ if [ ! -x "$bin/etcd" ]; then
   ln -sfn ../etcd/usr/bin/etcd "$bin/etcd"
 fi
 if [ ! -x "$bin/kubectl" ]; then
-  # It speaks to all of these servers for what the tests ask of it.
+  # One kubectl version is enough, because the commands in the tests work with all of these server versions.
   fetch_deb trixie kubectl "$home/kubectl"
   ln -sfn ../kubectl/usr/bin/kubectl "$bin/kubectl"
 fi

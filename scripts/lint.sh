@@ -1,19 +1,19 @@
 #!/usr/bin/env bash
-# Whether sources and scripts are as the rules say; what analyzers have to say, the build says. Ends with an error if something is not.
-#   formatted            dotnet csharpier check
-#   shell scripts        shellcheck: the machine's own, else Debian's, unpacked into .cache/
-#                        SHELLCHECK=PROGRAM names another; SHELLCHECK=none leaves it out
-#   workflows            actionlint: the machine's own, else conda-forge's, unpacked into .cache/
-#                        ACTIONLINT=PROGRAM names another; ACTIONLINT=none leaves it out
-#   lines of *.cs        at most max_line_length of .editorconfig
-#   CONTRIBUTING.md      names files that are there
-#   names in *.cs        a parameter of type CancellationToken is called cancellationToken; no ConfigureAwait(true or false)
+# Runs the checks below and fails if any of them finds a problem. The .NET analyzers run during the build instead.
+#   formatting           dotnet csharpier check
+#   shell scripts        ShellCheck from the PATH, or else Debian's build in .cache/
+#                        Set SHELLCHECK=PROGRAM to use another executable, or SHELLCHECK=none to skip the check.
+#   workflows            actionlint from the PATH, or else conda-forge's build in .cache/
+#                        Set ACTIONLINT=PROGRAM to use another executable, or ACTIONLINT=none to skip the check.
+#   C# line length       Lines must not exceed max_line_length in .editorconfig.
+#   CONTRIBUTING.md      Every path that it mentions must exist.
+#   C# conventions       CancellationToken parameters must be named cancellationToken. ConfigureAwait(true or false) is not allowed.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 
 wrong=0
 
-# rule TITLE: lists what comes in, FILE:LINE:TEXT, and counts it as wrong.
+# rule TITLE: reads violations (FILE:LINE:TEXT) from standard input. If it reads any, it prints them and marks the run as failed.
 rule() {
   local found
   found=$(cat)
@@ -26,14 +26,14 @@ rule() {
 sources() { find . \( -name obj -o -name bin -o -name .cache -o -name out \) -prune -o -name '*.cs' -print0; }
 
 longest=$(sed -n 's/^max_line_length = //p' .editorconfig)
-# Characters, not bytes.
+# The UTF-8 locale makes grep count characters instead of bytes.
 rule "lines longer than $longest characters" < <(sources | LC_ALL=C.UTF-8 xargs -0 grep -HnE "^.{$((longest + 1))}")
 rule 'a CancellationToken that is not called cancellationToken' < <(
   sources | xargs -0 grep -HnE '\bCancellationToken\?? [a-z][A-Za-z]*( = default| = null)?[,)]' | grep -vE '\bCancellationToken\?? cancellationToken\b'
 )
 rule 'ConfigureAwait has no use here: there is no synchronization context' < <(sources | xargs -0 grep -HnE 'ConfigureAwait\((true|false)\)')
 
-# The backticks are Markdown's.
+# The backticks match Markdown code spans and are not command substitutions.
 # shellcheck disable=SC2016
 rule 'CONTRIBUTING.md names what is not there' < <(
   grep -oE '`[a-zA-Z.]+/[^` ]*`|`[A-Z][A-Za-z.]+\.(sln|props)`' CONTRIBUTING.md | tr -d '`' | while read -r path; do

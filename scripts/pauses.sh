@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Stops all that a process has started for two seconds, every ten or so, as happens on a machine that others use as well, until the process
-# ends. scripts/test-runner.sh runs it if TEST_PAUSES=1.
+# Simulates an overloaded machine by pausing all descendants of a process for two seconds, about every ten seconds, until the process
+# exits. scripts/test-runner.sh runs this script if TEST_PAUSES=1.
 # Usage: pauses.sh PID
 set -uo pipefail
 
@@ -8,7 +8,7 @@ stopped=()
 followers=()
 declare -A children states names
 
-# One look at all processes: one for each of them would take a tenth of a core.
+# Lists all processes with a single ps call. One call for each process would use 10% of a CPU core.
 list_processes() {
   local process parent state name
   children=()
@@ -21,9 +21,9 @@ list_processes() {
 
 stop() {
   case ${states[$1]}:${names[$1]} in
-    # One that a test has stopped itself has to stay so.
+    # Skip zombies and processes that a test has stopped, because the script must not resume them.
     [TZ]:*) ;;
-    # These stop themselves when their child stops. One that was stopped with it would do so only after the pause, and never go on.
+    # These programs stop themselves when their child stops. If they were paused too, they would stop again after the pause and hang.
     *:nsenter | *:unshare) followers+=("$1") ;;
     *) kill -STOP "$1" 2>/dev/null && stopped+=("$1") ;;
   esac

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Names the images with promtool and amtool by their digests: these programs run beside the operator's token, and a tag can be moved.
-#   pin-tools.sh --list    prints the images, as NAME:TAG
-#   pin-tools.sh FOLDER    pins them in a copy of deploy/, in the manifests and in the chart's values
-#     PINS  each of them as NAME:TAG@sha256:…, with blanks between them; nothing is changed unless it has all, and no other
+# Pins the promtool and amtool images by digest. These programs have access to the operator's token, so a mutable tag is not safe.
+#   pin-tools.sh --list    prints the images as NAME:TAG
+#   pin-tools.sh FOLDER    pins the images in the manifests and chart values of a copy of deploy/
+#     PINS  a space-separated list of NAME:TAG@sha256:… entries. If an image is missing or unknown, the script changes no files.
 set -euo pipefail
 
 fail() {
@@ -14,7 +14,7 @@ deploy=${1:?FOLDER is missing: a copy of deploy/}
 [ "$deploy" != --list ] || deploy=$(dirname "${BASH_SOURCE[0]}")/../deploy
 patches=("$deploy/prometheus/promtool.yaml" "$deploy/alertmanager/amtool.yaml")
 
-# The name of each init container, by its image.
+# containers maps each image to the name of its init container.
 declare -A containers digests
 while read -r container image; do
   containers[${image%@*}]=$container

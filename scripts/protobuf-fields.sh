@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# scripts/protobuf-fields.sh API APIMACHINERY: what the sandbox's API server knows of Kubernetes' protobuf messages, from checkouts of
-# github.com/kubernetes/api and github.com/kubernetes/apimachinery. kubectl writes the built-in kinds in protobuf and nothing else.
-# A line is a message, with NAME:NUMBER:TYPE for each field: [TYPE] a list, {TYPE} a map from strings;
-# a scalar with ? is a pointer in Go: only there does a zero mean zero, and not "left out".
+# scripts/protobuf-fields.sh API APIMACHINERY: generates the protobuf message table for the sandbox's API server from checkouts of
+# github.com/kubernetes/api and github.com/kubernetes/apimachinery. The server needs it because kubectl sends built-in kinds as protobuf.
+# Each line describes one message, with NAME:NUMBER:TYPE for each field. [TYPE] is a list, and {TYPE} is a map with string keys.
+# A ? marks a scalar that is a pointer in Go. For all other scalars, zero means that the field is absent.
 #   scripts/protobuf-fields.sh ../api ../apimachinery > sandbox/Api/Protobuf/fields.txt
 set -euo pipefail
 api=${1:?the folder of kubernetes/api} machinery=${2:?the folder of kubernetes/apimachinery}
 
-# What the manual and the operator's messages have people make with `kubectl create`, and what `kubectl drain` sends.
+# The types that `kubectl drain` sends, and the types that the manual and the operator's messages create with `kubectl create`.
 roots="core.Namespace core.ConfigMap core.Secret core.ServiceAccount rbac.Role rbac.RoleBinding authentication.TokenRequest
   policy.Eviction runtime.Unknown"
 

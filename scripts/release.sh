@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# Makes what a release consists of beside its image. It publishes nothing.
+# Builds all release files except the image, without publishing them.
 # Usage: release.sh VERSION [FOLDER]   (default: out/release)
-#   IMAGE  the operator's image as clusters pull it: NAME@sha256:… of one that was pushed, or NAME, which is then named by the tag VERSION
-#          (default: gitops-operator, which make image builds)
-#   PINS   each image of pin-tools.sh --list as NAME:TAG@sha256:…, with blanks between them; or none, for a trial whose IMAGE has no digest
+#   IMAGE  The operator's image. Use NAME@sha256:… for a pushed image, or NAME to refer to the image by the tag VERSION.
+#          The default is gitops-operator, which make image builds.
+#   PINS   A space-separated NAME:TAG@sha256:… entry for each image of pin-tools.sh --list. Use "none" for a trial if IMAGE has no digest.
 #
-#   install.yaml                  all objects, as kustomize renders deploy/
+#   install.yaml                  all manifests, rendered from deploy/ with Kustomize
 #   gitops-operator-VERSION.tgz   the Helm chart
-#   what command-line.sh builds   the command line as a .NET tool and as a plugin of kubectl
-#   gitops-operator.cdx.json      what the program is made of, as CycloneDX; what Ubuntu adds to the image, the image's own list says
-#   SHA256SUMS                    of these
+#   output of command-line.sh     the CLI as a .NET tool and as a kubectl plugin
+#   gitops-operator.cdx.json      the operator's CycloneDX SBOM (the image has a separate list for its Ubuntu packages)
+#   SHA256SUMS                    the checksums of these files
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
@@ -29,7 +29,7 @@ case $image in
   *@sha256:*) digest=${image#*@} ;;
   *@*) fail "IMAGE is '$image'; after the @ stands a digest: sha256:…" ;;
 esac
-# A registry's port is no tag.
+# Check only the last path component, because a registry's port also contains a colon.
 [[ ${name##*/} != *:* ]] || fail "IMAGE is '$image'; give it without a tag: a release is named by its version or by a digest"
 
 work=$(mktemp -d)

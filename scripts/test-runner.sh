@@ -30,7 +30,7 @@ fetch_tools() {
   return 0
 }
 
-# prepare RESULTS TIERS [PROJECT...]: builds the projects (default: the solution) and meanwhile fetches the tools that the tiers need.
+# prepare RESULTS TIERS [PROJECT...]: builds the projects (default: the solution) and downloads the tiers' tools in parallel.
 prepare() {
   local results=$1 tiers=$2 project fetching=
   shift 2
@@ -66,8 +66,8 @@ run_tests() {
     *) test_limit=600 program_limit=1800 ;;
   esac
 
-  # Most programs that tests start live for less than a minute, so recompiling their code costs more CPU time than it saves (25%), and so
-  # does mapping code twice (7% of each start). The domain tests compute, and save a third by optimizing hot code at once.
+  # Tests mostly start programs that run for less than a minute. Disabling recompilation saves 25% of their CPU time, and disabling W^X
+  # saves 7% of each startup. The domain tests are CPU-bound, so they save a third by optimizing hot code immediately.
   local settings=(DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=7FFF DOTNET_EnableWriteXorExecute=0)
   [[ $project != tests/Domains/* ]] || settings+=(DOTNET_TC_CallCountThreshold=400 DOTNET_TC_CallCountingDelayMs=0)
   [ "$tiers" != check ] || settings+=(TEST_NO_PROCESSES=1)
@@ -87,7 +87,7 @@ run_tests() {
   report result "$log"
 }
 
-# report result|summary LOG...: see test-report.awk. The summary repeats failures with the tiers in $tiers.
+# report result|summary LOG...: see test-report.awk. The summary's commands for repeating failed tests use $tiers.
 report() {
   local mode=$1
   shift

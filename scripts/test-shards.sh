@@ -38,7 +38,7 @@ list_shards() {
   done
 }
 
-# Identifies the files of the working tree, including uncommitted changes, and the settings that change what the tests do.
+# Hashes the working tree, including uncommitted changes, and the environment variables that affect the tests.
 fingerprint() {
   {
     git ls-files -z --cached --others --exclude-standard | sort -zu | xargs -0 sha256sum 2>&1

@@ -43,7 +43,7 @@ mkdir -p "$results"
 logs=()
 
 if (($# == 0)); then
-  # The slowest areas start first, so that none runs alone at the end.
+  # Start the slowest areas first to keep both workers busy until the end.
   mapfile -t selections < <({ printf '%s\n' EndToEnd Operator Etcd; list_areas; } | awk '!seen[$0]++')
   logs+=("$results/lint.log")
   { scripts/lint.sh; echo "Exit code: $?"; } >"$results/lint.log" 2>&1 &

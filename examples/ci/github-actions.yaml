@@ -1,14 +1,14 @@
-# Posts the plan of a pull request as one comment, where the operator itself does not look at pull requests (see pullRequests in its
-# configuration, which needs no CI). Copy to .github/workflows/plan.yaml; build the image with `make image` and push it to your registry.
+# Posts the plan for a pull request as a single comment. You do not need this workflow if you set pullRequests in the operator's
+# configuration. Copy this file to .github/workflows/plan.yaml, build the image with `make image`, and push the image to your registry.
 #
-# The configuration below says where the repository is, and no more: what the operator manages is asked of the operator that runs.
+# The configuration below only locates the repository. The plan command queries the running operator to learn which clusters it manages.
 #
-# The kubeconfig reads the whole cluster, so whoever may push a branch must not get it. Make an environment `plan` (Settings > Environments)
-# whose deployment branches are `main` alone, and put the secret PLAN_KUBECONFIG there, not into the repository. `pull_request_target` runs
-# this file as `main` has it, whatever the pull request changes in it.
+# The kubeconfig can read the whole cluster, so do not expose it to users who can push branches. Create the environment `plan` (Settings >
+# Environments) and limit its deployment branches to `main`. Store PLAN_KUBECONFIG as a secret of that environment, not of the repository.
+# `pull_request_target` always runs the version of this file on `main`, even if the pull request changes it.
 #
-# Nothing of the pull request is executed or checked out: the program reads its documents out of git's object database. Keep it so. A fork
-# gets the findings and the difference between the documents, without live state.
+# Do not add steps that check out or execute code from the pull request. The plan command reads the manifests from Git's object database.
+# For a pull request from a fork, the comment shows validation results and manifest changes, but no live state.
 name: plan
 on:
   pull_request_target:
@@ -25,7 +25,7 @@ jobs:
     environment: plan
     env:
       IMAGE: registry.example/gitops-operator:1
-      # Of the account in deploy/plan; for branches of this repository alone.
+      # The kubeconfig of the service account in deploy/plan. It is not passed to pull requests from forks.
       KUBECONFIG_TEXT: ${{ github.event.pull_request.head.repo.full_name == github.repository && secrets.PLAN_KUBECONFIG || '' }}
       GH_TOKEN: ${{ github.token }}
       NUMBER: ${{ github.event.pull_request.number }}
@@ -66,8 +66,8 @@ jobs:
         run: |
           cat "$RUNNER_TEMP/comment.md" >> "$GITHUB_STEP_SUMMARY"
           case ${{ steps.plan.outputs.code }} in
-            0 | 1) ;; # nothing to do, or changes
+            0 | 1) ;; # the plan is empty or has changes
             5) echo "::warning::A cluster is no longer managed after the merge; it keeps running" ;;
             3) echo "::warning::The plan waits for something; see the comment" ;;
-            *) exit 1 ;; # an error, or blocked
+            *) exit 1 ;; # an error occurred or the plan is blocked
           esac

@@ -1,16 +1,16 @@
-# Posts the plan of a merge request as one note. Include it in .gitlab-ci.yml. Variables to define, masked and protected:
+# Posts the plan for a merge request as a single note. Include this file in .gitlab-ci.yml, and define these masked, protected variables:
 #   PLAN_TOKEN       a project access token with the scopes read_repository and api
-#   PLAN_KUBECONFIG  of type File, of the account in deploy/plan
+#   PLAN_KUBECONFIG  a variable of type File with the kubeconfig of the service account in deploy/plan
 #
-# Whoever may push a branch may change this file there and print what the job is given, and the kubeconfig reads the whole cluster. So
-# GitLab gives protected variables to pipelines of protected branches alone. Protect the branches that may have plans on live state, such as
-# plan/*, say who may push there, and let pipelines of their merge requests have the variables (Settings > CI/CD > Variables). On other
-# branches the documents are compared, and the job's log has the result.
+# The kubeconfig can read the whole cluster, and any user who can push a branch can edit this job to print it. GitLab passes protected
+# variables only to pipelines of protected branches. Protect the branches that need plans with live state, such as plan/*, and restrict who
+# can push to them. Then allow their merge request pipelines to access protected variables (Settings > CI/CD > Variables). For other
+# branches, the job only compares the manifests and writes the result to its log.
 #
-# The configuration below says where the repository is, and no more: what the operator manages is asked of the operator that runs.
+# The configuration below only locates the repository. The plan command queries the running operator to learn which clusters it manages.
 #
-# Nothing of the merge request is executed: the program reads its documents out of git's object database. The image has no shell, so the
-# program is copied out of it in a stage of its own.
+# The plan command reads the manifests from Git's object database and executes no code from the merge request. The operator's image has
+# no shell, so the job runs it with Docker-in-Docker.
 stages: [plan]
 
 plan:
@@ -38,7 +38,7 @@ plan:
       END
     - live=--documents-only
     - if [ -n "${PLAN_KUBECONFIG:-}" ]; then cp "$PLAN_KUBECONFIG" kubeconfig; live="--kubeconfig /plan/kubeconfig"; fi
-    # The daemon is another container, so the files are copied in and not mounted.
+    # The Docker daemon runs in another container and cannot mount these files, so the job copies them.
     - container=$(docker create "$IMAGE" plan --config /plan/config.yaml $live --revision "refs/merge-requests/$CI_MERGE_REQUEST_IID/head" --output markdown)
     - docker cp . "$container:/plan"
     - code=0; docker start --attach "$container" > ../comment.md || code=$?

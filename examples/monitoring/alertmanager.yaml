@@ -1,4 +1,4 @@
-# Three Alertmanagers, and whom team orders is told by. The namespace has to be there. What is said here is in docs/reference/alertmanager.md.
+# Three Alertmanager replicas and a route for the orders team. Create both namespaces first. See docs/monitoring/alertmanager.md.
 apiVersion: monitoring.coreos.com/v1
 kind: Alertmanager
 metadata:
@@ -7,10 +7,10 @@ metadata:
 spec:
   version: v0.33.1
   replicas: 3
-  # Every AlertmanagerConfig, whatever its labels and its namespace.
+  # Select every AlertmanagerConfig in every namespace.
   alertmanagerConfigSelector: {}
   alertmanagerConfigNamespaceSelector: {}
-  # Another one is restarted when the last has been ready for a minute, in which each Prometheus has sent its alerts again.
+  # Wait one minute between replica restarts, so that Prometheus can resend its alerts to the restarted replica.
   minReadySeconds: 60
   storage:
     volumeClaimTemplate:
@@ -25,7 +25,7 @@ metadata:
   name: orders
   namespace: orders
 spec:
-  # Alerts with the label namespace="orders", and no others.
+  # This route matches only alerts with the label namespace="orders".
   route:
     receiver: on-call
     groupBy: [alertname]
@@ -33,5 +33,5 @@ spec:
   receivers:
     - name: on-call
       webhookConfigs:
-        # A Secret of this namespace: kubectl -n orders create secret generic on-call --from-literal=url=https://…
+        # Create the Secret in this namespace: kubectl -n orders create secret generic on-call --from-literal=url=https://…
         - urlSecret: {name: on-call, key: url}

@@ -1,5 +1,5 @@
-# An agent on each node scrapes that one's pods and sends what they say to a store. Its account needs the right to find pods:
-# examples/prometheus/access.yaml has one for its own namespace.
+# Runs an agent on each node, which scrapes the node's pods and forwards the samples with remote write. The agent's service account needs
+# permission to discover pods. examples/prometheus/access.yaml grants this permission for the monitoring namespace.
 apiVersion: monitoring.coreos.com/v1alpha1
 kind: PrometheusAgent
 metadata:
@@ -10,7 +10,7 @@ spec:
   serviceAccountName: prometheus
   podMonitorSelector: {}
   remoteWrite:
-    # A Prometheus of the same namespace, with enableRemoteWriteReceiver: true.
+    # The target is a Prometheus in the same namespace that sets enableRemoteWriteReceiver: true.
     - url: http://prometheus-operated.monitoring.svc:9090/api/v1/write
 ---
 apiVersion: monitoring.coreos.com/v1

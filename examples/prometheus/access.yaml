@@ -1,12 +1,12 @@
-# What a Prometheus needs before it can start: its namespace, a ServiceAccount, and the right to find targets there. Apply it once by hand:
+# Creates the namespace, the ServiceAccount and the target discovery permissions that Prometheus needs. Apply this file once:
 #   kubectl apply -f access.yaml
-# The operator makes none of these, so that whoever may write a document hands out no rights by it.
+# The operator does not create these objects, so that write access to the repository cannot be used to grant permissions.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: monitoring
   annotations:
-    # For the policies of deploy/admission: documents of this namespace may have pods run as this account.
+    # If the policies in deploy/admission are installed, this annotation allows managed pods in this namespace to use the service account.
     gitops-operator.dev/service-accounts: prometheus
 ---
 apiVersion: v1
@@ -15,7 +15,7 @@ metadata:
   name: prometheus
   namespace: monitoring
 ---
-# For monitors of other namespaces: another RoleBinding there, or a ClusterRoleBinding to this ClusterRole for all of them.
+# To discover targets in other namespaces, bind this ClusterRole in each namespace, or create a ClusterRoleBinding for all namespaces.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,4 +1,4 @@
-# Two replicas that each scrape all targets, so that one may be restarted; the history of each is on a volume of its own.
+# Both replicas scrape all targets, so monitoring continues while one replica restarts. Each replica stores its data on its own volume.
 apiVersion: monitoring.coreos.com/v1
 kind: Prometheus
 metadata:
@@ -10,7 +10,7 @@ spec:
   serviceAccountName: prometheus
   serviceMonitorSelector: {}
   ruleSelector: {}
-  # Alerts go to every Alertmanager of this namespace, once there are any: examples/monitoring/alertmanager.yaml.
+  # Send alerts to all Alertmanagers in this namespace. To create them, see examples/monitoring/alertmanager.yaml.
   alerting:
     alertmanagers:
       - name: alertmanager-operated
@@ -22,7 +22,7 @@ spec:
           requests:
             storage: 50Gi
 ---
-# It scrapes itself, by the Service that the operator makes for all Prometheus of a namespace.
+# Prometheus scrapes itself through the Service that the operator creates for all Prometheus servers in the namespace.
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:

@@ -1,4 +1,4 @@
-# The etcd cluster that the orders service keeps its locks and settings in.
+# The etcd cluster that stores the locks and settings of the orders service.
 apiVersion: gitops-operator.dev/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -7,23 +7,23 @@ metadata:
   labels:
     team: orders
 spec:
-  # Voting members: an odd number, at most 7. Three go on while one has failed, five while two have.
+  # The number of voting members must be odd and at most 7. Three members tolerate one failure, and five tolerate two.
   size: 3
-  # A release of etcd, in three numbers.
+  # The etcd release, as MAJOR.MINOR.PATCH.
   version: 3.6.17
-  # Each member keeps its data in a claim of this size. (`ephemeral: true` instead keeps none.)
+  # Each member stores its data in a PVC of this size. To run without persistent data, set `ephemeral: true` instead.
   storage:
     size: 1Gi
-  # What each member may use on its machine.
+  # The resource requests and limits of each member.
   resources:
     requests:
       cpu: 100m
       memory: 128Mi
     limits:
       memory: 512Mi
-  # Connections are encrypted. The operator makes the certificates; applications mount the Secret orders-client-tls.
+  # Encrypt connections with certificates that the operator issues. Applications mount the Secret orders-client-tls.
   tls: {}
-  # Old values are forgotten after an hour; without this etcd keeps all of them until it is full.
+  # Discard old revisions after one hour. Without compaction, etcd keeps every revision until it reaches its storage quota.
   options:
     autoCompaction:
       mode: periodic
