@@ -1,5 +1,5 @@
-# The sandbox's tools, of which `make demo-in-cluster` runs a client on a cluster that is not the sandbox. `make sandbox-image` builds it.
-# As in the operator's Dockerfile; this image is for trying things, and is in no release.
+# An image with the sandbox program. `make sandbox-image` builds it, and `make demo-in-cluster` runs its etcd client on a real cluster.
+# The build follows the operator's Dockerfile. The image is only for demos and tests, and is not published in releases.
 ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0-noble
 ARG BASE=mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
 
@@ -11,7 +11,7 @@ WORKDIR /source
 COPY global.json Directory.Build.props Directory.Packages.props ./
 COPY sandbox/Sandbox.csproj sandbox/packages.lock.json sandbox/
 
-# Twice, as in the operator's Dockerfile: locked packages first, then the runtime, which no lock file covers.
+# Restore twice, as in the operator's Dockerfile: first the locked packages, then the runtime, which is not in the lock file.
 RUN case "${TARGETARCH:-amd64}" in \
       amd64) rid=linux-x64 ;; \
       arm64) rid=linux-arm64 ;; \

@@ -1,11 +1,11 @@
 namespace GitOpsOperator.Sandbox;
 
-/// <param name="OldName">What it was called before, for one minor version more.</param>
-/// <param name="OfNode">It happens to a node, not to a pod.</param>
-/// <param name="Lasts">It is told how many seconds something takes, until it is told otherwise.</param>
+/// <param name="OldName">An alias that is also accepted, or null if the fault has no alias.</param>
+/// <param name="OfNode">Whether the fault applies to a node instead of a pod.</param>
+/// <param name="Lasts">Whether the fault requires a delay in seconds. The delay applies until it is changed.</param>
 public sealed record Fault(string Name, string Description, string? OldName = null, bool OfNode = false, bool Lasts = false);
 
-/// <summary>What can be made to happen in a sandbox.</summary>
+/// <summary>The faults that can be injected into a sandbox.</summary>
 public static class Faults
 {
     public static readonly Fault Kill = new("kill", "SIGKILL to the pod's containers");
@@ -71,7 +71,7 @@ public static class Faults
         SilentAddresses,
     ];
 
-    /// <summary>By its name or its old one; null where there is no such fault.</summary>
+    /// <summary>Finds a fault by its name or alias. Returns null if the name is unknown.</summary>
     public static Fault? Find(string? name) =>
         All.FirstOrDefault(fault => fault.Name == name || (name is not null && fault.OldName == name));
 }

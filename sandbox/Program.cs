@@ -1,11 +1,11 @@
 using GitOpsOperator.Sandbox;
 using GitOpsOperator.Sandbox.Cli;
 
-// The sandbox starts its own program again inside its namespaces.
+// The sandbox runs a second instance of this program inside its namespaces.
 if (args is [SandboxCommand.NodeArgument, ..])
 {
     return await SandboxCommand.RunNodeAsync(args, CancellationToken.None);
 }
 
-// A storm ends its sandbox and its programs in order when it is interrupted; what it left behind would outlive it.
+// Give an interrupted storm time to stop its sandbox and child processes, which would otherwise keep running.
 return await SandboxCommands.Create().Parse(args).InvokeAsync(new() { ProcessTerminationTimeout = TimeSpan.FromMinutes(1) });

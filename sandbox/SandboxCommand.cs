@@ -2,29 +2,32 @@ using GitOpsOperator.Sandbox.Launch;
 
 namespace GitOpsOperator.Sandbox;
 
-/// <summary>What <c>gitops-sandbox</c> does, one method for each of its commands.</summary>
+/// <summary>Implements the <c>gitops-sandbox</c> commands.</summary>
 public static class SandboxCommand
 {
-    /// <summary>Hidden first argument with which the program starts itself inside the namespaces.</summary>
+    /// <summary>The internal first argument with which the program starts itself inside the namespaces.</summary>
     public const string NodeArgument = "sandbox-node";
 
     private const string Default = "default";
 
     /// <summary>
-    /// Runs a sandbox in the foreground until it is cancelled: exit code 0 then, 1 when it fails, 2 where the machine forbids namespaces.
+    /// Runs a sandbox in the foreground. Returns 0 after cancellation, 1 after a failure, or 2 if the system forbids namespaces.
     /// </summary>
     public static Task<int> RunAsync(SandboxOptions options, TextWriter output, CancellationToken cancellationToken) =>
         new SandboxOutside(options, output).RunAsync(cancellationToken);
 
-    /// <summary>The inside; to be called for arguments that begin with <see cref="NodeArgument"/>, before anything else is read or
-    /// written.</summary>
+    /// <summary>
+    /// Runs the inner process. If the first argument is <see cref="NodeArgument"/>, call this method before any console input or output.
+    /// </summary>
     public static Task<int> RunNodeAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         arguments is [NodeArgument, var options]
             ? SandboxInside.RunAsync(InsideOptions.Parse(options), cancellationToken)
             : throw new ArgumentException($"{NodeArgument} is started by the sandbox itself and takes one argument", nameof(arguments));
 
-    /// <summary>Runs a command inside and returns its exit code. On cancellation the command gets SIGTERM, and SIGKILL after 10
-    /// s.</summary>
+    /// <summary>
+    /// Runs a command inside the sandbox and returns its exit code. On cancellation, the command receives SIGTERM, and SIGKILL 10 seconds
+    /// later.
+    /// </summary>
     public static Task<int> ExecAsync(
         string directory,
         IReadOnlyList<string> command,
@@ -32,9 +35,9 @@ public static class SandboxCommand
         CancellationToken cancellationToken
     ) => WithRunningAsync(directory, error, state => SandboxExec.RunAsync(state, command, cancellationToken));
 
-    /// <param name="target">A pod's name, or namespace/name; a node's name.</param>
-    /// <param name="from">Of a partition: an address, with a port where only that is meant; null for everything.</param>
-    /// <param name="seconds">Of what makes something slow: how long it takes, as <see cref="DelayRange.Parse"/> reads it.</param>
+    /// <param name="target">A pod as NAME or NAMESPACE/NAME, or a node name.</param>
+    /// <param name="from">For a partition, the address and optional port to block. Null blocks all traffic.</param>
+    /// <param name="seconds">For a fault that adds a delay, the delay in the syntax of <see cref="DelayRange.Parse"/>.</param>
     public static Task<int> FaultAsync(
         string directory,
         Fault fault,
@@ -65,8 +68,8 @@ public static class SandboxCommand
         );
 
     /// <summary>
-    /// Listens on a port and carries what connects there through this program's input and output to whoever started it, until that one
-    /// hangs up: how pods reach a port of a machine outside their cluster.
+    /// Listens on a port and tunnels connections over stdin and stdout until the parent process disconnects. This lets pods reach a port on
+    /// a machine outside their cluster.
     /// </summary>
     public static async Task<int> RelayAsync(int port, CancellationToken cancellationToken)
     {

@@ -2,8 +2,8 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Sandbox.Alerts;
 
-/// <summary>How often a receiver was notified of an alert in one status.</summary>
-/// <param name="Receiver">Its name in Alertmanager's configuration.</param>
+/// <summary>The number of notifications that a receiver got for one alert with one status.</summary>
+/// <param name="Receiver">The receiver's name in the Alertmanager configuration.</param>
 /// <param name="Status"><c>firing</c> or <c>resolved</c>.</param>
 /// <param name="Fingerprint">Alertmanager's hash of the labels.</param>
 public sealed record AlertCount(
@@ -14,13 +14,13 @@ public sealed record AlertCount(
     int Notifications
 )
 {
-    /// <summary>When each notification arrived and who sent it, oldest first.</summary>
+    /// <summary>The arrival time and sender of each notification, oldest first.</summary>
     public IReadOnlyList<AlertArrival> Arrivals { get; init; } = [];
 
-    /// <summary>The alerts of one notification, once each.</summary>
-    /// <param name="notification">As https://prometheus.io/docs/alerting/latest/configuration/#webhook_config has it.</param>
+    /// <summary>Returns a count of 1 for each alert in a notification.</summary>
+    /// <param name="notification">The webhook payload (https://prometheus.io/docs/alerting/latest/configuration/#webhook_config).</param>
     /// <exception cref="KeyNotFoundException">A field is missing.</exception>
-    /// <exception cref="InvalidOperationException">A field is of another type.</exception>
+    /// <exception cref="InvalidOperationException">A field has the wrong type.</exception>
     internal static IReadOnlyList<AlertCount> Of(JsonElement notification)
     {
         var receiver = Text(notification, "receiver");
@@ -44,7 +44,7 @@ public sealed record AlertCount(
         ];
     }
 
-    /// <summary>Such as <c>firing Watchdog by default/team/web</c>.</summary>
+    /// <summary>The log line for this alert, such as <c>firing Watchdog by default/team/web</c>.</summary>
     internal string Line => $"{Status} {Labels.GetValueOrDefault("alertname")} by {Receiver}";
 
     private static string Text(JsonElement parent, string name) => parent.GetProperty(name).GetString() ?? "";

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Sandbox.Alerts;
 
-/// <summary>All that a receiver was notified of since it started.</summary>
+/// <summary>Counts the notifications that have arrived since the receiver started.</summary>
 internal sealed class AlertCounts
 {
     private readonly Lock _lock = new();

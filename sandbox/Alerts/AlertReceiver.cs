@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Sandbox.Alerts;
 
 /// <summary>
-/// Takes what an Alertmanager sends to a webhook (https://prometheus.io/docs/alerting/latest/configuration/#webhook_config), writes a line
-/// for each alert in it, and answers a GET with how often it was notified of each.
+/// An Alertmanager webhook receiver (https://prometheus.io/docs/alerting/latest/configuration/#webhook_config) that logs one line for each
+/// alert. A GET request returns the number of notifications for each alert.
 /// </summary>
 public static class AlertReceiver
 {
@@ -36,7 +36,7 @@ public static class AlertReceiver
         }
         catch (OperationCanceledException)
         {
-            // That is how it ends.
+            // Cancellation is the normal way to stop the receiver.
         }
     }
 

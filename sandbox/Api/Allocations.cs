@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>What the server hands out: the addresses of Services (10.96.0.0/16).</summary>
+/// <summary>Allocates cluster IPs for Services from 10.96.0.0/16.</summary>
 internal static class Allocations
 {
     public static void Fill(ResourceKind kind, JsonObject node, Store store)
@@ -30,7 +30,7 @@ internal static class Allocations
         spec.Default("clusterIPs", new JsonArray(address));
     }
 
-    /// <summary>An update that does not name what was handed out keeps it.</summary>
+    /// <summary>Preserves the allocated cluster IP if an update omits it.</summary>
     public static void Keep(ResourceKind kind, JsonObject before, JsonObject next)
     {
         if (kind.Kind == "Service" && next.Text("spec", "clusterIP") is null or "")

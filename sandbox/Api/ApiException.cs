@@ -3,7 +3,7 @@ using GitOpsOperator.Sandbox.Api.Lists;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>A refusal, as the client sees it: a Status object with code, reason and causes.</summary>
+/// <summary>An API error. The client receives it as a Status object with a code, a reason and causes.</summary>
 internal sealed class ApiException : Exception
 {
     private readonly string _reason;
@@ -87,7 +87,7 @@ internal sealed class ApiException : Exception
     public static ApiException Forbidden(ResourceKind kind, string name, string why) =>
         new(403, "Forbidden", $"{kind.Qualified} \"{name}\" is forbidden: {why}", Details(kind, name));
 
-    /// <param name="resource">With its subresource.</param>
+    /// <param name="resource">The resource, including any subresource.</param>
     public static ApiException Forbidden(string user, string verb, string group, string resource, string ns, string name) =>
         new(
             403,
@@ -103,7 +103,7 @@ internal sealed class ApiException : Exception
 
     public static ApiException Expired(long wanted, long oldest) => new(410, "Expired", $"too old resource version: {wanted} ({oldest})");
 
-    /// <param name="rest">With which the client gets the rest as it is now, where it prefers that to a new list.</param>
+    /// <param name="rest">A token that lets the client fetch the remaining pages at the current revision instead of listing again.</param>
     public static ApiException PagesExpired(ContinueToken rest) =>
         new(
             410,
@@ -158,10 +158,12 @@ internal sealed class ApiException : Exception
             }
         );
 
-    /// <summary>What a real server does and this one does not: said by name, never answered half right.</summary>
+    /// <summary>
+    /// Reports a Kubernetes feature that the sandbox lacks. The sandbox rejects such requests instead of implementing them partially.
+    /// </summary>
     public static ApiException NotImplemented(string what) => new(501, "NotImplemented", NotDone(what));
 
-    /// <summary>The same to who asks whether it is there.</summary>
+    /// <summary>Reports a missing feature with status 404, for clients that probe for optional resources.</summary>
     public static ApiException NotServed(string what) => new(404, "NotFound", NotDone(what), []);
 
     private static string NotDone(string what) => $"the sandbox's API server does not do this: {what}; use a real cluster for it";
@@ -179,7 +181,7 @@ internal sealed class ApiException : Exception
     }
 }
 
-/// <param name="Reason">FieldValueInvalid, FieldValueRequired, FieldValueForbidden...</param>
+/// <param name="Reason">The cause type, such as FieldValueInvalid, FieldValueRequired or FieldValueForbidden.</param>
 internal sealed record InvalidField(string Field, string Reason, string Message)
 {
     public static InvalidField Value(string field, string? value, string why) =>

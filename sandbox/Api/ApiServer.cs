@@ -15,8 +15,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>A Kubernetes API server inside this process: about a dozen kinds in memory, over TLS, for KubernetesClient and kubectl.
-/// What it does not do it answers with 501 by name. It is a sandbox; production is Kubernetes.</summary>
+/// <summary>
+/// An in-process Kubernetes API server that stores objects in memory and serves KubernetesClient and kubectl over TLS. Unsupported features
+/// return status 501 with the feature's name. The server is not meant for production.
+/// </summary>
 public sealed class ApiServer : IApiServer
 {
     private readonly WebApplication _web;
@@ -37,15 +39,15 @@ public sealed class ApiServer : IApiServer
         Holds = holds;
     }
 
-    /// <summary>Writes that are to stand still.</summary>
+    /// <summary>Lets tests pause selected write requests.</summary>
     public Holds Holds { get; }
 
-    /// <summary>The first address it listens on, with its real port; null when it listens on a unix socket only.</summary>
+    /// <summary>The first TCP endpoint, with the port that was bound. Null if the server listens only on a Unix socket.</summary>
     public IPEndPoint? Endpoint { get; private init; }
 
     private AuditLog? Audit { get; init; }
 
-    /// <summary>Every address it listens on.</summary>
+    /// <summary>All TCP endpoints that the server listens on.</summary>
     public IReadOnlyList<IPEndPoint> Endpoints { get; private init; } = [];
 
     public string Url =>
@@ -55,7 +57,7 @@ public sealed class ApiServer : IApiServer
                 "the API server listens on a unix socket only; give ApiServerOptions.Endpoints an address"
             );
 
-    /// <summary>A kubeconfig for the first address.</summary>
+    /// <summary>A kubeconfig for the first endpoint.</summary>
     public string KubeconfigYaml => KubeconfigFor(Url);
 
     public static async Task<ApiServer> StartAsync(ApiServerOptions options, CancellationToken cancellationToken)
@@ -64,7 +66,7 @@ public sealed class ApiServer : IApiServer
         var (certificate, authorityPem) = Certificates.Create(names, options.Time);
         var token = RandomNumberGenerator.GetHexString(32, lowercase: true);
 
-        // Empty: no configuration files, environment or console of the surrounding program reach into the server.
+        // The empty builder keeps the host program's configuration files, environment and console logging out of the server.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrel(kestrel =>
         {
@@ -77,7 +79,7 @@ public sealed class ApiServer : IApiServer
 
             if (options.UnixSocket is { } socket)
             {
-                // A socket file left by a server that was killed would keep this one from listening.
+                // A server that was killed leaves its socket file behind, and binding to an existing file fails.
                 File.Delete(socket);
                 kestrel.ListenUnixSocket(socket, listen => listen.UseHttps(certificate));
             }
@@ -127,12 +129,12 @@ public sealed class ApiServer : IApiServer
         return server;
     }
 
-    /// <summary>From now on commands can be run in what runs there.</summary>
+    /// <summary>Connects the server to the nodes' containers, which enables exec, logs and port forwarding.</summary>
     internal void Reach(IContainers containers) => _handler.Containers = containers;
 
     public string KubeconfigFor(string url) => Kubeconfig.Of(url, _authorityPem, _token);
 
-    /// <summary>Writes the kubeconfig so that only its owner can read it: it holds the token.</summary>
+    /// <summary>Writes the kubeconfig. Only the owner can read the file, because it contains the token.</summary>
     public Task WriteKubeconfigAsync(string path, CancellationToken cancellationToken) =>
         Kubeconfig.WriteAsync(path, KubeconfigYaml, cancellationToken);
 
@@ -146,7 +148,7 @@ public sealed class ApiServer : IApiServer
     {
         await _stop.CancelAsync();
         await _controllers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        // Watches would hold a graceful stop up until their clients leave; they are used to a server going away.
+        // A graceful shutdown would wait until all watches disconnect. Stop immediately, because watch clients tolerate disconnects.
         using var now = new CancellationTokenSource();
         await now.CancelAsync();
         await _web.StopAsync(now.Token);

@@ -4,35 +4,42 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>Where the API server listens and what it allows.</summary>
+/// <summary>The endpoints and limits of the API server.</summary>
 public sealed record ApiServerOptions
 {
-    /// <summary>Addresses to listen on; port 0 takes a free one. The first one is the kubeconfig's.</summary>
+    /// <summary>The endpoints to listen on. Port 0 selects a free port. The kubeconfig uses the first endpoint.</summary>
     public IReadOnlyList<IPEndPoint> Endpoints { get; init; } = [new IPEndPoint(IPAddress.Loopback, 0)];
 
-    /// <summary>A unix socket beside them (TLS too): it is reached across network namespaces, through the file system.</summary>
+    /// <summary>
+    /// The path of an additional Unix socket, or null to use only TCP. The socket also uses TLS, and it is reachable from other network
+    /// namespaces.
+    /// </summary>
     public string? UnixSocket { get; init; }
 
-    /// <summary>Further host names and addresses that the certificate is good for, e.g. of a forwarder in front of the socket.</summary>
+    /// <summary>
+    /// Additional host names and IP addresses for the server certificate, such as the address of a forwarder to the Unix socket.
+    /// </summary>
     public IReadOnlyList<string> CertificateNames { get; init; } = ["localhost", "127.0.0.1"];
 
-    /// <summary>File that gets a line for each write asked for with a service account's token; null keeps none.</summary>
+    /// <summary>The audit log file, which has one line for each write by a service account. Null disables the audit log.</summary>
     public string? AuditFile { get; init; }
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Where the server's own faults are told.</summary>
+    /// <summary>The logger for internal server errors.</summary>
     public ILogger Logger { get; init; } = NullLogger.Instance;
 
-    /// <summary>Changes that are kept; a watch from further back is answered 410, as a real server does after compaction.</summary>
+    /// <summary>
+    /// The number of changes to retain. A watch that starts at an older revision fails with 410, as it does in Kubernetes after compaction.
+    /// </summary>
     public int HistoryLimit { get; init; } = 2_000;
 
-    /// <summary>Events a slow watcher may lag behind before its watch is ended.</summary>
+    /// <summary>The number of events that a slow client can fall behind before the server closes its watch.</summary>
     public int WatchBuffer { get; init; } = 1_000;
 
-    /// <summary>A request body's limit; a real server's is etcd's.</summary>
+    /// <summary>The maximum size of a request body. In Kubernetes, this limit derives from etcd's request size limit.</summary>
     public int MaxBodyBytes { get; init; } = 3 * 1024 * 1024;
 
-    /// <summary>How often a watch that asked for bookmarks gets one.</summary>
+    /// <summary>The interval between bookmarks on a watch that requested them.</summary>
     public TimeSpan BookmarkInterval { get; init; } = TimeSpan.FromSeconds(10);
 }

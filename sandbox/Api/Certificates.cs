@@ -4,25 +4,24 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>A server's certificate and key, and the authority that a client has to trust, in PEM.</summary>
+/// <summary>A server certificate, its key and the CA certificate that clients must trust, all in PEM format.</summary>
 internal sealed record ServerCertificate(string Pem, string KeyPem, string AuthorityPem);
 
-/// <summary>A certificate authority that lives as long as the server, and the server's certificate under it. Nothing touches the
-/// disk.</summary>
+/// <summary>Creates a temporary CA and a server certificate signed by it. Both are kept only in memory.</summary>
 internal static class Certificates
 {
     public static (X509Certificate2 Server, string AuthorityPem) Create(IEnumerable<string> names, TimeProvider time)
     {
         var pem = CreatePem(names, time);
         using var withKey = X509Certificate2.CreateFromPem(pem.Pem, pem.KeyPem);
-        // Through PKCS#12: a key that only lives in memory cannot be used by TLS on every platform.
+        // Export and reload the key as PKCS#12, because TLS cannot use an ephemeral key on some platforms.
         return (X509CertificateLoader.LoadPkcs12(withKey.Export(X509ContentType.Pkcs12), null), pem.AuthorityPem);
     }
 
-    /// <summary>For a server that is another program; the key is the caller's to hide.</summary>
+    /// <summary>Creates a certificate in PEM format for a server in another process. The caller must protect the key.</summary>
     public static ServerCertificate CreatePem(IEnumerable<string> names, TimeProvider time)
     {
-        // A day back: the client's clock may be behind ours.
+        // Backdate the certificate by a day in case the client's clock is behind.
         var from = time.GetUtcNow().AddDays(-1);
         var until = from.AddYears(1);
 

@@ -3,8 +3,10 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>The values a real server fills in where the client left them out. Clients see them, and an apply that does not name them
-/// must not take them away.</summary>
+/// <summary>
+/// Sets the defaults that Kubernetes applies to omitted fields. Defaults are visible to clients, and must survive a server-side apply that
+/// omits them.
+/// </summary>
 internal static class Defaults
 {
     public static void Fill(ResourceKind kind, JsonObject node)
@@ -39,7 +41,7 @@ internal static class Defaults
         }
     }
 
-    /// <summary>The status an object begins with.</summary>
+    /// <summary>Sets the initial status of a new object.</summary>
     public static void FirstStatus(ResourceKind kind, JsonObject node)
     {
         node.Remove("status");
@@ -73,7 +75,7 @@ internal static class Defaults
         }
     }
 
-    /// <summary>A definition is in force as soon as it is stored.</summary>
+    /// <summary>Returns the status of a CRD. The sandbox establishes a CRD as soon as it is stored.</summary>
     private static JsonObject DefinitionStatus(JsonObject node)
     {
         JsonObject Condition(string type, string reason) =>
@@ -238,7 +240,7 @@ internal static class Defaults
     private static void Secret(JsonObject node)
     {
         node.Default("type", "Opaque");
-        // stringData is for writing only.
+        // stringData is a write-only field.
         foreach (var (key, value) in node["stringData"] as JsonObject ?? [])
         {
             node.Object("data")[key] = Convert.ToBase64String(Encoding.UTF8.GetBytes(value!.GetValue<string>()));

@@ -5,7 +5,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>What becomes of an object's dependents when it is deleted.</summary>
+/// <summary>Specifies how deleting an object affects its dependents.</summary>
 internal enum Propagation
 {
     Background,
@@ -21,11 +21,11 @@ internal sealed record DeleteOptions(
     bool DryRun = false
 )
 {
-    /// <summary>Options are written like an object, and are none that is kept.</summary>
+    /// <summary>A pseudo-kind for parsing the request body. Delete options have the format of an object but are never stored.</summary>
     private static readonly ResourceKind Written = new("", "v1", "DeleteOptions", "deleteoptions", Schema.Of<V1DeleteOptions>(), []);
 
-    /// <summary>From the body, where clients put them, and from the query, where the API also allows some.</summary>
-    /// <exception cref="ApiException">400 or 422: they are none.</exception>
+    /// <summary>Parses the options from the request body, and falls back to the query parameters.</summary>
+    /// <exception cref="ApiException">400 or 422 if the options are invalid.</exception>
     public static DeleteOptions From(JsonNode? given, Func<string, string?> query)
     {
         var body = given is null ? null : new Conform().Object(given, Written);

@@ -4,14 +4,16 @@ using GitOpsOperator.Sandbox.Api.Definitions;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>Deleting: at once where nothing stands against it, else by a deletionTimestamp that finalizers and, for pods, the grace
-/// period keep visible.</summary>
+/// <summary>
+/// Deletes objects. An object that has finalizers or a pod grace period remains visible with a deletionTimestamp. Other objects are removed
+/// immediately.
+/// </summary>
 internal sealed class Deletions(Store store, TimeProvider time)
 {
     public const string ForegroundFinalizer = "foregroundDeletion";
     public const string OrphanFinalizer = "orphan";
 
-    /// <returns>The last state and whether the object is gone.</returns>
+    /// <returns>The object's last state, and whether the object was removed.</returns>
     public (StoredObject Last, bool Gone) Delete(ResourceKind kind, string ns, string name, DeleteOptions options)
     {
         lock (store.Gate)
@@ -61,7 +63,7 @@ internal sealed class Deletions(Store store, TimeProvider time)
                 metadata["generation"] = (node.Number("metadata", "generation") ?? 0) + 1;
             }
 
-            // Even a pod that goes at once is first seen with its deletionTimestamp: watches get both, as from a real server.
+            // As in Kubernetes, watches see a pod with its deletionTimestamp before the delete event, even without a grace period.
             if (grace == 0 && finalizers.Count == 0)
             {
                 return (store.Remove(store.Put(kind, node)), true);
@@ -71,7 +73,7 @@ internal sealed class Deletions(Store store, TimeProvider time)
         }
     }
 
-    /// <summary>Takes a finalizer away; the object goes with its last one.</summary>
+    /// <summary>Removes a finalizer. The object is removed when it has no finalizers and no grace period left.</summary>
     public void RemoveFinalizer(StoredObject stored, string finalizer)
     {
         lock (store.Gate)
@@ -97,7 +99,7 @@ internal sealed class Deletions(Store store, TimeProvider time)
         }
     }
 
-    /// <summary>What lies in a namespace that is being deleted goes, and then the namespace itself.</summary>
+    /// <summary>Deletes the objects in a terminating namespace, and removes the namespace once it is empty.</summary>
     public void Empty(StoredObject @namespace)
     {
         lock (store.Gate)
@@ -125,7 +127,7 @@ internal sealed class Deletions(Store store, TimeProvider time)
         return @namespace;
     }
 
-    /// <summary>With a definition go the objects of its kind, whatever finalizers they have: a real server waits for those.</summary>
+    /// <summary>Removes all objects of a deleted CRD. Unlike Kubernetes, the sandbox does not wait for their finalizers.</summary>
     private void DeleteDefined(ResourceKind kind)
     {
         foreach (var stored in store.List(kind, null).Objects)
@@ -158,7 +160,7 @@ internal sealed class Deletions(Store store, TimeProvider time)
         }
     }
 
-    /// <summary>A pod that no node runs, or that has ended, needs no grace.</summary>
+    /// <summary>Returns the grace period in seconds, which is 0 for a pod that is unscheduled or has finished.</summary>
     private static long GraceOf(JsonObject pod, DeleteOptions options)
     {
         if (pod.Text("spec", "nodeName") is not { Length: > 0 } || pod.Text("status", "phase") is "Succeeded" or "Failed")

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>What every cluster has from the start.</summary>
+/// <summary>Creates the namespaces and the service account that every new Kubernetes cluster has.</summary>
 internal static class FirstObjects
 {
     public static void Create(Store store, TimeProvider time)

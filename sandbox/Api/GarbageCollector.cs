@@ -2,15 +2,17 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>Deletes what belonged to owners that are gone, and finishes foreground and orphaning deletions. In a real cluster this is
-/// a controller beside the API server; here it runs inside, so that the server keeps its promise alone.</summary>
+/// <summary>
+/// Deletes objects whose owners no longer exist, and completes foreground and orphan deletions. Kubernetes uses a separate controller for
+/// this. The sandbox runs it inside the API server, so that cascading deletion works without other components.
+/// </summary>
 internal sealed class GarbageCollector(Store store, Deletions deletions)
 {
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
         {
-            // A subscription ends when it lags behind; the sweep looks at everything, so nothing is missed by starting anew.
+            // The store closes a subscription that falls behind. Each new subscription starts with a full sweep, so no change is missed.
             using var changes = store.Subscribe(null, null, store.Revision);
             Sweep();
             while (await changes.Changes.WaitToReadAsync(cancellationToken))
@@ -29,7 +31,9 @@ internal sealed class GarbageCollector(Store store, Deletions deletions)
         }
     }
 
-    /// <summary>Somebody goes, or belongs to somebody who does. To look at everything takes longer the more there is.</summary>
+    /// <summary>
+    /// Checks whether a change involves the deletion of an object or of its owner. Other changes skip the sweep, which scans every object.
+    /// </summary>
     private bool Concerns(StoreEvent change) =>
         change.Deleted || change.Object.IsDeleting || change.Object.OwnerUids.Any(uid => store.Find(uid) is not { IsDeleting: false });
 
@@ -76,14 +80,14 @@ internal sealed class GarbageCollector(Store store, Deletions deletions)
         }
         else if (present.Count < stored.OwnerUids.Count)
         {
-            // One owner still holds it: only the references to the others go.
+            // The object still has an owner, so remove only the references to missing owners.
             Disown(stored, uid => !owners.ContainsKey(uid));
         }
     }
 
     private void Owner(StoredObject owner, IReadOnlyList<StoredObject> all)
     {
-        // Read anew: the pass over the dependents may have removed some.
+        // Read the dependents again, because this sweep may already have removed some of them.
         var dependents = all.Where(stored => stored.OwnerUids.Contains(owner.Uid))
             .Select(stored => store.Get(stored.Kind, stored.Namespace, stored.Name))
             .OfType<StoredObject>()

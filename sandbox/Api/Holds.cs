@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>Where a write is held: before it takes effect, or after that and before its answer is sent.</summary>
+/// <summary>Specifies when a write is paused: before it takes effect, or after it takes effect but before the response is sent.</summary>
 public enum HoldPoint
 {
     Before,
@@ -8,26 +8,26 @@ public enum HoldPoint
 }
 
 /// <summary>
-/// Writes that stand still in the API server, so that whoever sent one is for certain between two steps: it waits for the answer, and the
-/// effect is there or not as was asked. Only the first matching write is held; reads and watches never are.
+/// Pauses writes in the API server, so that a test can stop a client at a known point between two steps. Each hold pauses only the first
+/// matching write. Reads and watches are never paused.
 /// </summary>
 public sealed class Holds
 {
-    /// <summary>What is written beside the steps of a cluster.</summary>
+    /// <summary>The API groups that the operator writes to independently of a cluster's steps.</summary>
     private static readonly string[] AtAnyTime = ["/apis/coordination.k8s.io/", "/apis/gitops-operator.dev/"];
 
     private readonly Lock _lock = new();
     private readonly List<Hold> _waiting = [];
 
     /// <summary>
-    /// Before a service account, as in <c>of:system:serviceaccount:NAMESPACE:NAME</c>: any write of its, but for those of leases and of
-    /// what only shows a cluster.
+    /// The prefix that selects writes by service account, as in <c>of:system:serviceaccount:NAMESPACE:NAME</c>. Writes to Leases and to the
+    /// operator's status resources do not match.
     /// </summary>
     public const string OfAccount = "of:";
 
     /// <summary>
-    /// Holds the next write whose path ends with <paramref name="resource"/>, such as <c>configmaps/orders-record</c>, or that the account
-    /// makes which follows <see cref="OfAccount"/> in it.
+    /// Pauses the next write whose path ends with <paramref name="resource"/>, such as <c>configmaps/orders-record</c>. If the value starts
+    /// with <see cref="OfAccount"/>, the hold pauses the next write by that service account instead.
     /// </summary>
     public Hold Next(HoldPoint point, string resource)
     {
@@ -40,8 +40,8 @@ public sealed class Holds
         return hold;
     }
 
-    /// <summary>The hold that this write runs into, which no other write will.</summary>
-    /// <param name="account">Who writes; null for the administrator.</param>
+    /// <summary>Removes and returns the hold that matches a write, or returns null if no hold matches.</summary>
+    /// <param name="account">The service account that sent the write, or null for the administrator.</param>
     internal Hold? Take(string method, string path, string? account)
     {
         if (method is not ("PUT" or "PATCH" or "DELETE"))
@@ -69,7 +69,7 @@ public sealed class Holds
         }
     }
 
-    /// <summary>One of them; disposing lets the write go on.</summary>
+    /// <summary>A hold for one write. Disposing the hold resumes the write.</summary>
     public sealed class Hold : IDisposable
     {
         private readonly Holds _holds;
@@ -83,10 +83,10 @@ public sealed class Holds
 
         public string Resource { get; }
 
-        /// <summary>Completes when a write stands still, with its method and path.</summary>
+        /// <summary>Completes when a write is paused. The result contains the write's method and path.</summary>
         public Task<string> Held => _held.Task;
 
-        /// <summary>Completes when the server has noticed that the sender of the held write is gone.</summary>
+        /// <summary>Completes when the server detects that the client of the paused write has disconnected.</summary>
         public Task Left => _left.Task;
 
         public void Dispose()
@@ -95,7 +95,7 @@ public sealed class Holds
             _released.TrySetResult();
         }
 
-        /// <summary>Stands still until released, or until the client has gone.</summary>
+        /// <summary>Waits until the hold is released or the client disconnects.</summary>
         internal async Task StandAsync(string write, CancellationToken cancellationToken)
         {
             _held.TrySetResult(write);

@@ -5,13 +5,15 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>Reading and writing JSON trees by path.</summary>
+/// <summary>Helpers that read and write JSON trees by path.</summary>
 internal static class Json
 {
-    /// <summary>Of what a client writes.</summary>
+    /// <summary>The maximum nesting depth of a request body.</summary>
     public const int MaxDepth = 64;
 
-    /// <summary>Of what is kept of it: who owns which field is told in the object itself, as deep as its fields are.</summary>
+    /// <summary>
+    /// The maximum nesting depth of a stored object. It is higher because managedFields repeats the object's structure inside the metadata.
+    /// </summary>
     private const int MaxStoredDepth = 4 * MaxDepth;
 
     private static readonly JsonSerializerOptions Plain = new()
@@ -22,7 +24,7 @@ internal static class Json
 
     public static byte[] Bytes(JsonNode node) => JsonSerializer.SerializeToUtf8Bytes(node, Plain);
 
-    /// <exception cref="ApiException">400 when it is not a JSON object.</exception>
+    /// <exception cref="ApiException">400 if the body is null or is not valid JSON.</exception>
     public static JsonNode Parse(ReadOnlySpan<byte> bytes)
     {
         try
@@ -36,7 +38,7 @@ internal static class Json
         }
     }
 
-    /// <summary>What was stored once.</summary>
+    /// <summary>Parses a stored object.</summary>
     public static JsonObject Stored(ReadOnlySpan<byte> bytes) =>
         JsonNode.Parse(bytes, documentOptions: new JsonDocumentOptions { MaxDepth = MaxStoredDepth })!.AsObject();
 
@@ -61,7 +63,10 @@ internal static class Json
     public static string? Text(this JsonNode? node, params ReadOnlySpan<string> path) =>
         At(node, path) is JsonValue value && value.TryGetValue<string>(out var text) ? text : null;
 
-    /// <summary>By its text: a number that was not read but made here as another integer type would not be given out as this one.</summary>
+    /// <summary>
+    /// Returns the integer at a path, or null. The value is parsed from its text, because a node that was created from another integer type
+    /// cannot be read as a long.
+    /// </summary>
     public static long? Number(this JsonNode? node, params ReadOnlySpan<string> path) =>
         At(node, path) is JsonValue value
         && value.GetValueKind() == JsonValueKind.Number
@@ -75,7 +80,7 @@ internal static class Json
     public static IEnumerable<JsonObject> Items(this JsonNode? node, params ReadOnlySpan<string> path) =>
         At(node, path) is JsonArray list ? list.OfType<JsonObject>() : [];
 
-    /// <summary>The object at a field, made when it is not there.</summary>
+    /// <summary>Returns the object in a field, and creates the object if it is missing.</summary>
     public static JsonObject Object(this JsonObject parent, string field)
     {
         if (parent[field] is JsonObject there)
@@ -90,7 +95,7 @@ internal static class Json
 
     public static JsonObject Metadata(this JsonObject node) => node.Object("metadata");
 
-    /// <summary>Takes a field from another object: its value there, or its absence.</summary>
+    /// <summary>Copies a field from the source, or removes the field if the source lacks it.</summary>
     public static void Take(this JsonObject target, JsonObject source, string field)
     {
         if (source[field] is { } value)

@@ -3,16 +3,18 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>RFC 6902: add, remove, replace, test, move, copy.</summary>
+/// <summary>Implements JSON Patch (RFC 6902) with all six operations.</summary>
 internal static class JsonPatch
 {
-    /// <summary>As many as a real server carries out.</summary>
+    /// <summary>The same limit as in Kubernetes.</summary>
     private const int MaxOperations = 10_000;
 
-    /// <summary>Copies of copies are what makes a small patch a large object.</summary>
+    /// <summary>Limits copy operations, because repeated copies let a small patch produce a very large object.</summary>
     private const int MaxCopiedBytes = 3 * 1024 * 1024;
 
-    /// <exception cref="ApiException">400: not a patch; 413: too much of one; 422: it does not fit the object.</exception>
+    /// <exception cref="ApiException">
+    /// 400 if the patch is malformed, 413 if it is too large, or 422 if it does not apply to the object.
+    /// </exception>
     public static JsonNode Apply(JsonNode target, JsonNode patch)
     {
         if (patch is not JsonArray operations)
@@ -27,7 +29,7 @@ internal static class JsonPatch
 
         var copied = 0;
 
-        // Under a root of its own, so that the whole document has a parent as well.
+        // Wrap the document, so that a path to the whole document also has a parent node.
         var root = new JsonObject { ["root"] = target.DeepClone() };
         foreach (var operation in operations)
         {

@@ -3,8 +3,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>The kinds that the server has from the start. A further one is a line here, or a definition at run time
-/// (<see cref="Definitions.DefinedKinds"/>).</summary>
+/// <summary>
+/// The built-in kinds. To add a kind, list it here or create a CRD at run time (see <see cref="Definitions.DefinedKinds"/>).
+/// </summary>
 internal static class Kinds
 {
     public static ResourceKind Namespace { get; } =
@@ -34,7 +35,7 @@ internal static class Kinds
     public static ResourceKind DaemonSet { get; } =
         new("apps", "v1", "DaemonSet", "daemonsets", Schema.Of<V1DaemonSet>(), ["ds"], HasStatus: true, HasGeneration: true);
 
-    /// <summary>Those with a scale subresource: so many pods, all made from one template.</summary>
+    /// <summary>The kinds that have a scale subresource. Each of them runs a number of pods from one template.</summary>
     public static IReadOnlyList<ResourceKind> Scalable { get; } = [StatefulSet, Deployment];
 
     public static ResourceKind PodDisruptionBudget { get; } =
@@ -98,7 +99,7 @@ internal static class Kinds
         new("discovery.k8s.io", "v1", "EndpointSlice", "endpointslices", Schema.Of<V1EndpointSlice>(), []),
     ];
 
-    /// <summary>One of the built-in kinds.</summary>
+    /// <summary>Finds a built-in kind, or returns null.</summary>
     public static ResourceKind? Find(string group, string version, string plural) =>
         BuiltIn.FirstOrDefault(kind => kind.Group == group && kind.Version == version && kind.Plural == plural);
 }

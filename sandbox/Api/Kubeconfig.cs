@@ -2,7 +2,7 @@ using System.Text;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>The kubeconfig of an administrator who has a token.</summary>
+/// <summary>Creates a kubeconfig that authenticates the administrator with a token.</summary>
 internal static class Kubeconfig
 {
     public static string Of(string url, string authorityPem, string token) =>
@@ -27,7 +27,7 @@ internal static class Kubeconfig
 
             """;
 
-    /// <summary>Writes a kubeconfig so that only its owner can read it: it holds the token.</summary>
+    /// <summary>Writes a kubeconfig. Only the owner can read the file, because it contains the token.</summary>
     public static async Task WriteAsync(string path, string yaml, CancellationToken cancellationToken)
     {
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };

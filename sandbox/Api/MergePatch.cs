@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>RFC 7386: fields replace fields, null removes, lists are replaced.</summary>
+/// <summary>Implements JSON Merge Patch (RFC 7386). Objects are merged, a null value removes a field, and lists are replaced.</summary>
 internal static class MergePatch
 {
     public static JsonNode Apply(JsonNode? target, JsonNode patch)

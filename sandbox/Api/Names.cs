@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>What Kubernetes takes for a name, and what it says of anything else (apimachinery, pkg/util/validation).</summary>
+/// <summary>The naming rules of Kubernetes and their error messages (apimachinery, pkg/util/validation).</summary>
 internal static partial class Names
 {
     public const string SubdomainAllowed =
@@ -38,7 +38,7 @@ internal static partial class Names
         && text.Any(char.IsAsciiLetter)
         && !text.Contains("--", StringComparison.Ordinal);
 
-    /// <summary>Of an entry of a Secret or a ConfigMap, which becomes the name of a file.</summary>
+    /// <summary>Checks a key of a Secret or ConfigMap. The key must be usable as a file name.</summary>
     public static bool IsDataKey(string text) =>
         text.Length <= LongestSubdomain && DataKey().IsMatch(text) && text != "." && !text.StartsWith("..", StringComparison.Ordinal);
 

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>A patch's media type says how its body is laid over the object.</summary>
+/// <summary>Selects the patch algorithm for a media type.</summary>
 internal static class Patches
 {
     public static Func<JsonObject, JsonNode> Change(string mediaType, JsonNode body, ResourceKind kind) =>

@@ -2,13 +2,13 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>The real server's rules for a pod's spec, wherever it stands (kubernetes, pkg/apis/core/validation).</summary>
+/// <summary>Validates the pod spec of a pod or a pod template with the rules of Kubernetes (pkg/apis/core/validation).</summary>
 internal static class PodSpecRules
 {
     private const int LastPort = 65535;
 
-    /// <param name="path">Of the spec.</param>
-    /// <param name="claims">Names of a StatefulSet's claims, which become the first volumes of its pods.</param>
+    /// <param name="path">The field path of the spec, for error messages.</param>
+    /// <param name="claims">The names of a StatefulSet's PVC templates. They count as the first volumes of the pod.</param>
     public static void Check(JsonObject spec, string path, string[] claims, List<InvalidField> faults)
     {
         if (spec.Text("hostname") is { Length: > 0 } host && !Names.IsLabel(host))
@@ -42,7 +42,7 @@ internal static class PodSpecRules
 
     private static HashSet<string> Volumes(JsonObject spec, string path, string[] claims, List<InvalidField> faults)
     {
-        // A claim takes the place of a volume of its name.
+        // A PVC template replaces a volume that has the same name.
         var names = new HashSet<string>(claims);
         foreach (var (index, volume) in spec.Items("volumes").Where(volume => !claims.Contains(volume.Text("name") ?? "")).Index())
         {
@@ -100,7 +100,7 @@ internal static class PodSpecRules
         }
     }
 
-    /// <summary>A container's or a volume's.</summary>
+    /// <summary>Validates the name of a container or volume.</summary>
     private static void Name(JsonObject item, string path, HashSet<string> names, List<InvalidField> faults)
     {
         if (item.Text("name") is not { Length: > 0 } name)

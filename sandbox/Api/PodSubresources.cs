@@ -4,11 +4,11 @@ using GitOpsOperator.Sandbox.Api.Disruptions;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>What is done to pods through paths of their own: eviction and binding to a node.</summary>
+/// <summary>Implements the eviction and binding subresources of pods.</summary>
 internal sealed class PodSubresources(Store store, Deletions deletions, TimeProvider time)
 {
-    /// <summary>A deletion that asks the disruption budgets first.</summary>
-    /// <exception cref="ApiException">429: a budget forbids it now.</exception>
+    /// <summary>Deletes a pod if its PodDisruptionBudget allows the disruption.</summary>
+    /// <exception cref="ApiException">429 if the budget currently forbids the eviction.</exception>
     public void Evict(string ns, string name, DeleteOptions options)
     {
         lock (store.Gate)
@@ -81,7 +81,7 @@ internal sealed class PodSubresources(Store store, Deletions deletions, TimeProv
             return;
         }
 
-        // One that is not ready takes nothing away, as long as enough others are.
+        // Evicting an unready pod does not reduce availability, so it is allowed if enough other pods are healthy.
         var count = BudgetCount.Of(budget, store);
         var allowed = BudgetCount.IsReady(pod.ToNode()) ? count.Allowed > 0 : count.Fault is null && count.Healthy >= count.Desired;
         if (!allowed)

@@ -5,12 +5,13 @@ using GitOpsOperator.Sandbox.Api.Fields;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>What a client has sent, before anything is done with it.</summary>
+/// <summary>Performs the initial checks on a request body.</summary>
 internal static partial class RequestBody
 {
-    /// <summary>The body in the shape that the server keeps, and what is to be told of it.</summary>
-    /// <exception cref="ApiException">400: it is of another kind or namespace than the path, or has fields that were to be
-    /// refused.</exception>
+    /// <summary>Returns the normalized body and any warnings for the client.</summary>
+    /// <exception cref="ApiException">
+    /// 400 if the kind or namespace differs from the path, or if strict validation finds an unknown field.
+    /// </exception>
     public static (JsonObject Node, IReadOnlyList<string> Warnings) Read(ResourceKind kind, string ns, JsonNode body, WriteOptions options)
     {
         if (
@@ -42,7 +43,7 @@ internal static partial class RequestBody
         return (node, options.Validation == FieldValidation.Warn ? [.. conform.Unknown.Select(field => $"unknown field \"{field}\"")] : []);
     }
 
-    /// <exception cref="ApiException">400: it names another object than the path.</exception>
+    /// <exception cref="ApiException">400 if the object's name differs from the name in the path.</exception>
     public static void CheckName(JsonObject node, string name)
     {
         if (node.Text("metadata", "name") is { Length: > 0 } given && given != name)
@@ -51,8 +52,10 @@ internal static partial class RequestBody
         }
     }
 
-    /// <summary>What is applied is read as YAML, in which JSON's surrogate pairs are no characters.</summary>
-    /// <exception cref="ApiException">400: it has one.</exception>
+    /// <summary>
+    /// Rejects escaped surrogate pairs. Kubernetes parses an apply patch as YAML, which does not allow these JSON escapes.
+    /// </summary>
+    /// <exception cref="ApiException">400 if the body contains an escaped surrogate.</exception>
     public static void CheckYaml(byte[] body)
     {
         if (EscapedSurrogate().IsMatch(Encoding.UTF8.GetString(body)))

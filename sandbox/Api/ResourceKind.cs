@@ -3,11 +3,13 @@ using GitOpsOperator.Sandbox.Api.Fields;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>One kind of object: its names in the API and what the store has to know about it. All else is data in the object.</summary>
-/// <param name="Schema">Field names and types, from the client library's model of the kind or from its definition.</param>
-/// <param name="HasStatus">It has a status subresource: writes to the object leave the status alone and the other way round.</param>
-/// <param name="HasGeneration">metadata.generation counts the changes of its spec.</param>
-/// <param name="SubdomainName">Names may have dots (DNS subdomain); else they are DNS labels.</param>
+/// <summary>Describes a kind: its API names, and the properties that affect how its objects are stored.</summary>
+/// <param name="Schema">The field names and types, from the client library's model or from the CRD.</param>
+/// <param name="HasStatus">
+/// Whether the kind has a status subresource. If it does, the status and the rest of the object are written separately.
+/// </param>
+/// <param name="HasGeneration">Whether metadata.generation increases when the spec changes.</param>
+/// <param name="SubdomainName">Whether names are DNS subdomains, which can contain dots. If false, names must be DNS labels.</param>
 internal sealed record ResourceKind(
     string Group,
     string Version,
@@ -21,12 +23,12 @@ internal sealed record ResourceKind(
     bool SubdomainName = true
 )
 {
-    /// <summary>What a definition says of the kind beyond its fields; null for a kind that is built in.</summary>
+    /// <summary>The validation rules and printer columns from the CRD, or null for a built-in kind.</summary>
     public DefinedKind? Definition { get; init; }
 
     public string ApiVersion => Group.Length == 0 ? Version : $"{Group}/{Version}";
 
-    /// <summary>How error messages name it: <c>pods</c>, <c>statefulsets.apps</c>.</summary>
+    /// <summary>The name used in error messages, such as <c>pods</c> or <c>statefulsets.apps</c>.</summary>
     public string Qualified => Group.Length == 0 ? Plural : $"{Plural}.{Group}";
 
     public bool IsPod => Kind == "Pod";

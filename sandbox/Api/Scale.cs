@@ -3,12 +3,12 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>The scale subresource: an object's replicas in the form that every scalable kind shares.</summary>
+/// <summary>Implements the scale subresource, which exposes the replica count in the same format for all scalable kinds.</summary>
 internal static class Scale
 {
     public static JsonObject Of(StoredObject stored) => Of(stored.ToNode());
 
-    /// <summary>The object with a changed Scale laid back over it.</summary>
+    /// <summary>Applies a change to the object's Scale, and returns a copy of the object with the new replica count.</summary>
     public static JsonNode Laid(JsonObject scalable, Func<JsonObject, JsonNode> change)
     {
         var scale = change(Of(scalable));

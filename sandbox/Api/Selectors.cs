@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>Which objects a list, a watch or a deletion of many means.</summary>
+/// <summary>The label and field selectors of a request for a collection.</summary>
 internal sealed record Selection(LabelSelector Labels, FieldSelector Fields)
 {
     public static Selection All { get; } = new(LabelSelector.Everything, FieldSelector.Everything);
@@ -11,14 +11,14 @@ internal sealed record Selection(LabelSelector Labels, FieldSelector Fields)
     public bool Matches(StoredObject stored) => Labels.Matches(stored.Labels) && Fields.Matches(stored.Fields);
 }
 
-/// <summary>Label selectors in the query's language: <c>a=b,c!=d,e in (f,g),h,!i</c>.</summary>
+/// <summary>A label selector. Its query syntax is <c>a=b,c!=d,e in (f,g),h,!i</c>.</summary>
 internal sealed partial class LabelSelector(IReadOnlyList<Func<IReadOnlyDictionary<string, string>, bool>> terms)
 {
     public static LabelSelector Everything { get; } = new([]);
 
     public bool Matches(IReadOnlyDictionary<string, string> labels) => terms.All(term => term(labels));
 
-    /// <exception cref="ApiException">400 when it cannot be read.</exception>
+    /// <exception cref="ApiException">400 if the selector cannot be parsed.</exception>
     public static LabelSelector Parse(string? text)
     {
         if (string.IsNullOrWhiteSpace(text))
@@ -29,7 +29,7 @@ internal sealed partial class LabelSelector(IReadOnlyList<Func<IReadOnlyDictiona
         return new LabelSelector([.. Terms(text).Select(Term)]);
     }
 
-    /// <summary>A LabelSelector object, as a StatefulSet or a PodDisruptionBudget has it.</summary>
+    /// <summary>Parses a LabelSelector object, such as the selector of a StatefulSet or PodDisruptionBudget.</summary>
     public static LabelSelector From(JsonNode? selector)
     {
         var terms = new List<Func<IReadOnlyDictionary<string, string>, bool>>();
@@ -60,7 +60,7 @@ internal sealed partial class LabelSelector(IReadOnlyList<Func<IReadOnlyDictiona
 
     private static IEnumerable<string> Terms(string text)
     {
-        // Commas inside the parentheses of in (...) separate values, the others separate terms.
+        // Commas inside parentheses separate values. All other commas separate terms.
         var start = 0;
         var depth = 0;
         for (var i = 0; i < text.Length; i++)
@@ -128,7 +128,10 @@ internal sealed partial class LabelSelector(IReadOnlyList<Func<IReadOnlyDictiona
         term.IndexOf(sign, StringComparison.Ordinal) is var at and > 0 ? (term[..at].Trim(), term[(at + sign.Length)..].Trim()) : null;
 }
 
-/// <summary>Field selectors: only the fields that the real server indexes for a kind; others are refused as it refuses them.</summary>
+/// <summary>
+/// A field selector. It accepts only fields that Kubernetes supports for the kind, and rejects other fields with the same error as
+/// Kubernetes.
+/// </summary>
 internal sealed class FieldSelector(IReadOnlyList<(string Field, string Value, bool Equal)> terms)
 {
     public static FieldSelector Everything { get; } = new([]);
@@ -136,7 +139,7 @@ internal sealed class FieldSelector(IReadOnlyList<(string Field, string Value, b
     public bool Matches(IReadOnlyDictionary<string, string> fields) =>
         terms.All(term => (fields.GetValueOrDefault(term.Field, "") == term.Value) == term.Equal);
 
-    /// <summary>The name it pins down, when it does: such a list or watch concerns one object.</summary>
+    /// <summary>The object name that the selector requires, or null if it does not select by name.</summary>
     public string? Name => terms.Where(term => term is { Field: "metadata.name", Equal: true }).Select(term => term.Value).FirstOrDefault();
 
     public static FieldSelector Parse(ResourceKind kind, string? text)

@@ -3,12 +3,12 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Sandbox.Api;
 
 /// <summary>
-/// A pod starts only with a ServiceAccount that is there
+/// Rejects pods whose ServiceAccount does not exist
 /// (https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#serviceaccount-admission-controller).
 /// </summary>
 internal static class ServiceAccounts
 {
-    /// <summary>Every namespace has it; here nobody makes it.</summary>
+    /// <summary>Kubernetes creates this account in every namespace. The sandbox does not, so the check skips it.</summary>
     private const string Default = "default";
 
     public static void Check(Store store, ResourceKind kind, string ns, JsonObject node)

@@ -2,15 +2,19 @@ using System.Threading.Channels;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>A change, as watches see it. <paramref name="Previous"/> is there so that a watch with a selector can tell who came and
-/// went.</summary>
+/// <summary>
+/// A change that is delivered to watches. A watch with a selector uses <paramref name="Previous"/> to detect objects that start or stop
+/// matching.
+/// </summary>
 internal sealed record StoreEvent(StoredObject Object, StoredObject? Previous, bool Deleted)
 {
     public long Revision => Object.Revision;
 }
 
-/// <summary>All objects under one lock and one counter, with the last changes remembered for watches. Whoever reads in order to
-/// write holds <see cref="Gate"/> over both, so a write never meets a state it has not seen.</summary>
+/// <summary>
+/// Stores all objects with one lock and one revision counter, and retains recent changes for watches. Callers must hold <see cref="Gate"/>
+/// during a read-modify-write operation, so that the object cannot change in between.
+/// </summary>
 internal sealed class Store(int historyLimit, int watchBuffer)
 {
     private readonly Dictionary<string, SortedDictionary<(string Namespace, string Name), StoredObject>> _objects = new(
@@ -27,7 +31,7 @@ internal sealed class Store(int historyLimit, int watchBuffer)
 
     public long Revision { get; private set; } = 1;
 
-    /// <summary>Changes up to this one are forgotten.</summary>
+    /// <summary>The newest revision that has been dropped from the history.</summary>
     public long Compacted { get; private set; }
 
     public StoredObject? Get(ResourceKind kind, string ns, string name)
@@ -38,7 +42,7 @@ internal sealed class Store(int historyLimit, int watchBuffer)
         }
     }
 
-    /// <summary>As an owner reference names it.</summary>
+    /// <summary>Finds an object by the UID in an owner reference.</summary>
     public StoredObject? Find(string uid)
     {
         lock (Gate)
@@ -47,16 +51,16 @@ internal sealed class Store(int historyLimit, int watchBuffer)
         }
     }
 
-    /// <summary>The order of keys in lists.</summary>
+    /// <summary>Compares keys in list order: by namespace, then by name.</summary>
     public static int Compare((string Namespace, string Name) left, (string Namespace, string Name) right)
     {
         var order = string.CompareOrdinal(left.Namespace, right.Namespace);
         return order != 0 ? order : string.CompareOrdinal(left.Name, right.Name);
     }
 
-    /// <summary>Objects in the order of their keys, and the revision at which this was so.</summary>
-    /// <param name="at">An earlier revision; null: the present one.</param>
-    /// <exception cref="ApiException">410: changes since then are forgotten.</exception>
+    /// <summary>Returns the objects in key order, and the revision at which they were read.</summary>
+    /// <param name="at">An earlier revision, or null for the current revision.</param>
+    /// <exception cref="ApiException">410 if the revision was compacted.</exception>
     public (IReadOnlyList<StoredObject> Objects, long Revision) List(ResourceKind kind, string? ns, long? at = null)
     {
         lock (Gate)
@@ -92,7 +96,7 @@ internal sealed class Store(int historyLimit, int watchBuffer)
     {
         lock (Gate)
         {
-            // What went is what was there: a writer may hand in the state that it would have become.
+            // Read the previous state from the store, because the caller may pass a modified copy of the object.
             var key = (stored.Namespace, stored.Name);
             var previous = Of(stored.Kind).GetValueOrDefault(key);
             Of(stored.Kind).Remove(key);
@@ -103,8 +107,11 @@ internal sealed class Store(int historyLimit, int watchBuffer)
         }
     }
 
-    /// <summary>Follows the changes after <paramref name="after"/>, or from now on with the present objects first.</summary>
-    /// <exception cref="ApiException">410: changes since then are forgotten.</exception>
+    /// <summary>
+    /// Subscribes to the changes after the revision <paramref name="after"/>. If it is null, the subscription starts with the current
+    /// objects.
+    /// </summary>
+    /// <exception cref="ApiException">410 if the revision was compacted.</exception>
     public Subscription Subscribe(ResourceKind? kind, string? ns, long? after)
     {
         lock (Gate)
@@ -125,7 +132,7 @@ internal sealed class Store(int historyLimit, int watchBuffer)
         }
     }
 
-    /// <summary>Ends what follows the changes of a kind that is no more.</summary>
+    /// <summary>Closes all subscriptions to a kind whose CRD was deleted.</summary>
     public void EndSubscriptions(ResourceKind kind)
     {
         lock (Gate)
@@ -137,7 +144,7 @@ internal sealed class Store(int historyLimit, int watchBuffer)
         }
     }
 
-    /// <summary>The objects as they were at an earlier revision: the changes since then taken back, the last one first.</summary>
+    /// <summary>Reconstructs the objects at an earlier revision by undoing later changes, newest first.</summary>
     private SortedDictionary<(string Namespace, string Name), StoredObject> Before(ResourceKind kind, long revision)
     {
         if (revision < Compacted)
@@ -172,7 +179,9 @@ internal sealed class Store(int historyLimit, int watchBuffer)
         }
     }
 
-    /// <summary>By its name: a kind whose definition has changed is another value, and has the same objects.</summary>
+    /// <summary>
+    /// Returns the objects of a kind. The lookup uses the kind's name, so that the objects survive an update of their CRD.
+    /// </summary>
     private SortedDictionary<(string Namespace, string Name), StoredObject> Of(ResourceKind kind) =>
         _objects.TryGetValue(kind.Qualified, out var known) ? known : _objects[kind.Qualified] = new(ByKey);
 
@@ -190,7 +199,7 @@ internal sealed class Store(int historyLimit, int watchBuffer)
         }
     }
 
-    /// <summary>One follower of the changes. It ends by itself (its channel completes) when it lags too far behind.</summary>
+    /// <summary>A subscription to changes. Its channel completes if the subscriber falls too far behind.</summary>
     internal sealed class Subscription(Store store, ResourceKind? kind, string? ns, int buffer) : IDisposable
     {
         private readonly Channel<StoreEvent> _channel = Channel.CreateBounded<StoreEvent>(

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>One state of one object, unchangeable. It is kept as bytes, since a JSON tree may not be read by two threads at once.</summary>
+/// <summary>An immutable revision of an object. It is stored as bytes, because a JSON tree is not safe for concurrent reads.</summary>
 internal sealed class StoredObject
 {
     private StoredObject(ResourceKind kind, JsonObject node, long revision)
@@ -32,11 +32,12 @@ internal sealed class StoredObject
     public long Revision { get; }
     public byte[] Json { get; }
 
-    /// <summary>What follows kind and apiVersion, up to and with the closing brace: the item of a list, which says those two
-    /// itself.</summary>
+    /// <summary>The JSON after kind and apiVersion, including the closing brace. List items omit those two fields.</summary>
     public ReadOnlyMemory<byte> Content { get; }
 
-    /// <summary>Its metadata alone: lists of metadata need not read the rest, which may be large.</summary>
+    /// <summary>
+    /// The serialized metadata. It is kept separately, so that a metadata-only list does not have to parse large objects.
+    /// </summary>
     public byte[] Metadata { get; }
     public IReadOnlyDictionary<string, string> Labels { get; }
     public IReadOnlyDictionary<string, string> Fields { get; }
@@ -56,6 +57,6 @@ internal sealed class StoredObject
         return new StoredObject(kind, node, revision);
     }
 
-    /// <summary>The same state under a later revision: what a deletion shows.</summary>
+    /// <summary>Returns the same content with a later revision, for use in a delete event.</summary>
     public StoredObject At(long revision) => From(Kind, ToNode(), revision);
 }

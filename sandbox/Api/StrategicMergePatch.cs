@@ -3,8 +3,10 @@ using GitOpsOperator.Sandbox.Api.Fields;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>Kubernetes' own patch: like a merge patch, but lists whose items have a key merge item by item, and directives
-/// ($patch, $deleteFromPrimitiveList, $setElementOrder, $retainKeys) say what a merge cannot.</summary>
+/// <summary>
+/// Implements the Kubernetes strategic merge patch. It extends a merge patch with lists that merge by key, and with the directives $patch,
+/// $deleteFromPrimitiveList, $setElementOrder and $retainKeys.
+/// </summary>
 internal static class StrategicMergePatch
 {
     public static JsonNode Apply(JsonNode target, JsonNode patch, Schema schema) =>
@@ -44,7 +46,7 @@ internal static class StrategicMergePatch
             }
             else if (name.StartsWith('$'))
             {
-                // The order of items carries no meaning in the lists of the known kinds that merge by key; the rest was read above.
+                // Ignore $setElementOrder, because order is irrelevant in these lists. The other directives were handled above.
                 continue;
             }
             else if (value is null)

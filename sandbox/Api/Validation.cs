@@ -5,14 +5,15 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>The real server's rules that this project's objects can run into: names, labels, what may not change, what must be
-/// there.</summary>
+/// <summary>
+/// The Kubernetes validation rules that are relevant to this project's objects: names, labels, immutable fields and required fields.
+/// </summary>
 internal static class Validation
 {
-    /// <summary>Bytes of all values of a Secret or a ConfigMap.</summary>
+    /// <summary>The maximum total size of the values in a Secret or ConfigMap, in bytes.</summary>
     private const int MostData = 1 << 20;
 
-    /// <summary>Bytes of all annotations of an object, keys included.</summary>
+    /// <summary>The maximum total size of an object's annotation keys and values, in bytes.</summary>
     private const int MostAnnotations = 256 << 10;
 
     private static readonly string[] StatefulSetMayChange =
@@ -26,7 +27,7 @@ internal static class Validation
         "minReadySeconds",
     ];
 
-    /// <exception cref="ApiException">422 with every fault.</exception>
+    /// <exception cref="ApiException">422 with all validation errors.</exception>
     public static void Check(ResourceKind kind, JsonObject node, JsonObject? before)
     {
         var faults = new List<InvalidField>();
@@ -167,7 +168,7 @@ internal static class Validation
             > MostData
         )
         {
-            // Of a ConfigMap Kubernetes names no field.
+            // For a ConfigMap, Kubernetes reports this error without a field name.
             faults.Add(InvalidField.TooLong(isSecret ? "data" : "[]", MostData));
         }
 
@@ -230,7 +231,7 @@ internal static class Validation
         }
     }
 
-    /// <param name="claims">As <see cref="PodSpecRules.Check"/> has them.</param>
+    /// <param name="claims">The names of the PVC templates. See <see cref="PodSpecRules.Check"/>.</param>
     private static void Template(JsonObject spec, string[] claims, List<InvalidField> faults)
     {
         Labels(spec.At("template", "metadata", "labels") as JsonObject, "spec.template.labels", faults);
@@ -295,7 +296,7 @@ internal static class Validation
         now.Remove("volumeName");
         if (before.Text("status", "phase") == "Bound" && Storage(was) is { } old && Storage(now) is { } asked)
         {
-            // Every volume is a folder, so there is no class that could not do it.
+            // All sandbox volumes are directories, so every storage class supports expansion.
             if (asked < old)
             {
                 faults.Add(InvalidField.Forbidden("spec.resources.requests.storage", "field can not be less than previous value"));

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>How a write was asked for.</summary>
-/// <param name="Manager">fieldManager, or the program's name from its User-Agent.</param>
-/// <param name="Subresource">"" or "status", "scale".</param>
+/// <summary>The options of a write request.</summary>
+/// <param name="Manager">The fieldManager parameter. It defaults to the program name in the User-Agent header.</param>
+/// <param name="Subresource">"status", "scale", or empty for the main resource.</param>
 internal sealed record WriteOptions(
     string Manager,
     string Subresource = "",
@@ -18,5 +18,5 @@ internal enum FieldValidation
     Strict,
 }
 
-/// <param name="Warnings">For the Warning header.</param>
+/// <param name="Warnings">The messages to return in Warning headers.</param>
 internal sealed record WriteResult(StoredObject Object, bool Created, IReadOnlyList<string> Warnings);

@@ -5,8 +5,7 @@ using GitOpsOperator.Sandbox.Api.Fields;
 
 namespace GitOpsOperator.Sandbox.Api;
 
-/// <summary>Create, update, patch and apply: from a client's body to the next stored state. All of them end in
-/// <see cref="Commit"/>.</summary>
+/// <summary>Implements create, update, patch and apply. Every change to an existing object passes through <see cref="Commit"/>.</summary>
 internal sealed class Writes(Store store, TimeProvider time)
 {
     public WriteResult Create(ResourceKind kind, string ns, JsonNode body, WriteOptions options)
@@ -34,7 +33,9 @@ internal sealed class Writes(Store store, TimeProvider time)
         }
     }
 
-    /// <summary>A patch of any kind: <paramref name="change"/> turns the present object into the wanted one.</summary>
+    /// <summary>
+    /// Applies a patch of any type. The <paramref name="change"/> function converts the current object to the desired object.
+    /// </summary>
     public WriteResult Patch(ResourceKind kind, string ns, string name, Func<JsonObject, JsonNode> change, WriteOptions options)
     {
         lock (store.Gate)
@@ -46,7 +47,7 @@ internal sealed class Writes(Store store, TimeProvider time)
         }
     }
 
-    /// <summary>Server-side apply.</summary>
+    /// <summary>Performs a server-side apply.</summary>
     public WriteResult Apply(ResourceKind kind, string ns, string name, JsonNode body, WriteOptions options)
     {
         var (applied, warnings) = RequestBody.Read(kind, ns, body, options);
@@ -97,7 +98,7 @@ internal sealed class Writes(Store store, TimeProvider time)
                 options.Force,
                 Now()
             );
-            // Given in the applied configuration these are preconditions, not fields.
+            // In an applied configuration, these values are preconditions.
             foreach (var precondition in (string[])["uid", "resourceVersion"])
             {
                 next.Metadata().Take(applied.At("metadata", precondition) is null ? live.Metadata() : applied.Metadata(), precondition);
@@ -192,7 +193,7 @@ internal sealed class Writes(Store store, TimeProvider time)
             options,
             (before, after) =>
             {
-                // A client may hand in managedFields of its own making, one empty entry clears them, none at all means the present ones.
+                // A client can supply its own managedFields. A single empty entry clears them, and omitting them keeps the current entries.
                 var given = ManagedFields.Read(next);
                 var cleared =
                     next.At("metadata", "managedFields") is JsonArray { Count: 1 } entries && entries[0] is JsonObject { Count: 0 };
@@ -204,8 +205,10 @@ internal sealed class Writes(Store store, TimeProvider time)
         );
     }
 
-    /// <summary>From the present state and a wanted one to the next: what is not the writer's to change is put back, defaults are
-    /// filled in, rules are checked, owners noted. A write that changes nothing leaves no trace.</summary>
+    /// <summary>
+    /// Stores a new revision of an existing object. It restores read-only fields, applies defaults, validates the result and records field
+    /// ownership. A write that changes no field does not create a revision.
+    /// </summary>
     private StoredObject Commit(
         StoredObject current,
         JsonObject wanted,
@@ -283,7 +286,7 @@ internal sealed class Writes(Store store, TimeProvider time)
             return StoredObject.From(kind, next, current.Revision);
         }
 
-        // The last finalizer is gone: so is the object. A pod with grace left still waits for its node.
+        // Removing the last finalizer completes a deletion. A pod that still has a grace period waits for its node.
         var finalizers = next.At("metadata", "finalizers") as JsonArray;
         if (current.IsDeleting && finalizers is not { Count: > 0 } && next.Number("metadata", "deletionGracePeriodSeconds") is null or 0)
         {
@@ -293,7 +296,7 @@ internal sealed class Writes(Store store, TimeProvider time)
         return store.Put(kind, next);
     }
 
-    /// <summary>A write to the object says nothing about its status, a write to the status nothing about the rest.</summary>
+    /// <summary>Keeps only the status for a write to the status subresource, and drops the status from all other writes.</summary>
     private static JsonObject WithoutForeignParts(JsonObject node, ResourceKind kind, string subresource)
     {
         var own = node.DeepClone().AsObject();
@@ -312,7 +315,7 @@ internal sealed class Writes(Store store, TimeProvider time)
         return own;
     }
 
-    /// <summary>No empty maps and lists in the metadata.</summary>
+    /// <summary>Removes empty maps and lists from the metadata.</summary>
     private static void Shape(JsonObject node)
     {
         foreach (var field in (string[])["labels", "annotations", "finalizers", "ownerReferences"])

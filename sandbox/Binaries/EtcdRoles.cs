@@ -1,9 +1,14 @@
 namespace GitOpsOperator.Sandbox.Binaries;
 
-/// <summary>Which releases of etcd tests and storms run. They are named by roles, since Debian's newest moves.</summary>
+/// <summary>
+/// Selects the etcd releases for tests and storms. Releases are selected by role, because the newest version in Debian changes over time.
+/// </summary>
 internal static class EtcdRoles
 {
-    /// <summary>The lowest patch from which members go over to the next minor release, by that one. Others are gone to from any.</summary>
+    /// <summary>
+    /// The oldest patch release that can be upgraded to the next minor version, keyed by the target minor version. Unlisted versions have
+    /// no minimum.
+    /// </summary>
     internal static readonly IReadOnlyDictionary<int, Version> Floors = new Dictionary<int, Version>
     {
         [6] = new(3, 5, 32),
@@ -11,8 +16,8 @@ internal static class EtcdRoles
     };
 
     /// <summary>
-    /// Returns the newest release and those that lead to it, oldest first. Members go from one to the next, so none is more than a minor
-    /// release behind the one that follows, nor too old a patch of that.
+    /// Returns an upgrade path that leads to the newest release, oldest first. Each release can be upgraded directly to the next one in the
+    /// list.
     /// </summary>
     public static IReadOnlyList<string> Chain(IEnumerable<string> releases)
     {

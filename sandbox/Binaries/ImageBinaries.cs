@@ -1,8 +1,10 @@
 namespace GitOpsOperator.Sandbox.Binaries;
 
-/// <summary>What an image stands for on the node: programs laid over the node's own /usr, and the command of the image.</summary>
-/// <param name="Files">Path inside the container → file or folder on the node.</param>
-/// <param name="Environment">Variables that the image sets, for all that runs in the container.</param>
+/// <summary>
+/// The sandbox's substitute for a container image: programs that are mounted over the node's /usr, and the image's default command.
+/// </summary>
+/// <param name="Files">Maps each path in the container to a file or directory on the node.</param>
+/// <param name="Environment">The variables that the image sets for every process in the container.</param>
 internal sealed record ImageContent(
     IReadOnlyDictionary<string, string> Files,
     IReadOnlyDictionary<string, string> Environment,
@@ -14,20 +16,20 @@ internal sealed record ImageContent(
     public const string DefaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 }
 
-/// <summary>No image of that name can be had; the pod shows it as Kubernetes shows a pull that failed.</summary>
+/// <summary>The image is not available in the sandbox. The pod reports this as a failed image pull.</summary>
 internal sealed class UnknownImageException(string message) : Exception(message);
 
 /// <summary>
-/// Maps image names to unpacked programs. There is no registry and there are no layers here: the product is the last part of the
-/// repository, the version is the tag.
+/// Maps image names to unpacked programs, without a registry or layers. The last segment of the repository selects the product, and the tag
+/// selects the version.
 /// </summary>
-/// <param name="folder">As <see cref="SandboxOptions.Binaries"/>.</param>
-/// <param name="programs">As <see cref="SandboxOptions.Programs"/>.</param>
+/// <param name="folder">See <see cref="SandboxOptions.Binaries"/>.</param>
+/// <param name="programs">See <see cref="SandboxOptions.Programs"/>.</param>
 internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, string>? programs = null)
 {
     private static readonly Dictionary<string, Product> Products = new(StringComparer.Ordinal)
     {
-        // As in the official images: the paths and the command that a pod may rely on.
+        // The paths and commands match the official images, because pods rely on them.
         ["etcd"] = new("etcd", root => new Dictionary<string, string> { ["/usr/local/bin"] = root }, [], ["/usr/local/bin/etcd"]),
         ["prometheus"] = new(
             "prometheus",
@@ -40,7 +42,7 @@ internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, s
             ["--config.file=/etc/prometheus/prometheus.yml", "--storage.tsdb.path=/prometheus"]
         ),
 
-        // Debian's builds read their own templates from /usr/share, of which they need nothing else.
+        // Debian's builds read their templates from /usr/share. They need no other files from that directory.
         ["alertmanager"] = new(
             "alertmanager",
             root => new Dictionary<string, string>
@@ -53,7 +55,7 @@ internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, s
             ["--config.file=/etc/alertmanager/alertmanager.yml", "--storage.path=/alertmanager"]
         ),
 
-        // The node's own /usr: shells and small programs, for probes, init containers and tests.
+        // These images use the node's /usr, which provides shells and utilities for probes, init containers and tests.
         ["debian"] = new(null, _ => new Dictionary<string, string>(), [], ["/bin/sh"]),
         ["busybox"] = new(null, _ => new Dictionary<string, string>(), [], ["/bin/sh"]),
     };
@@ -101,7 +103,7 @@ internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, s
         return new ImageContent(product.Files(root), NoVariables, product.Entrypoint, product.Command);
     }
 
-    /// <summary>The unpacked versions of a product, oldest first.</summary>
+    /// <summary>Returns the unpacked versions of a product, oldest first.</summary>
     public IReadOnlyList<string> Versions(string product)
     {
         var root = Path.Combine(folder, product);
@@ -122,11 +124,11 @@ internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, s
         var undigested = image.Split('@')[0];
         var colon = undigested.LastIndexOf(':');
 
-        // A colon before the last slash is a registry's port.
+        // A colon before the last slash introduces the registry's port.
         return colon > undigested.LastIndexOf('/') ? (undigested[..colon], undigested[(colon + 1)..]) : (undigested, "latest");
     }
 
-    // v3.5.16 and v3.5.16-arm64 are the same program here.
+    // Ignore the suffix, so that v3.5.16 and v3.5.16-arm64 select the same program.
     private static string Version(string tag) => tag.TrimStart('v').Split('-')[0];
 
     private sealed record Product(

@@ -1,10 +1,12 @@
 namespace GitOpsOperator.Sandbox.Binaries;
 
-/// <summary>A .NET program of this machine as the image that its Dockerfile makes of it, whatever its tag: in <c>/app</c>, under the
-/// image's name.</summary>
+/// <summary>
+/// Presents a local .NET program as the image that its Dockerfile would build. The executable is in <c>/app</c> and has the image's name.
+/// The tag is ignored.
+/// </summary>
 internal static class ProgramImage
 {
-    /// <summary>This very program's.</summary>
+    /// <summary>The image name of the sandbox program itself.</summary>
     public const string Own = "gitops-sandbox";
 
     private const string Folder = "/app";
@@ -12,7 +14,7 @@ internal static class ProgramImage
     /// <summary>Replaces the image's /usr/bin, because a container's /usr is the machine's own and is read-only.</summary>
     private const string ToolsFolder = "/opt/image/bin";
 
-    /// <param name="folder">Where the program lies, with all that it needs.</param>
+    /// <param name="folder">The directory that contains the program and its dependencies.</param>
     /// <param name="kustomize">The fetched kustomize program. If it exists, the container finds it on the PATH.</param>
     public static ImageContent Content(string name, string folder, string kustomize)
     {
@@ -37,8 +39,7 @@ internal static class ProgramImage
         return new(files, environment, [$"{Folder}/{name}"], []);
     }
 
-    /// <summary>The folder with <c>shared/</c> of .NET, three above the core library; of a program that is whole in itself, its own
-    /// folder.</summary>
+    /// <summary>Returns the .NET root directory, which contains <c>shared/</c> and is three levels above the core library.</summary>
     private static string RuntimeFolder() =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "..", "..", ".."));
 }

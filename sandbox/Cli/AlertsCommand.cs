@@ -3,7 +3,7 @@ using GitOpsOperator.Sandbox.Alerts;
 
 namespace GitOpsOperator.Sandbox.Cli;
 
-/// <summary><c>alerts</c>: whom an Alertmanager tells, in a sandbox.</summary>
+/// <summary>The <c>alerts</c> command, which runs a webhook receiver for Alertmanager.</summary>
 internal static class AlertsCommand
 {
     public static Command Create()

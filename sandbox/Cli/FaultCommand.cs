@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace GitOpsOperator.Sandbox.Cli;
 
-/// <summary><c>fault</c>: something happens to a pod or a node, for real.</summary>
+/// <summary>The <c>fault</c> command, which injects a fault into a pod or node.</summary>
 internal static class FaultCommand
 {
     public static Command Create()

@@ -4,7 +4,9 @@ using GitOpsOperator.Sandbox.History;
 
 namespace GitOpsOperator.Sandbox.Cli;
 
-/// <summary><c>write</c>, a client that logs what it does, and <c>verify</c>, which holds that against the cluster.</summary>
+/// <summary>
+/// The <c>write</c> command runs an etcd client that logs its operations. The <c>verify</c> command checks that log against the cluster.
+/// </summary>
 internal static class HistoryCommands
 {
     private const int Success = 0;
@@ -50,7 +52,7 @@ internal static class HistoryCommands
 
     public static Command Verify() => Verify("verify");
 
-    /// <summary>What <c>verify</c> was called before, for one minor version more.</summary>
+    /// <summary>Creates <c>account</c>, a hidden alias for <c>verify</c>.</summary>
     public static Command Account()
     {
         var command = Verify("account");

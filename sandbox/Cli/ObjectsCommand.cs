@@ -4,7 +4,7 @@ using GitOpsOperator.Sandbox.Objects;
 
 namespace GitOpsOperator.Sandbox.Cli;
 
-/// <summary><c>objects</c>: an object store, for backups in a sandbox.</summary>
+/// <summary>The <c>objects</c> command, which runs an S3-compatible object store for backups.</summary>
 internal static class ObjectsCommand
 {
     public static Command Create()

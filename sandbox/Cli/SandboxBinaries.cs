@@ -1,12 +1,13 @@
 namespace GitOpsOperator.Sandbox.Cli;
 
-/// <summary>Where the sandbox's programs are looked for: a folder named by the environment, else the cache of the checkout this runs
-/// in.</summary>
+/// <summary>
+/// Locates the programs that pods run. The default is the cache in the enclosing checkout, and GITOPS_SANDBOX_BINARIES overrides it.
+/// </summary>
 internal static class SandboxBinaries
 {
     /// <summary>
-    /// The folder that <c>scripts/binaries.sh</c> fills. Where somebody names releases of etcd, it is the one in which these take the place
-    /// of Debian's.
+    /// Returns the directory that <c>scripts/binaries.sh</c> populates. If GITOPS_ETCD_RELEASES is set, returns the subdirectory in which
+    /// those etcd releases replace Debian's builds.
     /// </summary>
     public static string Folder() =>
         Environment.GetEnvironmentVariable("GITOPS_ETCD_RELEASES") is { Length: > 0 } ? Path.Combine(Fetched(), "releases") : Fetched();

@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace GitOpsOperator.Sandbox.Cli;
 
-/// <summary>The commands of the program: a sandbox and what is done with one.</summary>
+/// <summary>Builds the command line of the sandbox program.</summary>
 internal static class SandboxCommands
 {
     public static RootCommand Create() =>

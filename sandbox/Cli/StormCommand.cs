@@ -4,7 +4,7 @@ using GitOpsOperator.Sandbox.Storm;
 
 namespace GitOpsOperator.Sandbox.Cli;
 
-/// <summary><c>storm</c>: a cluster to which things happen by a seed.</summary>
+/// <summary>The <c>storm</c> command, which runs an etcd cluster under random faults that are derived from a seed.</summary>
 internal static class StormCommand
 {
     private const int Failed = 1;

@@ -3,7 +3,7 @@ using System.CommandLine.Parsing;
 
 namespace GitOpsOperator.Sandbox.Cli;
 
-/// <summary><c>up</c>: a sandbox in the foreground.</summary>
+/// <summary>The <c>up</c> command, which runs a sandbox in the foreground.</summary>
 internal static class UpCommand
 {
     public static Command Create()

@@ -1,14 +1,12 @@
 namespace GitOpsOperator.Sandbox.Dns;
 
-/// <summary>
-/// Answers from the cluster's own names. It knows no others and forwards nothing: the sandbox has no way out to the network.
-/// </summary>
+/// <summary>Resolves DNS names in the cluster. Queries are never forwarded, because the sandbox has no external network.</summary>
 internal sealed class ClusterZone(ServiceRecords records)
 {
-    // Whoever asks for any class means this one, too.
+    // A query for class ANY includes class IN.
     private const ushort AnyClass = 255;
 
-    /// <returns>Null for what deserves no answer.</returns>
+    /// <returns>The response, or null if the message must be ignored.</returns>
     public DnsAnswer? Answer(ReadOnlyMemory<byte> message)
     {
         if (DnsQuery.Read(message) is not { } query)
@@ -39,8 +37,8 @@ internal sealed class ClusterZone(ServiceRecords records)
             return query.Type == DnsType.Pointer ? nothing with { Names = names } : nothing;
         }
 
-        // A name that exists but has no record of this type (IPv6) is no error: resolvers ask for both and give up where the name is
-        // unknown.
+        // An existing name without a record of this type, such as AAAA, is not an error. Resolvers query both A and AAAA, and stop on
+        // NXDOMAIN.
         if (records.Addresses(query.Name) is not { } addresses)
         {
             return nothing with { Code = DnsCode.NameError };

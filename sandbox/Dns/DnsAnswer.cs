@@ -3,17 +3,17 @@ using System.Net;
 
 namespace GitOpsOperator.Sandbox.Dns;
 
-/// <summary>An answer to a query, and its bytes.</summary>
+/// <summary>A DNS response and its wire encoding.</summary>
 internal sealed record DnsAnswer(DnsQuery Query, DnsCode Code)
 {
-    // Addresses change with every pod that becomes ready or not; nobody may remember an answer.
+    // Disable caching, because the addresses change whenever a pod's readiness changes.
     private const uint TimeToLive = 0;
 
     private const ushort ResponseBit = 0x8000;
     private const ushort AuthoritativeBit = 0x0400;
     private const ushort TruncatedBit = 0x0200;
 
-    // Operation and "recursion desired" are given back as they came.
+    // The opcode and the "recursion desired" flag are copied from the query.
     private const ushort KeptBits = 0x7900;
     private const int MinDatagram = 512;
 
@@ -21,16 +21,16 @@ internal sealed record DnsAnswer(DnsQuery Query, DnsCode Code)
 
     public IReadOnlyList<ServiceTarget> Targets { get; init; } = [];
 
-    /// <summary>Of an address.</summary>
+    /// <summary>The names for a reverse lookup (PTR records).</summary>
     public IReadOnlyList<string> Names { get; init; } = [];
 
-    /// <summary>The zone whose start of authority says that there is nothing; null where nothing is said about a zone.</summary>
+    /// <summary>The zone for the SOA record in a negative response, or null if the response is not authoritative.</summary>
     public string? Zone { get; init; }
 
-    /// <summary>For a stream, which has room for all of it.</summary>
+    /// <summary>Encodes the complete response for TCP.</summary>
     public byte[] ToBytes() => Write(truncated: false);
 
-    /// <summary>For a datagram: where it has no room, the answer is that it is to be asked for over TCP.</summary>
+    /// <summary>Encodes the response for UDP. An oversized response is marked as truncated, so that the client retries over TCP.</summary>
     public byte[] ToDatagram()
     {
         var limit = Math.Clamp((int)(Query.Extension?.DatagramSize ?? MinDatagram), MinDatagram, DnsExtension.Own.DatagramSize);
@@ -72,7 +72,7 @@ internal sealed record DnsAnswer(DnsQuery Query, DnsCode Code)
                 DnsType.Service,
                 content =>
                 {
-                    // Priority and weight: all alike.
+                    // All targets have the same priority and weight.
                     Number(content, 0);
                     Number(content, 0);
                     Number(content, (ushort)target.Port);
@@ -109,14 +109,14 @@ internal sealed record DnsAnswer(DnsQuery Query, DnsCode Code)
         return [.. bytes];
     }
 
-    // The name of every answer is the question's, which stands right behind the header.
+    // Each record's name is a pointer to the name in the question, which directly follows the header.
     private static void Record(List<byte> bytes, DnsType type, Action<List<byte>> write)
     {
         bytes.AddRange([DnsName.Pointer, DnsQuery.HeaderSize]);
         Content(bytes, type, write);
     }
 
-    /// <summary>How long it may be remembered that there is nothing is its last number.</summary>
+    /// <summary>Writes the SOA record. Its last field is the TTL for negative caching.</summary>
     private static void StartOfAuthority(List<byte> bytes, string zone)
     {
         DnsName.Write(bytes, zone);

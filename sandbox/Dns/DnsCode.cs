@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Sandbox.Dns;
 
-/// <summary>How a question ended.</summary>
+/// <summary>DNS response codes (RCODE).</summary>
 internal enum DnsCode : ushort
 {
     NoError = 0,
@@ -9,6 +9,6 @@ internal enum DnsCode : ushort
     NotImplemented = 4,
     Refused = 5,
 
-    /// <summary>Of EDNS: its upper bits stand in the extension's record.</summary>
+    /// <summary>An EDNS code. Its upper bits are stored in the OPT record.</summary>
     BadVersion = 16,
 }

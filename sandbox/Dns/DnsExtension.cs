@@ -1,11 +1,11 @@
 namespace GitOpsOperator.Sandbox.Dns;
 
-/// <summary>What a message says by EDNS (RFC 6891): the largest datagram that its sender takes, and the version that it speaks.</summary>
+/// <summary>The EDNS parameters of a message (RFC 6891): the largest UDP payload that the sender accepts, and the EDNS version.</summary>
 internal sealed record DnsExtension(ushort DatagramSize, byte Version)
 {
-    /// <summary>Of a record without its name and content: type, class, time to live, length.</summary>
+    /// <summary>The size of a record's fixed fields: type, class, TTL and data length.</summary>
     public const int FixedSize = 10;
 
-    /// <summary>What this server says of itself: datagrams that no network cuts into pieces.</summary>
+    /// <summary>This server's parameters. The payload size is small enough to avoid IP fragmentation.</summary>
     public static readonly DnsExtension Own = new(1232, 0);
 }

@@ -2,13 +2,13 @@ using System.Text;
 
 namespace GitOpsOperator.Sandbox.Dns;
 
-/// <summary>Names in messages: labels, each with its length before it (RFC 1035 §3.1).</summary>
+/// <summary>Encodes DNS names as length-prefixed labels (RFC 1035 §3.1).</summary>
 internal static class DnsName
 {
     public const int MaxLength = 255;
     public const int MaxLabel = 63;
 
-    /// <summary>The two highest bits of a length: what follows is a place in the message where the name goes on.</summary>
+    /// <summary>If these two bits are set in a length byte, the name continues at another offset in the message.</summary>
     public const byte Pointer = 0xC0;
 
     public static void Write(List<byte> to, string name)

@@ -3,11 +3,11 @@ using System.Text;
 
 namespace GitOpsOperator.Sandbox.Dns;
 
-/// <summary>A message that asks something, as far as it could be read (RFC 1035 §4.1, RFC 6891 for what the asker can take).</summary>
-/// <param name="Flags">As they came, to be given back.</param>
-/// <param name="Question">The bytes of the one question, to be given back; empty where there is none that can be read.</param>
-/// <param name="Name">In lower case and without the last dot.</param>
-/// <param name="Extension">What the asker says of itself by EDNS; null where it says nothing.</param>
+/// <summary>A parsed DNS query (RFC 1035 §4.1 and RFC 6891). A malformed query has only its ID and flags.</summary>
+/// <param name="Flags">The header flags as received, for use in the response.</param>
+/// <param name="Question">The raw question section, which the response repeats. It is empty if the query is malformed.</param>
+/// <param name="Name">The queried name in lowercase, without the trailing dot.</param>
+/// <param name="Extension">The client's EDNS parameters, or null if the client does not use EDNS.</param>
 internal sealed record DnsQuery(
     ushort Id,
     ushort Flags,
@@ -23,12 +23,12 @@ internal sealed record DnsQuery(
     private const ushort ResponseBit = 0x8000;
     private const int OperationShift = 11;
 
-    /// <summary>0 is a question; all else is something that this is not there for.</summary>
+    /// <summary>The opcode. Only 0, a standard query, is supported.</summary>
     public int Operation => (Flags >> OperationShift) & 0xF;
 
     public bool IsMalformed => Question.IsEmpty;
 
-    /// <summary>Null for what deserves no answer: too short to be a message, or an answer itself.</summary>
+    /// <summary>Parses a query. Returns null if the message is too short or is itself a response.</summary>
     public static DnsQuery? Read(ReadOnlyMemory<byte> message)
     {
         var bytes = message.Span;
@@ -66,7 +66,7 @@ internal sealed record DnsQuery(
 
     private static ushort Count(ReadOnlySpan<byte> bytes, int at) => BinaryPrimitives.ReadUInt16BigEndian(bytes[at..]);
 
-    /// <summary>A question's name stands whole: there is nothing before it that it could point to.</summary>
+    /// <summary>Reads the name in the question. It is the first name in the message, so it cannot contain a compression pointer.</summary>
     private static string? ReadName(ReadOnlySpan<byte> bytes, ref int at)
     {
         var name = new StringBuilder();
@@ -88,7 +88,7 @@ internal sealed record DnsQuery(
                 name.Append('.');
             }
 
-            // Names here are ASCII. A byte that is none, or a dot inside a label, makes a name that nothing has.
+            // Cluster names are ASCII. A non-ASCII byte or a dot inside a label becomes "?", which matches no name.
             name.Append(Encoding.ASCII.GetString(bytes.Slice(at, length)).Replace('.', '?').ToLowerInvariant());
             at += length;
         }
@@ -116,7 +116,7 @@ internal sealed record DnsQuery(
 
             if (record >= before && BinaryPrimitives.ReadUInt16BigEndian(fields) == (ushort)DnsType.Extension)
             {
-                // One at most, and of the root.
+                // A message can have only one OPT record, and its name must be the root.
                 if (extension is not null || bytes[start] != 0)
                 {
                     return false;
@@ -141,7 +141,7 @@ internal sealed record DnsQuery(
 
             if (length >= DnsName.Pointer)
             {
-                // A pointer ends a name; where it leads is of no interest to who skips it.
+                // A pointer terminates the name, so skipping the name does not require following the pointer.
                 at++;
                 return at <= bytes.Length;
             }

@@ -5,17 +5,17 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Sandbox.Dns;
 
-/// <summary>The name server of the pods, on the node's address, over UDP and TCP.</summary>
+/// <summary>The DNS server for pods. It listens on the node's address over UDP and TCP.</summary>
 internal sealed class DnsResponder : IDisposable
 {
     public const int Port = 53;
 
-    // Of either transport; TCP gives a message's length in so many bytes before it.
+    // The maximum message size applies to both transports. Over TCP, each message has a two-byte length prefix.
     private const int MaxMessage = ushort.MaxValue;
     private const int LengthSize = 2;
     private const int Backlog = 128;
 
-    /// <summary>For which a connection may say nothing: a resolver asks at once, and asks again where it was cut off.</summary>
+    /// <summary>The idle timeout for TCP connections. Resolvers send their query immediately, and retry if the connection closes.</summary>
     private static readonly TimeSpan IdleLimit = TimeSpan.FromSeconds(5);
 
     private readonly ClusterZone _zone;
@@ -24,7 +24,7 @@ internal sealed class DnsResponder : IDisposable
     private readonly Socket _datagrams = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
     private readonly Socket _streams = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
 
-    /// <param name="port">0 takes a free one.</param>
+    /// <param name="port">The port to listen on. 0 selects a free port.</param>
     public DnsResponder(ClusterZone zone, IPAddress address, TimeProvider time, ILogger logger, int port = Port)
     {
         _zone = zone;
@@ -35,7 +35,7 @@ internal sealed class DnsResponder : IDisposable
         _datagrams.Bind(Endpoint);
     }
 
-    /// <summary>Where it is asked, over UDP and TCP alike.</summary>
+    /// <summary>The endpoint that the server listens on, for both UDP and TCP.</summary>
     public IPEndPoint Endpoint => (IPEndPoint)_streams.LocalEndPoint!;
 
     public Task RunAsync(CancellationToken cancellationToken) =>
@@ -64,7 +64,7 @@ internal sealed class DnsResponder : IDisposable
             }
             catch (SocketException e)
             {
-                // The asker's way is gone, as of a pod that has just been removed.
+                // The client is unreachable, for example because its pod was just removed.
                 _logger.LogDebug("no answer to {Asker}: {Reason}", received.RemoteEndPoint, e.Message);
             }
         }
@@ -94,7 +94,7 @@ internal sealed class DnsResponder : IDisposable
         }
     }
 
-    /// <summary>The next message; null where there is none.</summary>
+    /// <summary>Reads the next message. Returns null if the client closed the connection.</summary>
     private async Task<byte[]?> ReadAsync(NetworkStream stream, CancellationToken cancellationToken)
     {
         using var idle = new CancellationTokenSource(IdleLimit, _time);

@@ -5,12 +5,12 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Dns;
 
-/// <summary>One port of one pod behind a Service, as an SRV record names it.</summary>
+/// <summary>The host and port of an SRV record for one pod of a Service.</summary>
 internal sealed record ServiceTarget(string Host, int Port);
 
 /// <summary>
-/// What a cluster's DNS answers: a Service's name stands for the addresses of its ready pods, also where Kubernetes would give a
-/// virtual address (there is none here), and a pod with hostname and subdomain has a name of its own under its headless Service.
+/// Computes the cluster's DNS records. The sandbox has no virtual IPs, so every Service name resolves to the addresses of its ready pods. A
+/// pod with a hostname and subdomain also has its own name under its headless Service.
 /// </summary>
 internal sealed class ServiceRecords(ObjectCache<V1Service> services, ObjectCache<V1Pod> pods)
 {
@@ -23,7 +23,7 @@ internal sealed class ServiceRecords(ObjectCache<V1Service> services, ObjectCach
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Addresses of a name; null when the name does not exist.</summary>
+    /// <summary>Returns the addresses for a name, or null if the name does not exist.</summary>
     public IReadOnlyList<IPAddress>? Addresses(string name)
     {
         var labels = name.TrimEnd('.').ToLowerInvariant().Split('.');
@@ -50,7 +50,8 @@ internal sealed class ServiceRecords(ObjectCache<V1Service> services, ObjectCach
     }
 
     /// <summary>
-    /// Names of <c>4.3.2.1.in-addr.arpa</c>: of a pod those that it has under its headless Services. Null when the name does not exist.
+    /// Resolves a reverse name such as <c>4.3.2.1.in-addr.arpa</c> to the pod's name under its headless Service. Returns null if the name
+    /// does not exist.
     /// </summary>
     public IReadOnlyList<string>? Names(string name)
     {
@@ -76,7 +77,9 @@ internal sealed class ServiceRecords(ObjectCache<V1Service> services, ObjectCach
         return names.Length > 0 ? names : null;
     }
 
-    /// <summary>Targets of <c>_port._protocol.service.namespace.svc.cluster.local</c>; null when the name does not exist.</summary>
+    /// <summary>
+    /// Returns the SRV targets for <c>_port._protocol.service.namespace.svc.cluster.local</c>, or null if the name does not exist.
+    /// </summary>
     public IReadOnlyList<ServiceTarget>? Targets(string name)
     {
         var labels = name.TrimEnd('.').ToLowerInvariant().Split('.');
@@ -102,7 +105,7 @@ internal sealed class ServiceRecords(ObjectCache<V1Service> services, ObjectCach
         ];
     }
 
-    /// <summary>Pods that a Service's selector names and that have an address, ready or not.</summary>
+    /// <summary>Returns the pods that match a Service's selector and have an IP address, including pods that are not ready.</summary>
     internal static IEnumerable<V1Pod> Selected(V1Service service, IEnumerable<V1Pod> pods)
     {
         if (service.Spec.Selector is not { Count: > 0 } selector)
@@ -119,7 +122,7 @@ internal sealed class ServiceRecords(ObjectCache<V1Service> services, ObjectCach
             .OrderBy(pod => pod.Metadata.Name, StringComparer.Ordinal);
     }
 
-    /// <summary>Whether a Service sends anybody to the pod.</summary>
+    /// <summary>Checks whether the Service routes traffic to the pod.</summary>
     internal static bool Serves(V1Service service, V1Pod pod) =>
         service.Spec.PublishNotReadyAddresses == true || (pod.Metadata.DeletionTimestamp is null && IsReady(pod));
 
@@ -130,8 +133,10 @@ internal sealed class ServiceRecords(ObjectCache<V1Service> services, ObjectCach
 
     private bool IsLate(V1Pod pod) => NameDelay > TimeSpan.Zero && Time.GetUtcNow().UtcDateTime < pod.Status.StartTime + NameDelay;
 
-    /// <summary>A pod's own name under a Service: of one that names the Service as its subdomain its host name, of any other its
-    /// address.</summary>
+    /// <summary>
+    /// Returns a pod's DNS label under a Service. This is the pod's hostname if the Service is its subdomain. Otherwise, it is the IP
+    /// address with hyphens.
+    /// </summary>
     private static string Host(V1Pod pod, string service) =>
         pod.Spec.Subdomain == service ? pod.Spec.Hostname ?? pod.Metadata.Name : Address(pod).ToString().Replace('.', '-');
 

@@ -5,7 +5,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sandbox.Git;
 
-/// <summary>One request through <c>git http-backend</c>, as a CGI program (RFC 3875): bodies stream in both directions.</summary>
+/// <summary>
+/// Handles one request by running <c>git http-backend</c> as a CGI program (RFC 3875). The request and response bodies are streamed.
+/// </summary>
 internal static class GitHttpBackend
 {
     private const int MaxHeadLength = 16 * 1024;
@@ -24,7 +26,7 @@ internal static class GitHttpBackend
             ?? throw new InvalidOperationException($"{options.GitProgram} did not start.");
         try
         {
-            // Read so that a talkative backend never blocks on it; git sends what the client shall see over the protocol.
+            // Drain stderr so that the backend never blocks on it. Git sends messages for the client through its protocol instead.
             var errors = backend.StandardError.BaseStream.CopyToAsync(Stream.Null, cancellationToken);
             var request = SendBodyAsync(context.Request, backend.StandardInput.BaseStream, cancellationToken);
             await ReplyAsync(backend.StandardOutput.BaseStream, context.Response, cancellationToken);
@@ -38,7 +40,8 @@ internal static class GitHttpBackend
     }
 
     /// <summary>
-    /// Where the client has left, git notices by its pipes, and ends: a push that it is killed in leaves the branch locked for ever.
+    /// Closes the backend's pipes, so that it can exit cleanly after the client disconnects. Killing Git during a push would leave the
+    /// branch locked permanently.
     /// </summary>
     private static async Task EndAsync(Process backend)
     {
@@ -83,7 +86,7 @@ internal static class GitHttpBackend
             ["HTTP_CONTENT_ENCODING"] = context.Request.Headers.ContentEncoding.ToString(),
             ["GIT_PROTOCOL"] = context.Request.Headers["Git-Protocol"].ToString(),
 
-            // The machine's and the user's settings stay out; pushing is what this server is for.
+            // Ignore the system and user Git configuration, and allow pushes.
             ["HOME"] = options.Root,
             ["GIT_CONFIG_NOSYSTEM"] = "1",
             ["GIT_CONFIG_GLOBAL"] = "/dev/null",
@@ -93,7 +96,7 @@ internal static class GitHttpBackend
         };
         if (context.Request.ContentLength is { } length)
         {
-            // Absent for chunked bodies: the backend then reads to the end.
+            // A chunked body has no length. In that case, the backend reads until the end of its input.
             variables["CONTENT_LENGTH"] = length.ToString();
         }
 
@@ -114,7 +117,7 @@ internal static class GitHttpBackend
         }
         catch (IOException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The backend has answered without reading all of it, for instance when it refuses.
+            // The backend responded without reading the whole body, for example because it rejected the request.
         }
         finally
         {

@@ -3,15 +3,16 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Sandbox.Git;
 
 /// <summary>
-/// The three requests of git's smart protocol, and no others: nothing that is only a path is ever opened, so no path can
-/// lead out of the folder.
+/// Matches the three requests of Git's smart HTTP protocol. The server never serves files by path, which prevents path traversal.
 /// </summary>
 internal sealed partial record GitHttpRoute(string Repository, string Service, string Method)
 {
-    /// <summary>What git http-backend calls PATH_INFO.</summary>
+    /// <summary>The PATH_INFO value for git http-backend.</summary>
     public string PathInfo => $"/{Repository}/{(Method == "GET" ? "info/refs" : Service)}";
 
-    /// <summary>Null for anything that is not one of the three, or names no repository below the root.</summary>
+    /// <summary>
+    /// Returns the matching route. Returns null for any other request, or if the repository does not exist under the root.
+    /// </summary>
     public static GitHttpRoute? Find(string root, string method, string path, string? service)
     {
         if (Pattern().Match(path) is not { Success: true } match)

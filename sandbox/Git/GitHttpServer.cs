@@ -10,8 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Sandbox.Git;
 
-/// <summary>Serves bare repositories over git's smart http protocol, for reading and for pushing, through <c>git
-/// http-backend</c>.</summary>
+/// <summary>Serves bare repositories for fetch and push over Git's smart HTTP protocol, using <c>git http-backend</c>.</summary>
 public sealed class GitHttpServer : IAsyncDisposable
 {
     private readonly WebApplication _app;
@@ -32,7 +31,7 @@ public sealed class GitHttpServer : IAsyncDisposable
 
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
-            // A first push of a whole history is one request body.
+            // An initial push sends the entire history in one request body.
             kestrel.Limits.MaxRequestBodySize = null;
             kestrel.Listen(
                 options.Address,
@@ -50,10 +49,10 @@ public sealed class GitHttpServer : IAsyncDisposable
         _app.Run(ServeAsync);
     }
 
-    /// <summary>Ends with a slash; a repository is at <c>new Uri(server.Address, "NAME.git")</c>.</summary>
+    /// <summary>The base URL, with a trailing slash. A repository's URL is <c>new Uri(server.Address, "NAME.git")</c>.</summary>
     public Uri Address { get; private set; } = new("http://unset/");
 
-    /// <summary>Requests answered so far, so that what a sync costs can be seen.</summary>
+    /// <summary>The number of requests served so far. Tests use it to measure the cost of a sync.</summary>
     public int Requests => Volatile.Read(ref _requests);
 
     public static async Task<GitHttpServer> StartAsync(GitHttpServerOptions options, CancellationToken cancellationToken)
@@ -74,7 +73,7 @@ public sealed class GitHttpServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>Requests under way are cut off.</summary>
+    /// <summary>Stops the server and aborts requests that are in progress.</summary>
     public async ValueTask DisposeAsync()
     {
         using var now = new CancellationTokenSource();
@@ -114,7 +113,7 @@ public sealed class GitHttpServer : IAsyncDisposable
         }
         catch (Exception e) when (e is OperationCanceledException or IOException or BadHttpRequestException)
         {
-            // The client left, or the time is up: either way nobody waits for the rest, and a cut connection says so.
+            // The client disconnected or the request timed out. Abort the connection to signal that the response is incomplete.
             context.Abort();
         }
     }

@@ -3,28 +3,30 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace GitOpsOperator.Sandbox.Git;
 
-/// <summary>A git server for tests, the demo and the sandbox.</summary>
+/// <summary>Options for the Git server that the tests, the demo and the sandbox use.</summary>
 public sealed record GitHttpServerOptions
 {
-    /// <summary>Bare repositories directly in this folder are served as <c>/NAME</c>.</summary>
+    /// <summary>The directory that contains the bare repositories. Each direct child is served as <c>/NAME</c>.</summary>
     public required string Root { get; init; }
 
     public IPAddress Address { get; init; } = IPAddress.Loopback;
 
-    /// <summary>0 takes any that is free.</summary>
+    /// <summary>The port to listen on. 0 selects a free port.</summary>
     public int Port { get; init; }
 
-    /// <summary>When set, every request needs it as the password of basic authentication; asked anew for each request.</summary>
+    /// <summary>
+    /// Returns the required password for basic authentication, and is called for each request. Null disables authentication.
+    /// </summary>
     public Func<string>? Token { get; init; }
 
-    /// <summary>When set, the server speaks https with it.</summary>
+    /// <summary>The certificate for HTTPS, or null for plain HTTP.</summary>
     public X509Certificate2? Certificate { get; init; }
 
-    /// <summary>A request that takes longer is ended with its git process.</summary>
+    /// <summary>The time after which a request is aborted and its Git process is terminated.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromMinutes(2);
 
     public string GitProgram { get; init; } = "git";
 
-    /// <summary>Former names of repositories, each with the present one, to which callers are redirected.</summary>
+    /// <summary>Maps the old names of renamed repositories to their new names. Requests for an old name are redirected.</summary>
     public IReadOnlyDictionary<string, string> Renamed { get; init; } = new Dictionary<string, string>();
 }

@@ -4,8 +4,8 @@ using System.Text.Json.Serialization;
 namespace GitOpsOperator.Sandbox.History;
 
 /// <summary>
-/// A file to which one thing a line is appended, in one order for all that write to it. Each is handed to the kernel before this returns,
-/// so a killed writer loses none.
+/// An append-only file with one JSON record per line. Concurrent appends are serialized. Writes are unbuffered, so records are not lost if
+/// the process is killed.
 /// </summary>
 internal sealed class AppendedLines(string path) : IDisposable
 {
@@ -26,7 +26,10 @@ internal sealed class AppendedLines(string path) : IDisposable
         }
     }
 
-    /// <summary>The whole lines of a file that may still be written to: one torn by a kill is left out, any other is a fault.</summary>
+    /// <summary>
+    /// Reads all records from a file that may still be open for writing. An incomplete last line is ignored, but any other invalid line is
+    /// an error.
+    /// </summary>
     public static async Task<IReadOnlyList<T>> ReadAsync<T>(string path, CancellationToken cancellationToken)
     {
         await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);

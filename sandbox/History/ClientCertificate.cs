@@ -3,8 +3,10 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace GitOpsOperator.Sandbox.History;
 
-/// <summary>What a client proves itself with, as an application has it: a folder with <c>tls.crt</c>, <c>tls.key</c> and
-/// <c>ca.crt</c>, which a Secret is mounted at. Read for each connection, so that new files are taken up.</summary>
+/// <summary>
+/// Loads a client's TLS settings from a directory with <c>tls.crt</c>, <c>tls.key</c> and <c>ca.crt</c>, such as a mounted Secret. The
+/// files are read for each connection, so rotated certificates take effect.
+/// </summary>
 internal static class ClientCertificate
 {
     public static SslClientAuthenticationOptions In(string folder)

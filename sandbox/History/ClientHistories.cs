@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Sandbox.History;
 
-/// <summary>All that the clients of a <see cref="HistoryWriter"/> were told.</summary>
+/// <summary>The responses that all clients of a <see cref="HistoryWriter"/> received.</summary>
 public sealed record ClientHistories(PutHistory Puts, RegisterHistory Registers, WatchHistory Watches, LeaseHistory Leases)
 {
-    /// <param name="path">As the writer has it.</param>
+    /// <param name="path">The history path that was passed to the writer.</param>
     public static async Task<ClientHistories> ReadAsync(string path, CancellationToken cancellationToken) =>
         new(
             await PutHistory.ReadAsync(path, cancellationToken),
@@ -12,9 +12,11 @@ public sealed record ClientHistories(PutHistory Puts, RegisterHistory Registers,
             await LeaseHistory.ReadAsync(LeaseHistory.PathBeside(path), cancellationToken)
         );
 
-    /// <summary>Whether a cluster that keeps etcd's promises can have said all that. What it holds in the end is another question, of
-    /// <see cref="PutHistory.Lost"/>.</summary>
-    /// <param name="versions">Of etcd that took part; none where that is not known.</param>
+    /// <summary>
+    /// Checks that the responses are consistent with etcd's guarantees. To check the cluster's final contents, use
+    /// <see cref="PutHistory.Lost"/>.
+    /// </summary>
+    /// <param name="versions">The etcd versions that ran during the test. Empty if they are unknown.</param>
     public ClientVerdict Verify(IReadOnlyCollection<string> versions) =>
         new(Registers.Verify(), Watches.Verify(Puts, versions), Leases.Verify(versions));
 }
@@ -25,10 +27,10 @@ public sealed record ClientVerdict(RegisterResult Registers, WatchResult Watches
 
     public bool Holds => Registers.Inexplicable.IsEmpty && Watches.Holds && Leases.Holds;
 
-    /// <summary>In words, one line for each kind of client.</summary>
+    /// <summary>A summary with one line for each kind of client.</summary>
     public IReadOnlyList<string> Lines => [$"{Registers}", $"{Watches}", $"{Leases}"];
 
-    /// <summary>The first of them in brackets; nothing where there is none.</summary>
+    /// <summary>Formats the first few items in parentheses. Returns an empty string for an empty list.</summary>
     internal static string Some<T>(IReadOnlyList<T> all) =>
         all.Count == 0 ? "" : $" ({string.Join(", ", all.Take(MostNamed))}{(all.Count > MostNamed ? ", …" : "")})";
 }

@@ -1,16 +1,16 @@
 namespace GitOpsOperator.Sandbox.History;
 
-/// <summary>What releases of etcd are known to do wrong by themselves, so that nobody else is blamed for it.</summary>
+/// <summary>Identifies known bugs in etcd releases, so that the checks do not attribute them to the operator.</summary>
 internal static class EtcdFaults
 {
     private static readonly Version TellsOnce = new(3, 5, 22);
     private static readonly Version KeepsRenewedLeases = new(3, 5, 13);
 
-    /// <summary>Who resumes a watch on a member that is behind may be told again of what it knows (etcd's issue 20221).</summary>
+    /// <summary>Checks for etcd issue 20221: a watch that resumes on a lagging member can receive duplicate events.</summary>
     public static bool TellsAgain(IReadOnlyCollection<string> versions) => AnyBefore(TellsOnce, versions);
 
     /// <summary>
-    /// A leader that stood still and was replaced meanwhile may revoke leases that its successor has renewed (etcd's pull request 17425).
+    /// Checks for the bug that etcd pull request 17425 fixed: a stalled former leader can revoke leases that the new leader has renewed.
     /// </summary>
     public static bool RevokesRenewedLeases(IReadOnlyCollection<string> versions) => AnyBefore(KeepsRenewedLeases, versions);
 

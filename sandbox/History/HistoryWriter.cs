@@ -10,11 +10,11 @@ using Grpc.Net.Client;
 namespace GitOpsOperator.Sandbox.History;
 
 /// <summary>
-/// A client as applications are: it knows the client Service alone, keeps a connection as long as it works, and on a failure connects
-/// anew, which resolves the name anew. It begins when the cluster answers, writes without end and logs what it was told.
+/// Simulates a typical application that writes to etcd continuously, and logs every response. It starts once the cluster responds, and
+/// connects only through the client Service. After a failure, it resolves the Service's name again and reconnects.
 /// </summary>
-/// <param name="from">Address to connect from; null for whichever the machine takes.</param>
-/// <param name="certificates">As <see cref="ClientCertificate.In"/>; null for plain text.</param>
+/// <param name="from">The source address for connections, or null to let the operating system choose.</param>
+/// <param name="certificates">The directory for <see cref="ClientCertificate.In"/>, or null to connect without TLS.</param>
 public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider time, IPAddress? from = null, string? certificates = null)
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
@@ -23,8 +23,7 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LeasePause = TimeSpan.FromMilliseconds(250);
 
-    // A connection that has died without a word is told by this alone where nobody asks anything, as on a watch. etcd takes who pings more
-    // often than every 5 s for an attacker.
+    // On an idle watch, only a ping can detect a dead connection. etcd disconnects clients that ping more often than every 5 seconds.
     private static readonly TimeSpan PingAfter = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(2);
 
@@ -32,11 +31,13 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
     private const int LeaseHolders = 2;
 
     /// <summary>
-    /// Runs <paramref name="connections"/> writers side by side, so that a put is in flight at any moment, one client that watches what
-    /// they put, and a few that share keys or hold leases.
+    /// Runs <paramref name="connections"/> concurrent writers, so that a put is always in flight. Also runs a watcher for those puts, and
+    /// several clients that use shared keys or hold leases.
     /// </summary>
-    /// <param name="pause">Between two puts of one connection, and at least between two uses of a shared key.</param>
-    /// <exception cref="InvalidDataException">What was acknowledged was not there.</exception>
+    /// <param name="pause">
+    /// The delay between puts on one connection, and the minimum delay between a client's operations on shared keys.
+    /// </param>
+    /// <exception cref="InvalidDataException">A read did not find an acknowledged write.</exception>
     public async Task RunAsync(int connections, TimeSpan pause, CancellationToken cancellationToken)
     {
         var revision = await AnsweredAsync(cancellationToken);
@@ -45,7 +46,7 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
         using var watches = new AppendedLines(WatchHistory.PathBeside(historyPath));
         using var leases = new AppendedLines(LeaseHistory.PathBeside(historyPath));
 
-        // Another life of this program is another set of clients.
+        // Use different client numbers each time the program starts.
         var number = (int)(Stopwatch.GetTimestamp() % 100_000) * RegisterClients;
         var watcher = new PutWatcher(watches, revision + 1);
         watches.Append(new WatchEvent(WatchNews.Begun, revision + 1));
@@ -64,13 +65,13 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
             CallAsync(channel => WatchAsync(watcher, channel, over.Token), TimeSpan.Zero, over.Token),
         ];
 
-        // One that ends before its time has seen something impossible, and nobody goes on as if nothing had happened.
+        // A client exits early only if it detects a consistency violation. In that case, stop all other clients too.
         await Task.WhenAny(clients);
         await over.CancelAsync();
         await Task.WhenAll(clients);
     }
 
-    /// <summary>Waits until the cluster answers; gives its revision by then.</summary>
+    /// <summary>Waits until the cluster responds, and returns its current revision.</summary>
     private async Task<long> AnsweredAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -87,13 +88,13 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
             }
             catch (RpcException) when (!cancellationToken.IsCancellationRequested)
             {
-                // There is no such cluster yet, or it has no leader yet.
+                // The cluster does not exist yet, or it has no leader yet.
                 await Task.Delay(PauseAfterFailure, time, cancellationToken);
             }
         }
     }
 
-    /// <summary>What it proves itself with may come later than itself, or change just now.</summary>
+    /// <summary>Creates a channel. Retries if the certificate files do not exist yet or are being replaced.</summary>
     private async Task<GrpcChannel> ConnectAsync(CancellationToken cancellationToken)
     {
         while (true)
@@ -109,7 +110,7 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
         }
     }
 
-    /// <summary>Calls again and again on one connection, and on a new one where a call says that the old one is of no more use.</summary>
+    /// <summary>Repeats a call on one connection, and reconnects whenever the call returns false.</summary>
     private async Task CallAsync(Func<GrpcChannel, Task<bool>> call, TimeSpan pause, CancellationToken cancellationToken)
     {
         while (!cancellationToken.IsCancellationRequested)
@@ -177,7 +178,7 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
         }
         catch (RpcException)
         {
-            // The put stands in the history as acknowledged and is looked for at the end; this connection is of no more use.
+            // Reconnect. The put is already logged as acknowledged, so the final check will verify it.
             return false;
         }
 
@@ -186,8 +187,10 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
             : throw new InvalidDataException($"{put.Key.ToStringUtf8()} was acknowledged, and a linearizable read does not find it");
     }
 
-    /// <summary>Only an answer that etcd gives before it proposes anything says that nothing was written, or that nothing could be
-    /// sent.</summary>
+    /// <summary>
+    /// Checks whether a failure proves that the write did not happen. This is true only if etcd rejected the request before proposing it,
+    /// or if the request was never sent.
+    /// </summary>
     internal static bool IsRefusal(RpcException failure) =>
         failure.StatusCode
             is StatusCode.InvalidArgument
@@ -224,7 +227,7 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
         return GrpcChannel.ForAddress(service, new() { HttpHandler = handler, DisposeHttpClient = true });
     }
 
-    /// <summary>One address after the other, as without a choice of the own one.</summary>
+    /// <summary>Connects from the given source address. Like the default handler, it tries each resolved address in turn.</summary>
     private static async Task<Stream> ConnectAsync(DnsEndPoint service, IPAddress from, CancellationToken cancellationToken)
     {
         SocketException? last = null;

@@ -7,13 +7,13 @@ public enum LeaseCall
 {
     Grant,
 
-    /// <summary>A put of the lease's one key.</summary>
+    /// <summary>Writes the lease's key.</summary>
     Attach,
 
-    /// <summary>The lease is kept alive.</summary>
+    /// <summary>Sends a keep-alive request for the lease.</summary>
     Renew,
 
-    /// <summary>The key is looked for.</summary>
+    /// <summary>Reads the lease's key.</summary>
     Read,
     Revoke,
 }
@@ -21,22 +21,22 @@ public enum LeaseCall
 [JsonConverter(typeof(JsonStringEnumConverter<LeaseOutcome>))]
 public enum LeaseOutcome
 {
-    /// <summary>Done; of a read: the key is there.</summary>
+    /// <summary>The call succeeded. For a read, the key exists.</summary>
     Ok,
 
-    /// <summary>There is no such lease any more; of a read: no such key.</summary>
+    /// <summary>The lease no longer exists. For a read, the key does not exist.</summary>
     Gone,
 
-    /// <summary>The answer never came, or was an error: it may have been done, or be done later.</summary>
+    /// <summary>The call failed or timed out. It may have taken effect, or may take effect later.</summary>
     Unknown,
 }
 
-/// <summary>One call on a lease, once it has ended. The client does one after the other.</summary>
-/// <param name="Lease">Its id, which is in the name of its key.</param>
-/// <param name="Sent">Milliseconds of the machine's monotonic clock.</param>
-/// <param name="Ended">On the same clock.</param>
-/// <param name="Seconds">For how long the lease was granted or renewed, from some moment between the two.</param>
-/// <param name="Term">Of raft, as the answer has it; 0 without an answer.</param>
+/// <summary>A completed call on a lease. Each client makes its calls sequentially.</summary>
+/// <param name="Lease">The lease ID, which is also part of the key's name.</param>
+/// <param name="Sent">The start of the call, in milliseconds on the machine's monotonic clock.</param>
+/// <param name="Ended">The end of the call, on the same clock.</param>
+/// <param name="Seconds">The lease's TTL. It starts at some point between the start and the end of the call.</param>
+/// <param name="Term">The Raft term in the response, or 0 if there was no response.</param>
 public sealed record LeaseEvent(long Lease, LeaseCall Call, LeaseOutcome Outcome, long Sent, long Ended, long Seconds = 0, ulong Term = 0)
 {
     public static string KeyOf(long lease) => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"lease/{lease}");

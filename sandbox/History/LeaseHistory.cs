@@ -3,12 +3,15 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Sandbox.History;
 
 /// <summary>
-/// What clients were told of their leases. A key is there for as long as its lease was renewed in time: a lease runs out later than it was
-/// granted for, since a new leader begins to count anew, and never sooner. It is gone when the lease was revoked, or ran out long ago.
+/// Verifies the responses to lease operations. A key must exist as long as its lease is renewed in time. A lease can expire late, because a
+/// new leader restarts the TTL, but it must never expire early. The key must not exist after the lease is revoked, or long after it
+/// expires.
 /// </summary>
 public sealed class LeaseHistory
 {
-    /// <summary>Milliseconds for which a lease may be there after its time under one leader, who has to commit its end.</summary>
+    /// <summary>
+    /// How long a lease may outlive its TTL under one leader, in milliseconds. The leader needs time to commit the expiry.
+    /// </summary>
     private const long LongAgo = 30_000;
 
     private readonly Dictionary<long, Course> _leases = [];
@@ -36,7 +39,7 @@ public sealed class LeaseHistory
         return history;
     }
 
-    /// <param name="versions">Of etcd that took part; none where that is not known.</param>
+    /// <param name="versions">The etcd versions that ran during the test. Empty if they are unknown.</param>
     public LeaseResult Verify(IReadOnlyCollection<string> versions) =>
         new(
             _leases.Values.Count(course => course.HadKey),
@@ -48,23 +51,23 @@ public sealed class LeaseHistory
     private ImmutableArray<string> Keys(Func<Course, bool> are) =>
         [.. _leases.Where(lease => are(lease.Value)).Select(lease => LeaseEvent.KeyOf(lease.Key)).Order(StringComparer.Ordinal)];
 
-    /// <summary>One lease, as far as its client knows of it. All times are those of the client's clock.</summary>
+    /// <summary>Tracks one lease as its client observed it. All times are on the client's clock.</summary>
     private sealed class Course
     {
         private bool _attached;
         private bool _revoking;
 
-        // It cannot have run out before this.
+        // The earliest time at which the lease can expire.
         private long _surelyUntil;
 
-        // Nobody has granted it any time after this; null where a renewal without an answer may do so at any moment.
+        // The latest time at which the TTL can have restarted. Null if a renewal with an unknown outcome could still take effect.
         private long? _lastGranted = 0;
         private long? _revoked;
         private (ulong Number, long Since) _term;
 
         public bool HadKey { get; private set; }
 
-        /// <summary>Reads that had to find the key.</summary>
+        /// <summary>The number of successful reads during which the key was required to exist.</summary>
         public int Demanded { get; private set; }
 
         public bool EndedEarly { get; private set; }
@@ -87,7 +90,7 @@ public sealed class LeaseHistory
                     (HadKey, _attached) = (true, one.Ended <= _surelyUntil);
                     break;
                 case LeaseCall.Renew when one.Outcome == LeaseOutcome.Ok:
-                    // One that comes too late may be answered while the lease is being revoked (etcd's issue 14758).
+                    // etcd can acknowledge a late renewal while it is revoking the lease (etcd issue 14758).
                     _attached &= one.Ended <= _surelyUntil;
                     Extend(one);
                     break;
@@ -116,14 +119,14 @@ public sealed class LeaseHistory
 
         private bool HasToBeThere(LeaseEvent read) => _attached && !_revoking && read.Ended <= _surelyUntil;
 
-        /// <summary>When it has run out at the latest, if the leader has been the same since; null where that is not known.</summary>
+        /// <summary>Returns the latest possible expiry time if the leader does not change again, or null if that time is unknown.</summary>
         private long? RanOut(long seconds) => _lastGranted is { } last ? Math.Max(last, _term.Since) + (seconds * 1000) : null;
     }
 }
 
-/// <param name="Demanded">How many reads had to find a key, and did.</param>
-/// <param name="EndedEarly">Keys that were gone although their lease was renewed in time.</param>
-/// <param name="Stayed">Keys that were there although their lease was revoked, or had run out long ago.</param>
+/// <param name="Demanded">The number of successful reads during which the key was required to exist.</param>
+/// <param name="EndedEarly">The keys that disappeared although their lease was renewed in time.</param>
+/// <param name="Stayed">The keys that still existed after their lease was revoked or had long expired.</param>
 public sealed record LeaseResult(int Leases, int Demanded, ImmutableArray<string> EndedEarly, ImmutableArray<string> Stayed)
 {
     public bool Holds => EndedEarly.IsEmpty && Stayed.IsEmpty;

@@ -6,8 +6,8 @@ using Grpc.Net.Client;
 namespace GitOpsOperator.Sandbox.History;
 
 /// <summary>
-/// Holds one lease after the other, each with a key: keeps it alive for a while, then revokes it or lets it run out, looks for the key all
-/// the time, and logs every answer. Its choices follow from its number.
+/// A client that holds a series of leases and logs every response. It attaches a key to each lease, renews the lease for a while, and then
+/// revokes it or lets it expire. It reads the key throughout. The client's number seeds its random choices.
 /// </summary>
 internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider time)
 {
@@ -16,7 +16,7 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
     private const int LongestKept = 40_000;
     private const long Numbers = 1_000_000_000;
 
-    // Short, so that a member that does not answer leaves time to renew the lease with another one.
+    // The deadline is short, so that the client has time to renew through another member if one member is unresponsive.
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(2);
 
     private readonly Random _random = new(number);
@@ -32,11 +32,11 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
         Granted,
         Kept,
 
-        /// <summary>Revoked, or left to run out.</summary>
+        /// <summary>The lease was revoked, or the client stopped renewing it.</summary>
         Released,
     }
 
-    /// <summary>One call. False where the connection is of no more use.</summary>
+    /// <summary>Makes one call. Returns false if the client must reconnect.</summary>
     public async Task<bool> CallAsync(GrpcChannel channel)
     {
         var outcome = _stage switch
@@ -52,7 +52,7 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
 
     private async Task<LeaseOutcome> GrantAsync(GrpcChannel channel)
     {
-        // With an id of its own, so that one without an answer can be told from the next.
+        // Use a new ID for each grant, so that a grant with an unknown outcome cannot be confused with the next grant.
         _lease++;
         _seconds = _random.Next(ShortestSeconds, LongestSeconds + 1);
         var outcome = await LogAsync(
@@ -157,7 +157,7 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
         }
         catch (Exception failure) when (failure is RpcException or IOException)
         {
-            // Unknown, as it is logged. What is written to a stream that ends meanwhile fails as a connection does, and not as a call.
+            // The outcome is logged as unknown. Writing to a stream that has just closed throws IOException instead of RpcException.
         }
 
         log.Append(new LeaseEvent(_lease, call, outcome, sent, Now(), _seconds, header?.RaftTerm ?? 0));
@@ -166,7 +166,7 @@ internal sealed class LeaseHolder(AppendedLines log, int number, TimeProvider ti
 
     private ByteString Key => ByteString.CopyFromUtf8(LeaseEvent.KeyOf(_lease));
 
-    /// <summary>After a third of its time, as etcd's own client does it.</summary>
+    /// <summary>Schedules the next renewal after a third of the TTL, as the official etcd client does.</summary>
     private void RenewLater() => _renewalDue = Now() + (_seconds * 1000 / 3);
 
     private long Now() => (long)time.GetElapsedTime(0).TotalMilliseconds;

@@ -1,15 +1,17 @@
 namespace GitOpsOperator.Sandbox.History;
 
 /// <summary>
-/// Looks for an order of the calls on one key that explains every answer: by Wing and Gong's search (1993) with Lowe's memory of what has
-/// been tried (2017). A call without an answer may come at any moment after its begin, or never.
+/// Searches for an order of the calls on one key that explains every response. It uses the algorithm of Wing and Gong (1993) with Lowe's
+/// memoization (2017). A call without a response can take effect at any time after it starts, or never.
 /// </summary>
 internal static class Linearizability
 {
-    /// <summary>Orders that are tried at most: a second's work. Few answers missing, and it takes hundreds.</summary>
+    /// <summary>
+    /// The maximum number of states to explore, which takes about a second. A history with few missing responses needs only hundreds.
+    /// </summary>
     private const int MaxTried = 1_000_000;
 
-    /// <returns>Null where it would take too long to say.</returns>
+    /// <returns>Whether the history is linearizable, or null if the search exceeded its limit.</returns>
     public static bool? Holds(IReadOnlyList<RegisterOperation> operations)
     {
         var first = Entries(operations);
@@ -46,7 +48,7 @@ internal static class Linearizability
                 continue;
             }
 
-            // A call has ended that was not done yet, or nothing is left to try: what was done last was done too early.
+            // The search reached the end of a call that is not linearized yet, or the end of the list. Backtrack by undoing the last call.
             if (!taken.TryPop(out var last))
             {
                 return false;
@@ -79,7 +81,7 @@ internal static class Linearizability
             }
         );
 
-    /// <summary>All begins and ends in their order, after an entry that is none.</summary>
+    /// <summary>Builds a chronological linked list of all call and return events, and returns its sentinel head.</summary>
     private static Entry Entries(IReadOnlyList<RegisterOperation> operations)
     {
         var first = new Entry(-1, isCall: false);
@@ -109,7 +111,7 @@ internal static class Linearizability
         return first;
     }
 
-    /// <summary>A begin or an end, in a list from which it can be taken and to which it can be put back where it was.</summary>
+    /// <summary>A call or return event. It can be unlinked from the list and later restored to the same position.</summary>
     private sealed class Entry(int operation, bool isCall)
     {
         public int Operation { get; } = operation;
@@ -122,7 +124,7 @@ internal static class Linearizability
 
         public Entry? Return { get; set; }
 
-        /// <summary>Takes the call out with its end; gives how many ends went.</summary>
+        /// <summary>Unlinks the call and its return event. Returns the number of return events that were unlinked.</summary>
         public int Lift()
         {
             Unlink();

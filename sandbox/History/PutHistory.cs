@@ -3,14 +3,14 @@ using System.Text.Json;
 namespace GitOpsOperator.Sandbox.History;
 
 /// <summary>
-/// What a client did to an etcd cluster and what it was told, read back from the file that it wrote. Judging it needs only the
-/// keys that the cluster holds in the end.
+/// The puts that a client sent to etcd and their outcomes, loaded from the client's history file. Verification needs only the keys that the
+/// cluster holds at the end.
 /// </summary>
 public sealed class PutHistory
 {
     public const string KeyPrefix = "history/";
 
-    /// <summary>The first key after all of a history: '0' follows '/'.</summary>
+    /// <summary>The exclusive end of the history's key range. The character '0' directly follows '/'.</summary>
     public const string KeysEnd = "history0";
 
     private readonly SortedDictionary<long, (PutEvent Sent, PutEvent? End)> _puts = [];
@@ -25,12 +25,12 @@ public sealed class PutHistory
 
     public static string KeyOf(long number) => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"{KeyPrefix}{number:D10}");
 
-    /// <summary>Of the put that wrote the key.</summary>
+    /// <summary>Returns the number of the put that wrote a key.</summary>
     public static long NumberOf(string key) => long.Parse(key.AsSpan(KeyPrefix.Length), System.Globalization.CultureInfo.InvariantCulture);
 
     public static string ValueOf(long number) => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"value-{number}");
 
-    /// <summary>Reads a history file; a last line torn by a kill is left out, any other is a fault.</summary>
+    /// <summary>Reads a history file. An incomplete last line is ignored, but any other invalid line is an error.</summary>
     public static async Task<PutHistory> ReadAsync(string path, CancellationToken cancellationToken) =>
         Of(await AppendedLines.ReadAsync<PutEvent>(path, cancellationToken));
 
@@ -45,25 +45,29 @@ public sealed class PutHistory
         return history;
     }
 
-    /// <summary>Longest time between two acknowledged puts, in milliseconds: how long the cluster took no writes.</summary>
+    /// <summary>
+    /// Returns the longest gap between acknowledged puts, in milliseconds. This measures how long the cluster was unavailable for writes.
+    /// </summary>
     public long MaxPause()
     {
         var times = Acknowledgements.Select(put => put.At).Order().ToList();
         return times.Zip(times.Skip(1), (before, after) => after - before).DefaultIfEmpty(0).Max();
     }
 
-    /// <summary>Numbers of the acknowledged puts, in order.</summary>
+    /// <summary>The numbers of the acknowledged puts, in ascending order.</summary>
     public IEnumerable<long> AcknowledgedNumbers => Acknowledgements.Select(put => put.Number);
 
-    /// <summary>What etcd said of the acknowledged puts, in the order of their numbers.</summary>
+    /// <summary>The acknowledgments from etcd, ordered by put number.</summary>
     public IEnumerable<PutEvent> Acknowledgements =>
         _puts.Values.Select(put => put.End).OfType<PutEvent>().Where(end => end.Outcome == PutOutcome.Ok);
 
-    /// <summary>Whether a put was on its way at some time of a span: sent before the span ended and not ended before it began.</summary>
+    /// <summary>Checks whether any put was in flight during a time interval.</summary>
     public bool InFlightBetween(long from, long to) =>
         _puts.Values.Any(put => put.Sent.At <= to && (put.End is null || put.End.At >= from));
 
-    /// <summary>Numbers of the acknowledged puts that <paramref name="stored"/> does not hold with their value.</summary>
+    /// <summary>
+    /// Returns the numbers of the acknowledged puts that are missing from <paramref name="stored"/> or have the wrong value.
+    /// </summary>
     public IReadOnlyList<long> Lost(IReadOnlyDictionary<string, string> stored) =>
         [.. AcknowledgedNumbers.Where(number => !stored.TryGetValue(KeyOf(number), out var value) || value != ValueOf(number))];
 

@@ -8,7 +8,7 @@ internal sealed class PutLog : IDisposable
 
     public PutLog(string path)
     {
-        // Numbers go on where an earlier writer stopped, so that one file can tell of several.
+        // Continue the numbering of any earlier writer, so that one file can cover several runs.
         _lastNumber = File.Exists(path) ? File.ReadLines(path).Count(line => line.Contains("\"Sent\"", StringComparison.Ordinal)) : 0;
         _lines = new(path);
     }

@@ -6,19 +6,19 @@ using Grpc.Net.Client;
 namespace GitOpsOperator.Sandbox.History;
 
 /// <summary>
-/// Watches the keys of a <see cref="PutHistory"/> as applications do, on one stream for as long as it works, and logs what it is told. The
-/// next stream goes on at the revision after the last one that it was told of.
+/// Watches the keys of a <see cref="PutHistory"/> like a typical application, and logs the events. If a stream fails, the next stream
+/// resumes after the last received revision.
 /// </summary>
-/// <param name="from">The revision that it begins with.</param>
+/// <param name="from">The first revision to watch.</param>
 internal sealed class PutWatcher(AppendedLines log, long from)
 {
-    // A member that has lost its leader ends the stream then; it would keep it otherwise, and tell nothing.
+    // This header makes a member close the stream when it loses its leader. Otherwise, the stream would remain open without events.
     private static readonly Metadata OnlyWithLeader = new() { { "hasleader", "true" } };
 
     private long _next = from;
     private bool _watched;
 
-    /// <summary>Watches until the stream ends.</summary>
+    /// <summary>Watches until the stream closes.</summary>
     public async Task WatchAsync(GrpcChannel channel, CancellationToken cancellationToken)
     {
         using var stream = new Watch.WatchClient(channel).Watch(OnlyWithLeader, cancellationToken: cancellationToken);
@@ -40,11 +40,11 @@ internal sealed class PutWatcher(AppendedLines log, long from)
         }
         catch (Exception failure) when (failure is RpcException or IOException)
         {
-            // The connection is of no more use, or the member has no leader; another stream goes on where this one was.
+            // The connection failed, or the member has no leader. The next stream resumes at the same revision.
         }
     }
 
-    /// <returns>False where nothing more comes on this stream.</returns>
+    /// <returns>False if etcd canceled the watch.</returns>
     private bool Hear(WatchResponse told)
     {
         if (told.Canceled)

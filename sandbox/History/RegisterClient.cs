@@ -7,8 +7,9 @@ using Grpc.Net.Client;
 namespace GitOpsOperator.Sandbox.History;
 
 /// <summary>
-/// Reads, writes and swaps a few keys together with others, and logs what it was told. Its choices follow from its number. The keys are
-/// others every few seconds: whether a history can be explained is soon too much to search, above all where answers are missing.
+/// A client that reads, writes and swaps a few keys that it shares with other clients, and logs every response. The client's number seeds
+/// its random choices. The keys change every few seconds, because long histories are too expensive to check, especially if responses are
+/// missing.
 /// </summary>
 internal sealed class RegisterClient(AppendedLines log, int number, Func<DateTime> deadline, TimeProvider time)
 {
@@ -20,7 +21,7 @@ internal sealed class RegisterClient(AppendedLines log, int number, Func<DateTim
     private readonly Dictionary<string, string?> _known = [];
     private long _calls = number * Numbers;
 
-    /// <summary>One call. False where the connection is of no more use.</summary>
+    /// <summary>Makes one call. Returns false if the client must reconnect.</summary>
     public async Task<bool> CallAsync(GrpcChannel channel)
     {
         var client = new KV.KVClient(channel);

@@ -8,33 +8,33 @@ public enum RegisterCall
     Get,
     Put,
 
-    /// <summary>A transaction: another value, if the key has the one that is expected.</summary>
+    /// <summary>A compare-and-swap transaction, which writes a new value if the key has the expected value.</summary>
     Swap,
 }
 
 [JsonConverter(typeof(JsonStringEnumConverter<RegisterOutcome>))]
 public enum RegisterOutcome
 {
-    /// <summary>Logged before it is sent.</summary>
+    /// <summary>The call is about to be sent.</summary>
     Sent,
 
-    /// <summary>Answered; of a swap: the key had the value that was expected.</summary>
+    /// <summary>The call succeeded. For a swap, the key had the expected value.</summary>
     Ok,
 
-    /// <summary>A swap that found another value.</summary>
+    /// <summary>The swap failed because the key had a different value.</summary>
     Other,
 
-    /// <summary>etcd refused it before it did anything.</summary>
+    /// <summary>etcd rejected the call without any effect.</summary>
     Error,
 
-    /// <summary>The answer never came: it may have been done, or be done later.</summary>
+    /// <summary>No response arrived. The call may have taken effect, or may take effect later.</summary>
     Unknown,
 }
 
-/// <summary>One line of a history of keys that several clients read and write at the same time.</summary>
-/// <param name="Number">Of the call.</param>
-/// <param name="Expected">What a swap expects; null for a key that does not exist.</param>
-/// <param name="Value">What a put or swap writes; what a get has read, null where the key did not exist.</param>
+/// <summary>One line in the history of the keys that several clients read and write concurrently.</summary>
+/// <param name="Number">The ID of the call.</param>
+/// <param name="Expected">The value that a swap expects, or null if it expects the key to be absent.</param>
+/// <param name="Value">The value that a put or swap writes, or the value that a get returned. It is null if the get found no key.</param>
 public sealed record RegisterEvent(
     long Number,
     string Key,

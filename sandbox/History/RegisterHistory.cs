@@ -4,8 +4,8 @@ using System.Text.Json;
 namespace GitOpsOperator.Sandbox.History;
 
 /// <summary>
-/// What several clients did to the same keys and were told, in the order in which they did it. Each key by itself has to be linearizable:
-/// as if every call had been done at one moment between its begin and its end (Herlihy and Wing, 1990; keys by themselves suffice).
+/// The calls of several clients on shared keys, in chronological order. The history must be linearizable, which means that every call
+/// appears to take effect at one instant between its start and end. It is sufficient to check each key separately (Herlihy and Wing, 1990).
 /// </summary>
 public sealed class RegisterHistory
 {
@@ -13,7 +13,7 @@ public sealed class RegisterHistory
 
     private RegisterHistory() { }
 
-    /// <summary>Calls whose answer is known.</summary>
+    /// <summary>The number of calls that received a response.</summary>
     public int Answered => _keys.Values.Sum(operations => operations.Count(operation => operation.End is not null));
 
     public static string PathBeside(string historyPath) => historyPath + ".registers";
@@ -51,7 +51,7 @@ public sealed class RegisterHistory
         return history;
     }
 
-    /// <summary>Searches each key's history.</summary>
+    /// <summary>Checks the history of each key for linearizability.</summary>
     public RegisterResult Verify()
     {
         var verdicts = _keys
@@ -67,7 +67,7 @@ public sealed class RegisterHistory
 
     private void Add(int begin, int? end, RegisterEvent sent, RegisterEvent ended)
     {
-        // What was refused, and a read without an answer, say nothing of the key.
+        // Rejected calls and reads without a response provide no information about the key.
         if (ended.Outcome == RegisterOutcome.Error || (ended.Outcome == RegisterOutcome.Unknown && sent.Call == RegisterCall.Get))
         {
             return;
@@ -82,9 +82,9 @@ public sealed class RegisterHistory
     }
 }
 
-/// <param name="Answered">Calls whose answer is known.</param>
-/// <param name="Inexplicable">Keys of which no order of the calls explains the answers.</param>
-/// <param name="Undecided">Keys of which it would take too long to say.</param>
+/// <param name="Answered">The number of calls that received a response.</param>
+/// <param name="Inexplicable">The keys whose history is not linearizable.</param>
+/// <param name="Undecided">The keys whose check exceeded the search limit.</param>
 public sealed record RegisterResult(int Answered, ImmutableArray<string> Inexplicable, ImmutableArray<string> Undecided)
 {
     public override string ToString() =>
@@ -94,11 +94,13 @@ public sealed record RegisterResult(int Answered, ImmutableArray<string> Inexpli
 }
 
 /// <summary>One call on one key.</summary>
-/// <param name="Begin">Before which moment it was not done.</param>
-/// <param name="End">After which moment it was not done; null where that is not known.</param>
+/// <param name="Begin">The logical time at which the call was sent.</param>
+/// <param name="End">The logical time at which the response arrived, or null if the outcome is unknown.</param>
 internal sealed record RegisterOperation(int Begin, int? End, RegisterCall Call, RegisterOutcome Outcome, string? Value, string? Expected)
 {
-    /// <summary>Whether it may be done with this value, and what the value is then.</summary>
+    /// <summary>
+    /// Applies the call to the key's current value. Returns whether the recorded outcome is possible, and the resulting value.
+    /// </summary>
     public (bool Possible, string? Value) On(string? value) =>
         (Call, Outcome) switch
         {

@@ -4,7 +4,7 @@ using Grpc.Net.Client;
 
 namespace GitOpsOperator.Sandbox.History;
 
-/// <summary>The keys of a history that a cluster holds, read page by page at one revision.</summary>
+/// <summary>Reads all history keys from a cluster. Every page is read at the same revision.</summary>
 public static class StoredKeys
 {
     private const int PageSize = 2000;

@@ -5,20 +5,20 @@ namespace GitOpsOperator.Sandbox.History;
 [JsonConverter(typeof(JsonStringEnumConverter<WatchNews>))]
 public enum WatchNews
 {
-    /// <summary>A client begins to watch.</summary>
+    /// <summary>A new client started watching.</summary>
     Begun,
 
-    /// <summary>The same client goes on, on another stream.</summary>
+    /// <summary>The same client resumed its watch on a new stream.</summary>
     Resumed,
 
-    /// <summary>It is told of a put.</summary>
+    /// <summary>The client received a put event.</summary>
     Put,
 
-    /// <summary>It is told that the cluster has compacted what it would hear next.</summary>
+    /// <summary>etcd reported that the client's next revision was compacted.</summary>
     Compacted,
 }
 
-/// <summary>One line of what a client was told that watches the keys of a <see cref="PutHistory"/>.</summary>
-/// <param name="Revision">Of a put; of anything else the first one that the client hears of from then on.</param>
-/// <param name="Number">Of the put; 0 of anything else.</param>
+/// <summary>One line in the log of a client that watches the keys of a <see cref="PutHistory"/>.</summary>
+/// <param name="Revision">For a put, its revision. For other entries, the revision at which the watch continues.</param>
+/// <param name="Number">The put's number, or 0 for other entries.</param>
 public sealed record WatchEvent(WatchNews News, long Revision, long Number = 0);

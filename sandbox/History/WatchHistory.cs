@@ -4,14 +4,14 @@ using System.Text.Json;
 namespace GitOpsOperator.Sandbox.History;
 
 /// <summary>
-/// What a client was told that watched the keys of a <see cref="PutHistory"/>, by one stream after the other, in the order in which it was
-/// told. etcd promises every event once and in the order of revisions, also to who goes on where an earlier stream has ended.
+/// Verifies the events that clients received while watching the keys of a <see cref="PutHistory"/>. etcd guarantees that each event is
+/// delivered once and in revision order, even if a client resumes its watch on a new stream.
 /// </summary>
 public sealed class WatchHistory
 {
     /// <summary>
-    /// Milliseconds after which an acknowledged put has to be told: a connection that has died without a word is found out by then, and
-    /// another one made.
+    /// The time within which a watcher must receive an acknowledged put, in milliseconds. It is long enough to detect a dead connection and
+    /// reconnect.
     /// </summary>
     private const long Patience = 20_000;
 
@@ -46,14 +46,14 @@ public sealed class WatchHistory
         return history;
     }
 
-    /// <param name="puts">What the clients were told that wrote the keys.</param>
-    /// <param name="versions">Of etcd that took part; none where that is not known.</param>
+    /// <param name="puts">The history of the clients that wrote the keys.</param>
+    /// <param name="versions">The etcd versions that ran during the test. Empty if they are unknown.</param>
     public WatchResult Verify(PutHistory puts, IReadOnlyCollection<string> versions)
     {
         var missed = new List<long>();
         for (var index = 0; index < _watchers.Count; index++)
         {
-            // Of what comes after its end, the next client tells.
+            // Each client is responsible for the revisions up to the start of the next client.
             var until = index + 1 < _watchers.Count ? _watchers[index + 1].From : long.MaxValue;
             missed.AddRange(
                 _watchers[index]
@@ -75,7 +75,7 @@ public sealed class WatchHistory
         );
     }
 
-    /// <summary>One client, from its first stream to its last.</summary>
+    /// <summary>The state of one client across all of its streams.</summary>
     private sealed class Watcher(long from)
     {
         private readonly List<(long From, long Until)> _compacted = [];
@@ -87,13 +87,13 @@ public sealed class WatchHistory
 
         public int Compactions => _compacted.Count;
 
-        /// <summary>The puts that it was told of, by revision.</summary>
+        /// <summary>The numbers of the received puts, keyed by revision.</summary>
         public Dictionary<long, long> Told { get; } = [];
 
-        /// <summary>Puts that it was told of although it knew them, or had not asked for them.</summary>
+        /// <summary>The puts that were duplicates, or were older than the start of the watch.</summary>
         public List<long> Again { get; } = [];
 
-        /// <summary>Puts that it was told of after what came later, or in place of another one.</summary>
+        /// <summary>The puts that arrived after a later revision, or reused the revision of another put.</summary>
         public List<long> Late { get; } = [];
 
         public void Hear(WatchEvent one)
@@ -119,7 +119,7 @@ public sealed class WatchHistory
             }
         }
 
-        /// <summary>Of acknowledged puts those that it should have been told of.</summary>
+        /// <summary>Returns the acknowledged puts that the client should have received but did not.</summary>
         public IEnumerable<long> Missed(IReadOnlyCollection<PutEvent> acknowledged)
         {
             var last = acknowledged.Select(put => put.At).DefaultIfEmpty(0).Max();
@@ -135,12 +135,12 @@ public sealed class WatchHistory
     }
 }
 
-/// <param name="Told">How many puts the clients were told of.</param>
-/// <param name="Streams">On how many streams.</param>
-/// <param name="Compactions">How often what came next was gone by a compaction, which is no loss.</param>
-/// <param name="Again">How many puts were told once more.</param>
-/// <param name="Missed">Acknowledged puts that were never told, though later ones were, or time enough has passed.</param>
-/// <param name="Disordered">Puts that were told too late or too often.</param>
+/// <param name="Told">The number of puts that the clients received.</param>
+/// <param name="Streams">The number of streams that the clients used.</param>
+/// <param name="Compactions">The number of gaps that compaction caused. These gaps do not count as lost events.</param>
+/// <param name="Again">The number of duplicate events.</param>
+/// <param name="Missed">The acknowledged puts that never arrived, although later puts arrived or the time limit passed.</param>
+/// <param name="Disordered">The puts that arrived out of order or more than once.</param>
 public sealed record WatchResult(
     int Told,
     int Streams,

@@ -1,4 +1,7 @@
 namespace GitOpsOperator.Sandbox.Kube;
 
-/// <summary>A program of Kubernetes' own is missing, did not start, or ended by itself; the message has its last words.</summary>
+/// <summary>
+/// A Kubernetes component is missing, failed to start or exited unexpectedly. If the component ran, the message includes the end of its
+/// log.
+/// </summary>
 public sealed class KubeException(string message) : Exception(message);

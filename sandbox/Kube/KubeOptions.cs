@@ -2,24 +2,24 @@ using System.Net;
 
 namespace GitOpsOperator.Sandbox.Kube;
 
-/// <summary>Which Kubernetes is started, where, and how much of it.</summary>
+/// <summary>Options for running a real Kubernetes control plane.</summary>
 public sealed record KubeOptions
 {
-    /// <summary>Folder of kube-apiserver, kube-controller-manager and etcd, as KUBEBUILDER_ASSETS names it.</summary>
+    /// <summary>The directory that contains kube-apiserver, kube-controller-manager and etcd, as in KUBEBUILDER_ASSETS.</summary>
     public required string Assets { get; init; }
 
-    /// <summary>Folder, made new, of their data, keys and logs; readable to its owner only.</summary>
+    /// <summary>The directory to create for data, keys and logs. Only its owner can read it.</summary>
     public required string Folder { get; init; }
 
-    /// <summary>Where the API server listens; port 0 takes a free one.</summary>
+    /// <summary>The endpoint that the API server listens on. Port 0 selects a free port.</summary>
     public IPEndPoint Endpoint { get; init; } = new(IPAddress.Loopback, 0);
 
-    /// <summary>Further host names and addresses that its certificate is good for, e.g. of a forwarder.</summary>
+    /// <summary>Additional host names and IP addresses for the server certificate, such as the address of a forwarder.</summary>
     public IReadOnlyList<string> CertificateNames { get; init; } = ["localhost", "127.0.0.1"];
 
     /// <summary>
-    /// What kube-controller-manager runs. Left out is what a node of ours would be at odds with: the binder of volumes, since claims are
-    /// bound by the node itself, and those that take away the pods of a node that has no Node object.
+    /// The controllers that kube-controller-manager runs. The list omits controllers that conflict with sandbox nodes. The volume binder is
+    /// omitted because sandbox nodes bind PVCs. Controllers that delete the pods of a missing Node are also omitted.
     /// </summary>
     public IReadOnlyList<string> Controllers { get; init; } =
     [
@@ -38,9 +38,9 @@ public sealed record KubeOptions
         "pv-protection",
     ];
 
-    /// <summary>Admission plugins that are left out beside those that no node of ours could live with.</summary>
+    /// <summary>Admission plugins to disable, in addition to the plugins that are incompatible with sandbox nodes.</summary>
     public IReadOnlyList<string> DisabledAdmission { get; init; } = [];
 
-    /// <summary>Time until the API server must answer.</summary>
+    /// <summary>The maximum time to wait for the API server to respond.</summary>
     public TimeSpan StartDeadline { get; init; } = TimeSpan.FromMinutes(2);
 }

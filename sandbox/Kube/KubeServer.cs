@@ -8,13 +8,15 @@ using k8s.Autorest;
 
 namespace GitOpsOperator.Sandbox.Kube;
 
-/// <summary>A real kube-apiserver with etcd behind it and kube-controller-manager beside it, as processes of this one.</summary>
+/// <summary>Runs a real kube-apiserver, etcd and kube-controller-manager as child processes.</summary>
 public sealed class KubeServer : IApiServer
 {
-    /// <summary>What must be in the folder of assets.</summary>
+    /// <summary>The programs that the assets directory must contain.</summary>
     public static readonly IReadOnlyList<string> Programs = ["kube-apiserver", "kube-controller-manager", "etcd"];
 
-    /// <summary>The file in the server's folder that gets a line of JSON for each request of a service account.</summary>
+    /// <summary>
+    /// The name of the audit log in the server's directory. It has one line of JSON for each request from a service account.
+    /// </summary>
     public const string AuditFile = "audit.jsonl";
 
     private const string AuditPolicy = """
@@ -44,11 +46,11 @@ public sealed class KubeServer : IApiServer
     /// <summary>The API server's address.</summary>
     public string Url => $"https://{_endpoint}";
 
-    /// <summary>The program that is missing in a folder of assets; null: it is complete.</summary>
+    /// <summary>Returns the first program that is missing from the assets directory, or null if all programs exist.</summary>
     public static string? Missing(string assets) => Programs.FirstOrDefault(program => !File.Exists(Path.Combine(assets, program)));
 
-    /// <summary>Returns when the API server answers and the controllers have been started.</summary>
-    /// <exception cref="KubeException">A program is missing, ended, or did not answer in time.</exception>
+    /// <summary>Starts the control plane. Completes when the API server responds and the controllers have been started.</summary>
+    /// <exception cref="KubeException">A program is missing, exited, or did not respond in time.</exception>
     public static async Task<KubeServer> StartAsync(KubeOptions options, TimeProvider time, CancellationToken cancellationToken)
     {
         if (Missing(options.Assets) is { } missing)
@@ -56,7 +58,7 @@ public sealed class KubeServer : IApiServer
             throw new KubeException($"no {missing} in {options.Assets}; scripts/kube.sh fetches what is needed and prints the folder");
         }
 
-        // Keys and tokens are kept here: nobody else may look in.
+        // Restrict access to the owner, because the directory contains keys and tokens.
         Directory.CreateDirectory(options.Folder);
         if (!OperatingSystem.IsWindows())
         {
@@ -79,7 +81,7 @@ public sealed class KubeServer : IApiServer
 
     public string KubeconfigFor(string url) => Kubeconfig.Of(url, _authorityPem, _token);
 
-    /// <summary>Waits for a program that ends by itself, and throws with its last words.</summary>
+    /// <summary>Waits until one of the programs exits, and then throws an exception with the end of its log.</summary>
     public async Task EndedAsync(CancellationToken cancellationToken)
     {
         var ended = await Task.WhenAny(_programs.Select(entry => entry.Program.EndedAsync(cancellationToken)));
@@ -89,8 +91,8 @@ public sealed class KubeServer : IApiServer
 
     public async ValueTask DisposeAsync()
     {
-        // The newest first: a controller without its server and a server without its etcd only fill logs. A graceful end of the API
-        // server waits for every watch, and nothing here is kept.
+        // Stop the programs in reverse order, so that they do not log errors about missing dependencies. Kill them, because a graceful
+        // shutdown of the API server waits for every watch and the data is disposable.
         foreach (var (_, program) in Enumerable.Reverse(_programs))
         {
             await program.KillAsync();
@@ -129,8 +131,8 @@ public sealed class KubeServer : IApiServer
             "--unsafe-no-fsync"
         );
 
-        // ServiceAccount would put tokens into pods, which on this node talk to no API, in a form that differs from version to version.
-        // TaintNodesByCondition would put a taint on the node that only a controller takes off which is left out.
+        // Two admission plugins are always disabled. ServiceAccount would inject token volumes, whose format varies between versions.
+        // TaintNodesByCondition would add a node taint that only one of the omitted controllers can remove.
         Start(
             "kube-apiserver",
             "--etcd-servers",
@@ -153,7 +155,7 @@ public sealed class KubeServer : IApiServer
             At("audit-policy.yaml"),
             "--audit-log-path",
             At(AuditFile),
-            // As kubeadm and hosted clusters have it: privileged pods are left to admission.
+            // As in kubeadm and managed clusters, admission control decides whether privileged pods are allowed.
             "--allow-privileged=true",
             "--service-cluster-ip-range",
             "10.96.0.0/16",
@@ -170,7 +172,7 @@ public sealed class KubeServer : IApiServer
         );
         await AnsweringAsync(time, cancellationToken);
 
-        // Started earlier it would not wait for the server, but end.
+        // The controller manager exits if it starts before the API server is ready.
         Start(
             "kube-controller-manager",
             "--kubeconfig",
@@ -199,7 +201,7 @@ public sealed class KubeServer : IApiServer
             {
                 try
                 {
-                    // The first namespace is made by the server itself, at the end of its start.
+                    // The API server creates the default namespace at the end of its startup.
                     await client.CoreV1.ReadNamespaceAsync("default", cancellationToken: either.Token);
                     return;
                 }
@@ -236,7 +238,7 @@ public sealed class KubeServer : IApiServer
 
     private static IEnumerable<string> Lines(string log)
     {
-        // Its program may still be writing to it.
+        // The program may still have the log open for writing.
         using var reader = new StreamReader(new FileStream(log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
         while (reader.ReadLine() is { } line)
         {

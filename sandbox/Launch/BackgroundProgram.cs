@@ -5,14 +5,15 @@ using GitOpsOperator.Sandbox.Node;
 namespace GitOpsOperator.Sandbox.Launch;
 
 /// <summary>
-/// A program that runs beside this one, and ends with it at the latest; every line it prints goes to a log file and to <c>heard</c>.
+/// A child process that is killed when this process exits. Each line of its output is written to a log file and passed to the <c>heard</c>
+/// callback.
 /// </summary>
 internal sealed class BackgroundProgram : IAsyncDisposable
 {
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(15);
     private static readonly ConcurrentDictionary<BackgroundProgram, bool> Started = new();
 
-    // Whoever is told to end, such as tests that take too long, disposes of nothing.
+    // Dispose is not called if this process is terminated, for example when a test run times out.
     static BackgroundProgram() =>
         AppDomain.CurrentDomain.ProcessExit += (_, _) =>
         {
@@ -34,10 +35,10 @@ internal sealed class BackgroundProgram : IAsyncDisposable
 
     public bool Running => !_process.HasExited;
 
-    /// <summary>Null while the program runs.</summary>
+    /// <summary>The exit code, or null while the program is running.</summary>
     public int? ExitCode => Running ? null : _process.ExitCode;
 
-    /// <summary>Completes when it has ended, for whatever reason.</summary>
+    /// <summary>Completes when the program exits for any reason.</summary>
     public Task EndedAsync(CancellationToken cancellationToken) => _process.WaitForExitAsync(cancellationToken);
 
     public int Pid => _process.Id;
@@ -63,14 +64,14 @@ internal sealed class BackgroundProgram : IAsyncDisposable
         return program;
     }
 
-    /// <summary>SIGKILL, to everything it started: no handler runs, as when a node loses power.</summary>
+    /// <summary>Sends SIGKILL to the whole process tree. As in a power failure, no shutdown handlers run.</summary>
     public async Task KillAsync()
     {
         _process.Kill(entireProcessTree: true);
         await _process.WaitForExitAsync(CancellationToken.None);
     }
 
-    /// <summary>SIGTERM, and SIGKILL for what has not ended after a grace period.</summary>
+    /// <summary>Sends SIGTERM, and then SIGKILL if the program is still running after the grace period.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Running)

@@ -4,23 +4,23 @@ using GitOpsOperator.Sandbox.Api;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>The sandbox did not do what was asked.</summary>
+/// <summary>A control request to the sandbox failed.</summary>
 internal sealed class ControlException(string message) : Exception(message);
 
 /// <summary>
-/// Talks to the inside over its unix socket, which is reached across network namespaces through the file system. One request a
-/// connection: a line of words separated by blanks, answered by a line "ok …" or "error …".
+/// Sends requests to the sandbox's inner process over a Unix socket, which is reachable across network namespaces. Each connection carries
+/// one request, which is a line of space-separated words. The response is a line that starts with "ok" or "error".
 /// </summary>
 internal static class ControlClient
 {
-    /// <summary>Sends a request and returns what follows "ok".</summary>
+    /// <summary>Sends a request and returns the text after "ok".</summary>
     public static async Task<string> AskAsync(string socketPath, string request, CancellationToken cancellationToken)
     {
         using var socket = await SendAsync(socketPath, request, cancellationToken);
         return await AnswerAsync(socket, cancellationToken);
     }
 
-    /// <summary>A connection to an address inside.</summary>
+    /// <summary>Opens a connection to an address inside the sandbox.</summary>
     public static async Task<Socket> ConnectAsync(string socketPath, string host, int port, CancellationToken cancellationToken)
     {
         var socket = await SendAsync(socketPath, string.Create(null, $"connect {host} {port}"), cancellationToken);
@@ -36,7 +36,7 @@ internal static class ControlClient
         }
     }
 
-    /// <summary>Has the API server hold the next write of this resource; it is armed when this returns.</summary>
+    /// <summary>Makes the API server pause the next write to a resource. The hold is active when this method returns.</summary>
     public static async Task<HeldWrite> HoldAsync(string socketPath, HoldPoint point, string resource, CancellationToken cancellationToken)
     {
         var socket = await SendAsync(socketPath, $"hold {point} {resource}", cancellationToken);
@@ -52,7 +52,7 @@ internal static class ControlClient
         }
     }
 
-    /// <summary>Reads up to the line's end and not a byte further: what follows belongs to the connection that was asked for.</summary>
+    /// <summary>Reads one line without buffering, because the bytes after it can belong to a forwarded connection.</summary>
     public static async Task<string> ReadLineAsync(Socket socket, CancellationToken cancellationToken)
     {
         var line = new List<byte>();

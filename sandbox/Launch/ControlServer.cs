@@ -6,7 +6,9 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>The inside's end of <see cref="ControlClient"/>: faults, and connections to addresses that only exist in here.</summary>
+/// <summary>
+/// Serves <see cref="ControlClient"/> requests inside the sandbox. It injects faults and forwards connections to internal addresses.
+/// </summary>
 internal sealed class ControlServer : IDisposable
 {
     private readonly SandboxNodes _nodes;
@@ -14,7 +16,7 @@ internal sealed class ControlServer : IDisposable
     private readonly ILogger _logger;
     private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
 
-    /// <param name="holds">Null where the API server is a real one, which holds nothing.</param>
+    /// <param name="holds">The API server's holds, or null for a real API server, which cannot pause writes.</param>
     public ControlServer(string socketPath, SandboxNodes nodes, Holds? holds, ILogger logger)
     {
         _nodes = nodes;
@@ -109,8 +111,9 @@ internal sealed class ControlServer : IDisposable
         await StreamJoin.RunAsync(socket, inside, cancellationToken);
     }
 
-    /// <summary>Answers "ok" when the next such write will be held, and again when it is; the write goes on once the caller hangs
-    /// up.</summary>
+    /// <summary>
+    /// Responds with "ok" when the hold is active, and again when a write is paused. The write resumes when the caller disconnects.
+    /// </summary>
     private async Task HoldAsync(Socket socket, HoldPoint point, string resource, CancellationToken cancellationToken)
     {
         if (_holds is null)

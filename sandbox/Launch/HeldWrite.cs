@@ -2,10 +2,10 @@ using System.Net.Sockets;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>A write that stands still in the sandbox's API server until this is disposed.</summary>
+/// <summary>Pauses a write in the sandbox's API server until this object is disposed.</summary>
 internal sealed class HeldWrite(Socket control) : IDisposable
 {
-    /// <summary>Waits until the write has come; gives its method and path.</summary>
+    /// <summary>Waits until a write is paused, and returns its method and path.</summary>
     public Task<string> UntilHeldAsync(CancellationToken cancellationToken) => ControlClient.AnswerAsync(control, cancellationToken);
 
     public void Dispose() => control.Dispose();

@@ -2,9 +2,9 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>What the outer process tells the inner one, as one argument.</summary>
-/// <param name="Programs">As in <see cref="SandboxOptions.Programs"/>.</param>
-/// <param name="Reach">As in <see cref="SandboxOptions.Reach"/>: the port → the unix socket that leads to it.</param>
+/// <summary>The options that the outer process passes to the inner process in a single command-line argument.</summary>
+/// <param name="Programs">See <see cref="SandboxOptions.Programs"/>.</param>
+/// <param name="Reach">Maps each port in <see cref="SandboxOptions.Reach"/> to the Unix socket that forwards to it.</param>
 internal sealed record InsideOptions(
     string Directory,
     string Binaries,

@@ -2,7 +2,7 @@ using GitOpsOperator.Sandbox.Node;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>Whether this machine lets the sandbox make its namespaces, which needs no root but may be forbidden.</summary>
+/// <summary>Checks whether the sandbox can create its Linux namespaces. This does not require root, but some systems forbid it.</summary>
 internal static class NamespaceSupport
 {
     public static readonly IReadOnlyList<string> Unshare =
@@ -17,13 +17,13 @@ internal static class NamespaceSupport
         "--mount-proc",
     ];
 
-    /// <summary>Null when it works, otherwise what to tell the user.</summary>
+    /// <summary>Returns an error message for the user, or null if namespaces work.</summary>
     public static async Task<string?> ProblemAsync(CancellationToken cancellationToken)
     {
         string reason;
         try
         {
-            // As the sandbox does it, up to a mount and a network device: some machines allow the first step only.
+            // Also create a mount and a network device, because some systems allow the namespaces but forbid these operations.
             var (exitCode, _, error) = await HostProgram.TryAsync(
                 "unshare",
                 [.. Unshare, "sh", "-c", "mount -t tmpfs tmpfs /run && PATH=$PATH:/usr/sbin:/sbin ip link add sandbox0 type bridge"],

@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>How this very program is started again.</summary>
+/// <summary>Provides the command line that starts this program again, and the PATH for child processes.</summary>
 internal static class ProgramPath
 {
     public static IReadOnlyList<string> Self()
@@ -11,8 +11,9 @@ internal static class ProgramPath
         return Path.GetFileNameWithoutExtension(process) == "dotnet" ? [process, Assembly.GetEntryAssembly()!.Location] : [process];
     }
 
-    /// <summary>The search path with the cache's tools last: the machine's own programs win, their libraries are sure to be
-    /// there.</summary>
+    /// <summary>
+    /// Returns a PATH with the cached tools last. Installed programs take precedence, because their libraries are certain to be available.
+    /// </summary>
     public static string WithTools(string binaries, params IEnumerable<string> first) =>
         string.Join(
             ':',

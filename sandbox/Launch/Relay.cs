@@ -3,13 +3,14 @@ using System.Net.Sockets;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>The far end of a <see cref="Tunnel"/> through this program's own input and output, as <c>kubectl exec -i</c> starts it in a
-/// pod.</summary>
+/// <summary>
+/// The remote end of a <see cref="Tunnel"/>. It is started in a pod with <c>kubectl exec -i</c>, and communicates over stdin and stdout.
+/// </summary>
 internal static class Relay
 {
     private const int Backlog = 128;
 
-    /// <summary>Listens on all addresses of the pod until the near end hangs up.</summary>
+    /// <summary>Listens on all of the pod's addresses until the local end disconnects.</summary>
     public static async Task RunAsync(int port, CancellationToken cancellationToken)
     {
         using var listener = new Socket(SocketType.Stream, ProtocolType.Tcp);

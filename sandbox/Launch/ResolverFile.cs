@@ -2,7 +2,7 @@ using GitOpsOperator.Sandbox.Node;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>Puts the sandbox's own /etc/resolv.conf in the place of the machine's, inside the sandbox's mounts only.</summary>
+/// <summary>Mounts the sandbox's resolver configuration over /etc/resolv.conf. The mount is visible only inside the sandbox.</summary>
 internal static class ResolverFile
 {
     private const string Machine = "/etc/resolv.conf";
@@ -12,7 +12,8 @@ internal static class ResolverFile
         var own = Path.Combine(options.Directory, "resolv.conf");
         await File.WriteAllTextAsync(own, ResolvConf.For(options, "default"), cancellationToken);
 
-        // Often a link into /run, which is empty in here: the link's end must exist to be mounted over.
+        // The file is often a symbolic link into /run, which is empty in the sandbox. The link's target must exist for the mount to
+        // succeed.
         if (new FileInfo(Machine).ResolveLinkTarget(returnFinalTarget: true) is FileInfo { Exists: false } end)
         {
             Directory.CreateDirectory(end.DirectoryName!);

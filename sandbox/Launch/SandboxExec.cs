@@ -5,19 +5,22 @@ using GitOpsOperator.Sandbox.Binaries;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>Runs a command inside a running sandbox: its network, names, mounts and processes, with the user's own terminal.</summary>
+/// <summary>
+/// Runs a command in the network, mount and PID namespaces of a running sandbox. The command uses the sandbox's DNS and the user's
+/// terminal.
+/// </summary>
 internal static class SandboxExec
 {
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>The whole command line. Killing its first process (nsenter) kills the command as well, with SIGKILL.</summary>
+    /// <summary>Returns the full command line. Killing its first process, nsenter, also sends SIGKILL to the command.</summary>
     public static IReadOnlyList<string> CommandLine(SandboxState state, IEnumerable<string> command)
     {
         var etcd = new ImageBinaries(state.Binaries)
             .Versions("etcd")
             .TakeLast(1)
             .Select(version => Path.Combine(state.Binaries, "etcd", version));
-        // --preserve-credentials: who started the sandbox is root in it already, and an ordinary user may not set groups.
+        // --preserve-credentials is needed because an unprivileged user cannot set groups. The user is already root in the sandbox.
         return
         [
             "nsenter",
@@ -63,7 +66,7 @@ internal static class SandboxExec
         }
     }
 
-    // nsenter passes no signal on: its child is the command.
+    // nsenter does not forward signals, so send the signal to its child, which runs the command.
     private static async Task EndAsync(Process process)
     {
         var children = string.Create(CultureInfo.InvariantCulture, $"/proc/{process.Id}/task/{process.Id}/children");

@@ -22,8 +22,8 @@ using Microsoft.Extensions.Logging.Console;
 namespace GitOpsOperator.Sandbox.Launch;
 
 /// <summary>
-/// The process inside the namespaces: API server (its own or a real one), controllers, scheduler, nodes and DNS. It is process 1 of its PID
-/// namespace, so when it ends, for whatever reason, the kernel ends every container.
+/// The inner process, which runs the API server, controllers, scheduler, nodes and DNS inside the namespaces. It is PID 1 of its PID
+/// namespace, so the kernel kills all containers when it exits.
 /// </summary>
 internal static partial class SandboxInside
 {
@@ -85,7 +85,7 @@ internal static partial class SandboxInside
         var kubeconfig = api.KubeconfigFor($"https://{Address}:{ApiPort}");
         await Kubeconfig.WriteAsync(inside.InsideKubeconfig, kubeconfig, stop);
 
-        // From the user's shell the API server is reached through the forwarder of the outer process.
+        // The user's shell reaches the API server through a forwarder in the outer process.
         await Kubeconfig.WriteAsync(inside.OutsideKubeconfig, api.KubeconfigFor($"https://127.0.0.1:{inside.OutsideApiPort}"), stop);
 
         await using var git = inside.Repositories is { } repositories
@@ -104,7 +104,7 @@ internal static partial class SandboxInside
         using var client = new Kubernetes(access);
         var view = new ClusterView(client, time, logger);
 
-        // A real API server brings its own controllers; all there is to do is notice when one of its programs ends.
+        // A real control plane has its own controllers, so the sandbox only monitors its processes.
         Func<CancellationToken, IEnumerable<Task>> controllers = api is KubeServer kube
             ? cancellationToken => [kube.EndedAsync(cancellationToken)]
             : cancellationToken =>
@@ -154,7 +154,7 @@ internal static partial class SandboxInside
         await Console.Out.WriteLineAsync(Ready);
         await Console.Out.FlushAsync(stop);
 
-        // The first part to end ends all: either the outer process is gone, or a part broke and its exception goes up.
+        // Stop when any task completes. Either the outer process has exited, or a component has failed and its exception propagates.
         await await Task.WhenAny(parts);
         await stopping.CancelAsync();
         stop.ThrowIfCancellationRequested();
@@ -201,7 +201,7 @@ internal static partial class SandboxInside
     [LoggerMessage(Level = LogLevel.Warning, Message = "a port outside is not reached: {Reason}")]
     private static partial void LogNotReached(ILogger logger, string reason);
 
-    // The outer process holds the other end of our input and never writes: its end is the end of the input, also after SIGKILL.
+    // The outer process keeps stdin open without writing to it. End of input means that the process has exited, even after SIGKILL.
     private static async Task OuterEndedAsync(CancellationToken cancellationToken)
     {
         await using var input = Console.OpenStandardInput();

@@ -6,7 +6,9 @@ using GitOpsOperator.Sandbox.Kube;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>The process in the user's shell: starts the inside, forwards to it, and ends it.</summary>
+/// <summary>
+/// The outer process, which runs in the user's shell. It starts and stops the inner process, and forwards connections to it.
+/// </summary>
 internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
 {
     private const int NamespacesForbidden = 2;
@@ -46,7 +48,7 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
 
         ClearFolder(directory);
 
-        // A unix socket's path has 108 bytes at most, so it cannot stand in a folder of the user's choice.
+        // A Unix socket path is limited to 108 bytes, and the user's directory could exceed that limit.
         var sockets = Directory.CreateTempSubdirectory("sandbox-");
         try
         {
@@ -64,7 +66,7 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
         }
     }
 
-    // No API server outlives its sandbox: what an earlier sandbox left on disk belongs to nothing any more.
+    // API objects do not survive a restart of the sandbox, so the files of an earlier run are orphaned.
     private static void ClearFolder(string directory)
     {
         foreach (var part in (string[])["volumes", "copies", "pods", "logs", KubeFolder])
@@ -156,7 +158,8 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
 
     private static Process Start(InsideOptions inside, string log)
     {
-        // setsid: Ctrl-C in the shell reaches this process alone, which then ends the inside in order. The shell appends the log.
+        // With setsid, Ctrl-C reaches only the outer process, which then stops the inner process cleanly. The shell redirects stderr to the
+        // log.
         var start = new ProcessStartInfo("/bin/sh")
         {
             RedirectStandardInput = true,
@@ -184,7 +187,7 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
         return Process.Start(start) ?? throw new InvalidOperationException("/bin/sh did not start");
     }
 
-    // unshare forks: its one child is process 1 inside.
+    // unshare forks, and its only child is PID 1 inside the sandbox.
     private static int Child(int pid)
     {
         var path = string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/task/{pid}/children");
@@ -221,7 +224,7 @@ internal sealed class SandboxOutside(SandboxOptions options, TextWriter output)
         }
         catch (TimeoutException)
         {
-            // --kill-child: with unshare the kernel ends the inside, and with that everything in it.
+            // Because of --kill-child, killing unshare also kills the inner process and all containers.
             process.Kill();
             await process.WaitForExitAsync(CancellationToken.None);
         }

@@ -3,9 +3,9 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>What the other commands need to find a running sandbox: the file sandbox.json in its folder.</summary>
-/// <param name="Pid">Process inside the namespaces, as it is seen from outside.</param>
-/// <param name="Started">Start time of that process in clock ticks: a process id alone may be another process's by now.</param>
+/// <summary>The contents of sandbox.json, which other commands read to find a running sandbox.</summary>
+/// <param name="Pid">The PID of the inner process, as seen from outside the sandbox.</param>
+/// <param name="Started">The start time of that process in clock ticks. It detects whether the PID has been reused.</param>
 internal sealed record SandboxState(
     int Pid,
     string Started,
@@ -21,7 +21,7 @@ internal sealed record SandboxState(
 
     public static string PathIn(string directory) => Path.Combine(directory, FileName);
 
-    /// <param name="git">Address of the git server from outside, if repositories are served.</param>
+    /// <param name="git">The Git server's URL outside the sandbox, or null if no repositories are served.</param>
     public static SandboxState Of(int pid, string controlSocket, string insideKubeconfig, string binaries, string? git) =>
         new(
             pid,
@@ -33,7 +33,7 @@ internal sealed record SandboxState(
             git is null ? null : SandboxInside.GitAddress
         );
 
-    /// <summary>Whoever waits for the file never sees half of it.</summary>
+    /// <summary>Writes the file atomically, so that readers never see partial content.</summary>
     public void Write(string directory)
     {
         var beside = PathIn(directory) + ".new";
@@ -41,7 +41,7 @@ internal sealed record SandboxState(
         File.Move(beside, PathIn(directory), overwrite: true);
     }
 
-    /// <summary>The sandbox that runs in this folder; null when none does.</summary>
+    /// <summary>Returns the state of the sandbox in a directory, or null if no sandbox is running there.</summary>
     public static SandboxState? Running(string directory)
     {
         var path = PathIn(directory);
@@ -62,7 +62,7 @@ internal sealed record SandboxState(
             return null;
         }
 
-        // The name in parentheses may hold blanks; the start time is field 22, the 20th after it.
+        // The process name in parentheses can contain spaces. The start time is field 22, which is the 20th field after the name.
         var text = File.ReadAllText(path);
         return text[(text.LastIndexOf(')') + 2)..].Split(' ')[19];
     }

@@ -3,8 +3,9 @@ using System.Net.Sockets;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>Listens, and joins every connection with one made elsewhere: how the outside of the sandbox and its inside reach each
-/// other.</summary>
+/// <summary>
+/// Accepts connections and forwards each of them to another endpoint. Forwarders connect the sandbox's network with the host's network.
+/// </summary>
 internal sealed class SocketForwarder : IDisposable
 {
     private const int Backlog = 128;
@@ -31,16 +32,16 @@ internal sealed class SocketForwarder : IDisposable
     public int LocalPort => ((IPEndPoint)_listener.LocalEndPoint!).Port;
 
     /// <summary>Listens on 127.0.0.1.</summary>
-    /// <param name="port">0 takes a free one.</param>
-    /// <exception cref="ControlException">The port is taken.</exception>
+    /// <param name="port">The port to listen on. 0 selects a free port.</param>
+    /// <exception cref="ControlException">The port is in use.</exception>
     public static SocketForwarder OnLoopback(int port, Func<CancellationToken, Task<Socket>> connect) =>
         new(new IPEndPoint(IPAddress.Loopback, port), $"127.0.0.1:{port}", connect);
 
-    /// <summary>A free port on 127.0.0.1 outside that leads to an address inside.</summary>
+    /// <summary>Forwards a free port on the host's 127.0.0.1 to an address inside the sandbox.</summary>
     public static SocketForwarder Inwards(string controlSocket, string host, int port) =>
         OnLoopback(0, cancellationToken => ControlClient.ConnectAsync(controlSocket, host, port, cancellationToken));
 
-    /// <summary>Listens on a unix socket, the one thing that both sides of a network namespace share.</summary>
+    /// <summary>Listens on a Unix socket, which is reachable from other network namespaces.</summary>
     public static SocketForwarder OnUnixSocket(string path, Func<CancellationToken, Task<Socket>> connect) =>
         new(new UnixDomainSocketEndPoint(path), path, connect);
 
@@ -61,7 +62,7 @@ internal sealed class SocketForwarder : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
-    /// <param name="refused">Told why a connection could not be made; the forwarding goes on.</param>
+    /// <param name="refused">Receives the reason when a connection fails. The forwarder keeps running.</param>
     public async Task RunAsync(Action<string> refused, CancellationToken cancellationToken)
     {
         while (true)

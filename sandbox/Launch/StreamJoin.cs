@@ -2,7 +2,7 @@ using System.Net.Sockets;
 
 namespace GitOpsOperator.Sandbox.Launch;
 
-/// <summary>Passes bytes both ways between two connections until both directions have ended.</summary>
+/// <summary>Copies data between two connections until both directions are closed.</summary>
 internal static class StreamJoin
 {
     private const int BufferSize = 64 * 1024;
@@ -15,7 +15,7 @@ internal static class StreamJoin
         }
         catch (SocketException)
         {
-            // One side broke off; closing both is all there is to do.
+            // One connection failed. The caller closes both sockets.
         }
     }
 

@@ -5,15 +5,16 @@ using System.Net.Sockets;
 namespace GitOpsOperator.Sandbox.Launch;
 
 /// <summary>
-/// Carries connections over one pair of byte streams, such as the input and output of a program: what is accepted at one end is connected
-/// at the other. A frame is the connection's number, a length, and so many bytes; a length below 1 says what has become of the connection.
+/// Multiplexes connections over a pair of byte streams, such as stdin and stdout. For each connection that one end accepts, the other end
+/// opens a connection. A frame consists of a connection number, a length and the data. A length below 1 signals a change in the
+/// connection's state.
 /// </summary>
 internal sealed class Tunnel(Stream input, Stream output) : IDisposable
 {
     private const int HeaderSize = 8;
     private const int BufferSize = 32 * 1024;
 
-    /// <summary>One direction has ended in order.</summary>
+    /// <summary>One direction of the connection was closed normally.</summary>
     private const int Ended = 0;
 
     private const int Broken = -1;
@@ -24,7 +25,7 @@ internal sealed class Tunnel(Stream input, Stream output) : IDisposable
 
     public void Dispose() => _sending.Dispose();
 
-    /// <summary>The end that listens, until the other one hangs up.</summary>
+    /// <summary>Runs the listening end of the tunnel until the other end disconnects.</summary>
     public async Task AcceptAsync(Socket listener, CancellationToken cancellationToken)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -40,7 +41,7 @@ internal sealed class Tunnel(Stream input, Stream output) : IDisposable
         }
     }
 
-    /// <summary>The end that connects, until the other one hangs up.</summary>
+    /// <summary>Runs the connecting end of the tunnel until the other end disconnects.</summary>
     public Task ConnectAsync(Func<CancellationToken, Task<Socket>> connect, CancellationToken cancellationToken) =>
         ReceiveAsync(connect, cancellationToken);
 
@@ -50,7 +51,7 @@ internal sealed class Tunnel(Stream input, Stream output) : IDisposable
         {
             for (var number = 0; ; number++)
             {
-                // Known before the other end hears of it, which may answer at once that nobody is there.
+                // Register the connection first, because the other end may report a failure immediately.
                 var connection = _connections[number] = new(await listener.AcceptAsync(cancellationToken));
                 await SendAsync(number, Opened, default, cancellationToken);
                 connection.Sending = SendAllAsync(number, connection, cancellationToken);
@@ -108,11 +109,11 @@ internal sealed class Tunnel(Stream input, Stream output) : IDisposable
             }
             else if (!_connections.TryGetValue(number, out var connection))
             {
-                // Over at this end, which the other has not heard yet.
+                // The connection is closed at this end, but the other end has not been notified yet.
             }
             else if (length == Broken)
             {
-                // So does whoever is connected here hear of it: reset, not ended.
+                // Send a TCP reset, so that the local peer sees a failure instead of a normal close.
                 connection.Socket.LingerState = new(enable: true, seconds: 0);
                 Close(number, connection);
             }
@@ -188,7 +189,7 @@ internal sealed class Tunnel(Stream input, Stream output) : IDisposable
         }
         catch (IOException)
         {
-            // Nobody is at the other end any more, which the end of the input tells as well.
+            // The other end has disconnected. The receive loop detects this when its input closes.
         }
         finally
         {
@@ -202,10 +203,10 @@ internal sealed class Tunnel(Stream input, Stream output) : IDisposable
 
         public Socket Socket => socket;
 
-        /// <summary>Ends once nothing more comes out of the socket.</summary>
+        /// <summary>Completes when the socket has no more data to forward.</summary>
         public Task Sending { get; set; } = Task.CompletedTask;
 
-        /// <returns>Whether both directions have ended.</returns>
+        /// <returns>Whether both directions are now closed.</returns>
         public bool HalfOver() => Interlocked.Increment(ref _halvesOver) == 2;
     }
 }

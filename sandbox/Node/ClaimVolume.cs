@@ -5,14 +5,14 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>The volume of a claim as the API has it: what a provisioner of folders writes, made with its claim and gone with it.</summary>
+/// <summary>Acts as a volume provisioner. It creates and deletes the PersistentVolume that represents the directory of a PVC.</summary>
 internal static class ClaimVolume
 {
     private const string Provisioner = "gitops-operator.dev/sandbox";
 
     public static string NameOf(string claimUid) => $"pvc-{claimUid}";
 
-    /// <summary>Makes the volume as large as its claim asks, and binds the two to each other.</summary>
+    /// <summary>Creates or resizes the volume to match the PVC's request, and binds the volume to the PVC.</summary>
     public static async Task BindAsync(
         IKubernetes client,
         V1PersistentVolumeClaim claim,
@@ -61,7 +61,7 @@ internal static class ClaimVolume
         );
     }
 
-    /// <summary>To be called when the claim is gone.</summary>
+    /// <summary>Deletes the volume of a PVC that has been deleted.</summary>
     public static async Task DeleteAsync(IKubernetes client, string claimUid, CancellationToken cancellationToken)
     {
         try
@@ -71,7 +71,7 @@ internal static class ClaimVolume
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            // A claim that was never bound has none.
+            // A PVC that was never bound has no volume.
         }
     }
 

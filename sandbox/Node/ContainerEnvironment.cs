@@ -8,13 +8,15 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>A container cannot be started as its pod asks; the reason is a kubelet's word for the same case.</summary>
+/// <summary>A container cannot start with its configuration. The reason is the same as the kubelet would report.</summary>
 internal sealed class ContainerConfigException(string reason, string message) : Exception(message)
 {
     public string Reason { get; } = reason;
 }
 
-/// <summary>The environment of a container, read anew at each start: a restarted container sees what its ConfigMaps say by then.</summary>
+/// <summary>
+/// Builds a container's environment variables on every start, so that a restarted container sees the current values of its ConfigMaps.
+/// </summary>
 internal sealed partial class ContainerEnvironment(ClusterView view)
 {
     private const string ConfigError = "CreateContainerConfigError";
@@ -25,8 +27,8 @@ internal sealed partial class ContainerEnvironment(ClusterView view)
         ["HOME"] = "/root",
     };
 
-    /// <param name="image">Variables that the image sets.</param>
-    /// <param name="api">Told to a pod that has a service account; null for others.</param>
+    /// <param name="image">The variables that the image sets.</param>
+    /// <param name="api">The API server's endpoint, or null if the pod has no service account.</param>
     public IReadOnlyDictionary<string, string> Of(
         V1Pod pod,
         V1Container container,
@@ -71,7 +73,9 @@ internal sealed partial class ContainerEnvironment(ClusterView view)
         return result;
     }
 
-    /// <summary>Replaces $(NAME); an unknown name stays as written and $$ is one dollar, as in Kubernetes.</summary>
+    /// <summary>
+    /// Expands $(NAME) references. As in Kubernetes, an unknown reference is left unchanged and $$ produces a single dollar sign.
+    /// </summary>
     public static string Expand(string text, IReadOnlyDictionary<string, string> variables) =>
         Reference()
             .Replace(

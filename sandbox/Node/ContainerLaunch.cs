@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sandbox.Node;
 /// <summary>Files that the node writes for every pod, as a kubelet does.</summary>
 internal sealed record PodFiles(string Hosts, string ResolvConf, string Passwd);
 
-/// <summary>Everything about one start of a container, resolved.</summary>
+/// <summary>The resolved settings for one start of a container.</summary>
 internal sealed record ContainerLaunch
 {
     public required V1Pod Pod { get; init; }
@@ -22,23 +22,23 @@ internal sealed record ContainerLaunch
 
     public required IReadOnlyDictionary<string, string> Environment { get; init; }
 
-    /// <summary>Name of a volume → folder on the node.</summary>
+    /// <summary>Maps each volume name to a directory on the node.</summary>
     public required IReadOnlyDictionary<string, string> Volumes { get; init; }
 
-    /// <summary>Folder on the node with the pod's token; null where it has none.</summary>
+    /// <summary>The directory on the node that contains the service account token, or null if the pod has no token.</summary>
     public string? ServiceAccount { get; init; }
 
-    /// <summary>File that the container sees as its termination message path.</summary>
+    /// <summary>The file that is mounted at the container's termination message path.</summary>
     public required string TerminationLog { get; init; }
 
-    /// <summary>The program and its arguments as the pod and the image give them, variables replaced.</summary>
+    /// <summary>The command line from the pod spec and the image, with variables expanded.</summary>
     public IReadOnlyList<string> Command
     {
         get
         {
             var entrypoint = Container.Command is { Count: > 0 } command ? [.. command] : Image.Entrypoint;
 
-            // As in Kubernetes: a command of the pod also drops the arguments of the image.
+            // As in Kubernetes, setting a command in the pod spec also discards the image's arguments.
             var arguments =
                 Container.Args is { Count: > 0 } args ? [.. args]
                 : Container.Command is { Count: > 0 } ? []
@@ -48,13 +48,13 @@ internal sealed record ContainerLaunch
     }
 
     /// <summary>
-    /// The container as arguments of bubblewrap: the machine's /usr read-only, all else its own. The container's program is process 1
-    /// of its namespace, as under a kubelet, so signals without a handler do the same here as there.
+    /// Returns the bubblewrap arguments for the container. The host's /usr is mounted read-only, and the other directories are private. As
+    /// under a kubelet, the program runs as PID 1, so unhandled signals have the same effect as in Kubernetes.
     /// </summary>
     public IReadOnlyList<string> Bubblewrap(int infoDescriptor)
     {
-        // Never --die-with-parent: for the kernel the parent is the thread that started the process, and .NET ends idle pool threads
-        // after some 20 s; healthy containers died of it. The end of the sandbox's PID namespace ends them anyway.
+        // Do not add --die-with-parent. The kernel treats the starting thread as the parent, and .NET stops idle pool threads after about
+        // 20 seconds, which would kill healthy containers. Containers are killed anyway when the sandbox's PID namespace is destroyed.
         var line = new List<string>
         {
             "--unshare-pid",
@@ -138,7 +138,7 @@ internal sealed record ContainerLaunch
 
     private void MountSystemFolder(List<string> line, string folder)
     {
-        // An image with programs in /bin gets a folder there that can hold them; its shell comes from the machine.
+        // If the image has programs in /bin, create a private directory for them and link the host's shell into it.
         if (Image.Files.Keys.Any(path => path.StartsWith(folder + "/", StringComparison.Ordinal)))
         {
             line.AddRange(["--dir", folder, "--symlink", "/usr/bin/sh", folder + "/sh"]);

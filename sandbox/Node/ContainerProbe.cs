@@ -6,10 +6,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>Asks a container whether it is well, in the way that its probe says.</summary>
+/// <summary>Runs the HTTP, TCP and exec probes of a container.</summary>
 internal sealed class ContainerProbe(V1Container container, IPAddress podIp, ContainerProcess process) : IDisposable
 {
-#pragma warning disable CA5359 // A probe judges whether the server answers; a kubelet does not verify its certificate either.
+#pragma warning disable CA5359 // Like the kubelet, an HTTPS probe does not verify the server certificate.
     private readonly HttpClient _http = new(
         new SocketsHttpHandler
         {
@@ -17,7 +17,7 @@ internal sealed class ContainerProbe(V1Container container, IPAddress podIp, Con
             UseProxy = false,
             SslOptions = new() { RemoteCertificateValidationCallback = (_, _, _, _) => true },
 
-            // Each probe is a connection of its own, as a client's first one would be.
+            // Use a new connection for each probe, so that the probe behaves like a new client.
             PooledConnectionLifetime = TimeSpan.Zero,
         }
     );
@@ -25,7 +25,7 @@ internal sealed class ContainerProbe(V1Container container, IPAddress podIp, Con
 
     public void Dispose() => _http.Dispose();
 
-    /// <summary>Null when the container is well, otherwise what was wrong.</summary>
+    /// <summary>Runs a probe once. Returns the reason for the failure, or null if the probe succeeds.</summary>
     public async Task<string?> AskAsync(V1Probe probe, TimeProvider time, CancellationToken cancellationToken)
     {
         var timeout = TimeSpan.FromSeconds(probe.TimeoutSeconds ?? 1);

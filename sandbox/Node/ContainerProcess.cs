@@ -17,7 +17,7 @@ internal sealed class ContainerProcess : IContainerShell, IDisposable
     private const int InfoDescriptor = 3;
     private static readonly TimeSpan InfoPoll = TimeSpan.FromMilliseconds(5);
 
-    // bubblewrap tells the process id on a descriptor that .NET cannot hand to a child; a shell opens it, and appends the log.
+    // bubblewrap reports the PID on a file descriptor that .NET cannot pass to a child. A shell opens that descriptor and the log.
     private const string Script = "exec 3>\"$1\"; log=$2; shift 2; exec \"$@\" >>\"$log\" 2>&1 </dev/null";
 
     private readonly Process _process;
@@ -26,10 +26,10 @@ internal sealed class ContainerProcess : IContainerShell, IDisposable
     private ContainerProcess(Process process, IReadOnlyDictionary<string, string> environment, int pid, Task<int> exited) =>
         (_process, _environment, Pid, Exited) = (process, environment, pid, exited);
 
-    /// <summary>Process id as the node sees it.</summary>
+    /// <summary>The PID as seen from the node.</summary>
     public int Pid { get; }
 
-    /// <summary>The exit code; 128 + signal for a process that a signal ended.</summary>
+    /// <summary>Completes with the exit code. If a signal killed the process, the code is 128 plus the signal number.</summary>
     public Task<int> Exited { get; }
 
     public static async Task<ContainerProcess> StartAsync(
@@ -78,7 +78,7 @@ internal sealed class ContainerProcess : IContainerShell, IDisposable
             }
         }
 
-        // Ended before it said anything: the exit code and the log tell why.
+        // The process has already exited. Its exit code and log show the reason.
         return new ContainerProcess(process, launch.Environment, ReadPid(infoFile) ?? 0, exited);
     }
 
@@ -86,12 +86,12 @@ internal sealed class ContainerProcess : IContainerShell, IDisposable
     {
         if (Pid != 0 && !Exited.IsCompleted)
         {
-            // A process that has just ended is no error; the exit is awaited anyway.
+            // Ignore the error if the process has just exited, because the caller waits for the exit anyway.
             _ = NativeKill(Pid, signal);
         }
     }
 
-    /// <summary>SIGTERM, and SIGKILL to what is still there after the grace period.</summary>
+    /// <summary>Sends SIGTERM, and then SIGKILL if the process is still running after the grace period.</summary>
     public async Task<int> StopAsync(TimeSpan grace, TimeProvider time)
     {
         Signal(SigTerm);
@@ -131,8 +131,9 @@ internal sealed class ContainerProcess : IContainerShell, IDisposable
         return json.RootElement.GetProperty("child-pid").GetInt32();
     }
 
-    /// <summary>With the container's own variables, as an exec probe and <c>kubectl exec</c> run it; on cancellation it is
-    /// killed.</summary>
+    /// <summary>
+    /// Runs a command with the container's environment, for an exec probe or <c>kubectl exec</c>. Cancellation kills the command.
+    /// </summary>
     public async Task<int> ExecAsync(IEnumerable<string> command, CommandStreams streams, CancellationToken cancellationToken)
     {
         string[] arguments =
@@ -192,7 +193,7 @@ internal sealed class ContainerProcess : IContainerShell, IDisposable
         }
         catch (Exception e) when (e is OperationCanceledException or IOException)
         {
-            // The program has ended, or reads no further: what it has not read is of no use to anybody.
+            // The program exited or closed its input, so discard the remaining data.
         }
     }
 

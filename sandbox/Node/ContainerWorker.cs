@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>What a container's worker needs of its pod.</summary>
+/// <summary>The pod state and services that a container worker needs.</summary>
 internal interface IPodOfContainer
 {
     V1Pod Pod { get; }
@@ -17,19 +17,25 @@ internal interface IPodOfContainer
 
     ILogger Logger { get; }
 
-    /// <summary>By how much it takes longer to write through to the disk; see <see cref="Faults.SlowDisk"/>.</summary>
+    /// <summary>The delay that is added to each fsync. See <see cref="Faults.SlowDisk"/>.</summary>
     TimeSpan DiskDelay { get; }
 
-    /// <summary>Held while a container is being started, and by a fault that must not meet one half started.</summary>
+    /// <summary>
+    /// A lock that is held while a container starts. Faults also acquire it, so that they never act on a partly started container.
+    /// </summary>
     SemaphoreSlim StartGate { get; }
 
-    /// <summary>Everything that one start needs, read anew. Throws <see cref="ContainerConfigException"/> for what is missing.</summary>
+    /// <summary>
+    /// Resolves the current settings for a container start. Throws <see cref="ContainerConfigException"/> if a dependency is missing.
+    /// </summary>
     ContainerLaunch Resolve(V1Container container);
 
     void StatusChanged();
 }
 
-/// <summary>Keeps one container running: starts it, probes it, starts it again when it ends, stops it when its pod ends.</summary>
+/// <summary>
+/// Manages one container. The worker starts and probes the container, restarts it after it exits, and stops it when the pod terminates.
+/// </summary>
 internal sealed class ContainerWorker(IPodOfContainer owner, V1Container container, bool runsOnce = false)
 {
     private static readonly TimeSpan MissingRetry = TimeSpan.FromSeconds(1);
@@ -52,7 +58,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
 
     public string Name => container.Name;
 
-    /// <summary>Whether it has ended and will not be started again.</summary>
+    /// <summary>Whether the container has exited and will not be restarted.</summary>
     public bool Done { get; private set; }
 
     public V1ContainerStatus Status()
@@ -74,7 +80,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
         }
     }
 
-    /// <summary>SIGKILL to the container's process, if it runs; returns once it has ended.</summary>
+    /// <summary>Sends SIGKILL to the container's process and waits for it to exit. Returns false if the container is not running.</summary>
     public async Task<bool> KillAsync()
     {
         ContainerProcess? process;
@@ -93,7 +99,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
         return true;
     }
 
-    /// <summary>Sends a signal that the process survives, if it runs.</summary>
+    /// <summary>Sends a signal without waiting for the process to exit. Returns false if the container is not running.</summary>
     public bool Signal(int signal)
     {
         lock (_gate)
@@ -103,8 +109,8 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
         }
     }
 
-    /// <summary>Has its process wait for the disk as its pod says by now. The pod's start gate has to be held.</summary>
-    /// <returns>False while it does not run.</returns>
+    /// <summary>Applies the pod's current disk delay to the process. The caller must hold the pod's start gate.</summary>
+    /// <returns>False if the container is not running.</returns>
     /// <exception cref="HostProgramException">The process cannot be slowed down.</exception>
     public async Task<bool> SlowDiskAsync(CancellationToken cancellationToken)
     {
@@ -132,7 +138,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
         }
     }
 
-    /// <summary>Null while it does not run.</summary>
+    /// <summary>Returns a handle for running commands, or null if the container is not running.</summary>
     public IContainerShell? Shell()
     {
         lock (_gate)
@@ -142,19 +148,21 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
     }
 
     /// <summary>
-    /// The run that it is in, or the last one; with <paramref name="previous"/> the one that ended before its last restart. Null where
-    /// there is none.
+    /// Returns the latest run, or the run before the last restart if <paramref name="previous"/> is true. Returns null if that run does not
+    /// exist.
     /// </summary>
     public ContainerRun? Run(bool previous)
     {
         lock (_gate)
         {
-            // Between two runs the last one is both.
+            // While the container waits to restart, the last run counts as both the current and the previous run.
             return previous && _state.Waiting is null ? _runBefore : _run;
         }
     }
 
-    /// <summary>Runs until the container has ended for good, or the pod is stopped; then the process is gone.</summary>
+    /// <summary>
+    /// Runs the container until it exits permanently or the pod is stopped. The process has exited when this method completes.
+    /// </summary>
     public async Task RunAsync(Func<TimeSpan> grace, CancellationToken cancellationToken)
     {
         try
@@ -279,7 +287,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
         }
     }
 
-    /// <summary>A disk is as slow after a restart as before it.</summary>
+    /// <summary>Reapplies the disk delay after a restart.</summary>
     private async Task StaySlowAsync()
     {
         try
@@ -288,7 +296,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
         }
         catch (HostProgramException e)
         {
-            // It may have ended already, which is no reason to treat it otherwise than any container that ends.
+            // The container may already have exited. The normal restart logic handles that case.
             owner.Logger.LogWarning("container {Container} of pod {Pod}: {Reason}", container.Name, owner.Pod.Metadata.Name, e.Message);
         }
     }
@@ -317,7 +325,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
         }
     }
 
-    // Waits for the end of the process: by itself, by its pod's end, or because it is alive no more.
+    // Waits until the process exits. Stops the process if the pod terminates, or if a startup or liveness probe fails.
     private async Task<int> WatchAsync(ContainerProcess process, Func<TimeSpan> grace, CancellationToken cancellationToken)
     {
         using var probing = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -325,7 +333,7 @@ internal sealed class ContainerWorker(IPodOfContainer owner, V1Container contain
         var probes = ProbeAsync(process, unwell, probing.Token);
         try
         {
-            // A probe that breaks (not: that fails) ends this wait as well, and its exception goes up.
+            // An exception in the probe code also completes this wait, and is rethrown below.
             if (await Task.WhenAny(process.Exited, unwell.Task, probes, StoppedAsync(probing.Token)) == unwell.Task)
             {
                 owner.Logger.LogWarning(

@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>A program of the node's machine did not do what was asked.</summary>
+/// <summary>A program on the host failed.</summary>
 internal sealed class HostProgramException(string message) : Exception(message);
 
-/// <summary>Runs a short-lived program of the machine (ip, mount) to its end.</summary>
+/// <summary>Runs a short-lived host program, such as ip or mount, and waits for it to exit.</summary>
 internal static class HostProgram
 {
     public static async Task<string> RunAsync(

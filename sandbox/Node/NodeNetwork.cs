@@ -3,23 +3,25 @@ using System.Net;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>A pod's place on the network.</summary>
-/// <param name="Namespace">Name of its network namespace under /run/netns.</param>
+/// <summary>A pod's network namespace and IP address.</summary>
+/// <param name="Namespace">The name of the network namespace under /run/netns.</param>
 internal sealed record PodAddress(string Namespace, IPAddress Address)
 {
     public string NamespacePath => $"/run/netns/{Namespace}";
 }
 
-/// <summary>What a pod is cut off from.</summary>
-/// <param name="Port">A TCP port; null for all of the addresses.</param>
+/// <summary>The destinations that a partition blocks.</summary>
+/// <param name="Port">The TCP port to block, or null to block all traffic to the addresses.</param>
 internal sealed record PartitionTarget(IPNetwork Addresses, int? Port)
 {
-    /// <summary>As <c>ip rule</c> takes it.</summary>
+    /// <summary>The target as a selector for <c>ip rule</c>.</summary>
     public string Selector =>
         string.Create(CultureInfo.InvariantCulture, $"to {Addresses}{(Port is { } port ? $" ipproto tcp dport {port}" : "")}");
 
-    /// <summary>From <c>ADDRESS</c> or <c>ADDRESS/PREFIX</c>, with <c>:PORT</c> or without; null where it is neither. IPv4, as the sandbox'
-    /// network.</summary>
+    /// <summary>
+    /// Parses <c>ADDRESS</c> or <c>ADDRESS/PREFIX</c> with an optional <c>:PORT</c>. Only IPv4 is supported. Returns null if the text is
+    /// invalid.
+    /// </summary>
     public static PartitionTarget? Parse(string text)
     {
         var parts = text.Split(':');
@@ -34,10 +36,10 @@ internal sealed record PartitionTarget(IPNetwork Addresses, int? Port)
     }
 }
 
-/// <summary>The bridge that joins the pods, and a network namespace with an address for each of them.</summary>
+/// <summary>Manages the bridge that connects the pods, and each pod's network namespace and address.</summary>
 internal sealed class NodeNetwork(NodeOptions options)
 {
-    // The nodes have the first. A used address comes round again only after all others, so that no stale name leads to a new pod.
+    // The nodes use the lowest addresses. Pod addresses are allocated round-robin, so that a stale DNS result does not lead to a new pod.
     private const int FirstHost = 10;
     private const int HostCount = 60_000;
 
@@ -48,7 +50,7 @@ internal sealed class NodeNetwork(NodeOptions options)
     private readonly HashSet<int> _used = [];
     private int _last = FirstHost - 1;
 
-    /// <summary>Makes the bridge. Nothing but the node's own namespace is changed.</summary>
+    /// <summary>Creates the bridge. Only the sandbox's network namespace is affected.</summary>
     public async Task CreateBridgeAsync(CancellationToken cancellationToken) =>
         await HostProgram.RunAsync(
             "ip",
@@ -106,17 +108,17 @@ internal sealed class NodeNetwork(NodeOptions options)
         return place;
     }
 
-    /// <summary>Takes the pod's port of the bridge down: packets in both directions vanish, and no connection is reset.</summary>
+    /// <summary>Disables the pod's bridge port. Packets are dropped in both directions, and no connection is reset.</summary>
     public static Task PartitionAsync(PodAddress place, CancellationToken cancellationToken) =>
         HostProgram.RunAsync("ip", ["link", "set", $"v{place.Namespace}", "down"], cancellationToken);
 
-    /// <summary>Ends <see cref="PartitionAsync"/>.</summary>
+    /// <summary>Reverses <see cref="PartitionAsync"/>.</summary>
     public static Task HealAsync(PodAddress place, CancellationToken cancellationToken) =>
         HostProgram.RunAsync("ip", ["link", "set", $"v{place.Namespace}", "up"], cancellationToken);
 
     /// <summary>
-    /// Packets of the pod to one address, or one port of it, vanish: they are routed to a neighbour that does not exist. Only the way out
-    /// is cut, which is enough for TCP, and no connection is reset.
+    /// Drops the pod's packets to a target by routing them to a neighbor that does not exist. Blocking outgoing packets is enough to stall
+    /// TCP, and no connection is reset.
     /// </summary>
     public static Task PartitionFromAsync(PodAddress place, PartitionTarget target, CancellationToken cancellationToken) =>
         HostProgram.RunAsync(
@@ -131,7 +133,7 @@ internal sealed class NodeNetwork(NodeOptions options)
             """
         );
 
-    /// <summary>Ends <see cref="PartitionFromAsync"/>.</summary>
+    /// <summary>Reverses <see cref="PartitionFromAsync"/>.</summary>
     public static Task HealFromAsync(PodAddress place, PartitionTarget target, CancellationToken cancellationToken) =>
         HostProgram.RunAsync(
             "ip",
@@ -141,7 +143,8 @@ internal sealed class NodeNetwork(NodeOptions options)
         );
 
     /// <summary>
-    /// The address is still known to its neighbours and takes packets, but whatever it would answer, were it that nobody listens, vanishes.
+    /// Drops all packets that the pod sends, including TCP resets. The address still responds to ARP, so clients time out instead of
+    /// failing immediately.
     /// </summary>
     public static async Task FallSilentAsync(PodAddress place, CancellationToken cancellationToken)
     {
@@ -149,7 +152,7 @@ internal sealed class NodeNetwork(NodeOptions options)
         await HealAsync(place, cancellationToken);
     }
 
-    /// <summary>Takes the pod off the network. Its veth pair goes with its namespace.</summary>
+    /// <summary>Removes the pod from the network. Deleting the namespace also deletes its veth pair.</summary>
     public async Task RemoveAsync(PodAddress place, CancellationToken cancellationToken)
     {
         await HostProgram.RunAsync("ip", ["netns", "delete", place.Namespace], cancellationToken);

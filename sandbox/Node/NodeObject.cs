@@ -4,8 +4,7 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Node;
 
 /// <summary>
-/// A node as the API has it: what the scheduler places pods by, what Kubernetes' own controllers look up for each pod, and what people
-/// drain.
+/// Maintains the Node object in the API. The scheduler, the Kubernetes controllers and <c>kubectl drain</c> all depend on it.
 /// </summary>
 internal static class NodeObject
 {
@@ -29,8 +28,10 @@ internal static class NodeObject
         await WriteStatusAsync(client, options, Well(time), cancellationToken);
     }
 
-    /// <summary>What Kubernetes' node controller does with a node that it does not hear from: nobody knows how it is, and no pod is sent
-    /// there.</summary>
+    /// <summary>
+    /// Marks the node as unreachable, as the Kubernetes node controller does. The Ready condition becomes Unknown, and taints keep new pods
+    /// away.
+    /// </summary>
     public static async Task WriteDownAsync(IKubernetes client, NodeOptions options, TimeProvider time, CancellationToken cancellationToken)
     {
         await WriteStatusAsync(
@@ -47,7 +48,7 @@ internal static class NodeObject
         );
     }
 
-    /// <summary>Ends <see cref="WriteDownAsync"/>.</summary>
+    /// <summary>Reverses <see cref="WriteDownAsync"/>.</summary>
     public static async Task WriteUpAsync(IKubernetes client, NodeOptions options, TimeProvider time, CancellationToken cancellationToken)
     {
         await WriteTaintsAsync(client, options, [], cancellationToken);

@@ -5,8 +5,9 @@ using Microsoft.Win32.SafeHandles;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>A connection to a pod from inside it, as a kubelet makes it: it also reaches what listens on the pod's own loopback
-/// only.</summary>
+/// <summary>
+/// Connects to a port from inside a pod's network namespace, as a kubelet does. This also reaches servers that listen only on loopback.
+/// </summary>
 internal static class PodSocket
 {
     private const int NetworkNamespace = 0x40000000;
@@ -26,7 +27,10 @@ internal static class PodSocket
         }
     }
 
-    /// <summary>A socket stays in the network that it was made in; the thread that went there for it is not used again.</summary>
+    /// <summary>
+    /// Creates a socket in a network namespace, where the socket then remains. A dedicated thread enters the namespace and exits
+    /// afterwards.
+    /// </summary>
     private static Task<Socket> CreateAsync(string path)
     {
         var made = new TaskCompletionSource<Socket>(TaskCreationOptions.RunContinuationsAsynchronously);

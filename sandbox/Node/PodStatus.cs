@@ -2,7 +2,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>The status of a pod, from the states of its containers.</summary>
+/// <summary>Builds a pod's status from the states of its containers.</summary>
 internal sealed class PodStatus(NodeOptions options, TimeProvider time)
 {
     private readonly Dictionary<string, (string Status, DateTime Since)> _since = new(StringComparer.Ordinal);
@@ -43,7 +43,7 @@ internal sealed class PodStatus(NodeOptions options, TimeProvider time)
         };
     }
 
-    /// <summary>As Kubernetes' API server says it of a new pod; it lets nobody change it.</summary>
+    /// <summary>Computes the QoS class in the same way as the Kubernetes API server, which rejects changes to this field.</summary>
     private static string QosClass(V1PodSpec spec)
     {
         var resources = spec.Containers.Concat(spec.InitContainers ?? []).Select(container => container.Resources).ToList();

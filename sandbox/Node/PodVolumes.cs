@@ -4,14 +4,14 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>The folders behind a pod's volumes.</summary>
+/// <summary>Manages the directories that back a pod's volumes.</summary>
 internal sealed class PodVolumes(V1Pod pod, ClusterView view, NodeOptions options)
 {
     private readonly string _namespace = pod.Metadata.NamespaceProperty;
 
     /// <summary>
-    /// Makes every folder and refreshes what ConfigMaps and Secrets say. Called again at each change of theirs. Throws
-    /// <see cref="ContainerConfigException"/> while something is missing.
+    /// Creates the volume directories and writes the current contents of ConfigMaps and Secrets. It is called again whenever those objects
+    /// change. Throws <see cref="ContainerConfigException"/> if a required object is missing.
     /// </summary>
     public IReadOnlyDictionary<string, string> Prepare()
     {
@@ -24,7 +24,7 @@ internal sealed class PodVolumes(V1Pod pod, ClusterView view, NodeOptions option
         return folders;
     }
 
-    /// <summary>Folders of the claims, for the fault that wipes a member.</summary>
+    /// <summary>Returns the directories of the pod's PVCs, for faults that modify volumes.</summary>
     public IReadOnlyList<string> ClaimFolders() =>
         [.. (pod.Spec.Volumes ?? []).Where(volume => volume.PersistentVolumeClaim is not null).Select(Folder)];
 
@@ -100,8 +100,9 @@ internal sealed class PodVolumes(V1Pod pod, ClusterView view, NodeOptions option
         return folder;
     }
 
-    /// <summary>What the pod says of itself, as of the downward API
-    /// (https://kubernetes.io/docs/concepts/workloads/pods/downward-api/).</summary>
+    /// <summary>
+    /// Returns a pod annotation for a downward API file (https://kubernetes.io/docs/concepts/workloads/pods/downward-api/).
+    /// </summary>
     private string Annotation(string volume, V1DownwardAPIVolumeFile file)
     {
         const string Prefix = "metadata.annotations['";

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>What can be made to happen to a pod.</summary>
+/// <summary>The faults that can be injected into a pod.</summary>
 internal sealed partial class PodWorker
 {
     private readonly ConcurrentBag<PartitionTarget> _partitions = [];
@@ -15,20 +15,21 @@ internal sealed partial class PodWorker
     private volatile bool _lost;
     private bool _silent;
 
-    /// <summary>Fault: SIGKILL to every container; they are started again as after any other end.</summary>
+    /// <summary>Sends SIGKILL to all containers. They restart as they would after any other exit.</summary>
     public async Task<int> KillAsync() =>
         (await Task.WhenAll(_containers.Select(container => container.KillAsync()))).Count(killed => killed);
 
-    /// <summary>Fault: SIGSTOP to every container. They keep their connections, and the kernel takes new ones for them, but nobody
-    /// answers.</summary>
+    /// <summary>
+    /// Sends SIGSTOP to all containers. Existing connections remain open and the kernel accepts new connections, but the processes do not
+    /// respond.
+    /// </summary>
     public int Freeze() => _containers.Count(container => container.Signal(ContainerProcess.SigStop));
 
-    /// <summary>Ends <see cref="Freeze"/>.</summary>
+    /// <summary>Reverses <see cref="Freeze"/>.</summary>
     public int Thaw() => _containers.Count(container => container.Signal(ContainerProcess.SigCont));
 
-    /// <summary>Fault: nothing reaches the pod any more, and it reaches nothing, without a word to either side; the processes run
-    /// on.</summary>
-    /// <returns>False where it has no place on the network.</returns>
+    /// <summary>Silently drops all traffic to and from the pod. Its processes keep running.</summary>
+    /// <returns>False if the pod has no network.</returns>
     public async Task<bool> PartitionAsync(CancellationToken cancellationToken)
     {
         if (_place is not { } place)
@@ -40,8 +41,8 @@ internal sealed partial class PodWorker
         return true;
     }
 
-    /// <summary>Fault: what the pod sends to one address does not arrive, without a word; the rest of the network is there.</summary>
-    /// <returns>False where it has no place on the network.</returns>
+    /// <summary>Silently drops the pod's traffic to one target. Other destinations remain reachable.</summary>
+    /// <returns>False if the pod has no network.</returns>
     public async Task<bool> PartitionFromAsync(PartitionTarget target, CancellationToken cancellationToken)
     {
         if (_place is not { } place)
@@ -56,9 +57,8 @@ internal sealed partial class PodWorker
 
     public TimeSpan DiskDelay { get; private set; }
 
-    /// <summary>Fault: what the containers have written through to the disk takes so much longer, also after a restart; zero ends
-    /// it.</summary>
-    /// <returns>How many containers run.</returns>
+    /// <summary>Delays every fsync in the pod's containers. The delay persists across restarts, and a delay of zero removes it.</summary>
+    /// <returns>The number of running containers.</returns>
     /// <exception cref="HostProgramException">A process cannot be slowed down.</exception>
     public async Task<int> SlowDiskAsync(TimeSpan delay, CancellationToken cancellationToken)
     {
@@ -74,7 +74,9 @@ internal sealed partial class PodWorker
         }
     }
 
-    /// <summary>Ends <see cref="PartitionAsync"/>, every <see cref="PartitionFromAsync"/> and <see cref="SlowDiskAsync"/>.</summary>
+    /// <summary>
+    /// Reverses <see cref="PartitionAsync"/>, all calls to <see cref="PartitionFromAsync"/>, and <see cref="SlowDiskAsync"/>.
+    /// </summary>
     public async Task<bool> HealAsync(CancellationToken cancellationToken)
     {
         if (DiskDelay > TimeSpan.Zero)
@@ -97,15 +99,15 @@ internal sealed partial class PodWorker
     }
 
     /// <summary>
-    /// Its node is gone: the processes end, and nobody says anything of the pod any more. What Kubernetes' node controller does once a node
-    /// is silent is done here: the pod counts as not ready.
+    /// Simulates the failure of the pod's node. The processes are killed and status updates stop. The pod is marked as not ready, as the
+    /// Kubernetes node controller would do.
     /// </summary>
     public async Task NodeDownAsync(CancellationToken cancellationToken)
     {
         _lost = true;
         if (_place is { } place && _node.Delays.Silence != DelayRange.None)
         {
-            // Before its processes end, or the others would hear their connections close.
+            // Drop traffic before killing the processes. Otherwise, their peers would see the connections close.
             await FallSilentAsync(place);
         }
 
@@ -141,10 +143,10 @@ internal sealed partial class PodWorker
         }
     }
 
-    /// <summary>Its node is there again: the pod, if it is still wanted, is taken up by a new worker.</summary>
+    /// <summary>Signals that the node has recovered. If the pod still exists, a new worker starts it.</summary>
     public void NodeUp() => _returned.TrySetResult();
 
-    /// <summary>Fault: SIGKILL, and all that stands on the pod's claims is gone before a container starts again.</summary>
+    /// <summary>Kills all containers and empties the pod's PVCs before the containers restart.</summary>
     public async Task<int> WipeAsync(CancellationToken cancellationToken)
     {
         await StartGate.WaitAsync(cancellationToken);
@@ -165,7 +167,7 @@ internal sealed partial class PodWorker
     }
 
     /// <summary>
-    /// Copies what stands on the pod's claims. Its processes stand still meanwhile, so the copy is of one moment, as after a power cut.
+    /// Copies the contents of the pod's PVCs. The processes are frozen during the copy, so the result is crash-consistent.
     /// </summary>
     public async Task CopyVolumeAsync(CancellationToken cancellationToken)
     {
@@ -192,9 +194,8 @@ internal sealed partial class PodWorker
         }
     }
 
-    /// <summary>Fault: SIGKILL, and the pod's claims hold what <see cref="CopyVolumeAsync"/> copied before a container starts
-    /// again.</summary>
-    /// <returns>False where nothing was copied of one of them; nothing happens then.</returns>
+    /// <summary>Kills all containers and restores the copies from <see cref="CopyVolumeAsync"/> before the containers restart.</summary>
+    /// <returns>False if any PVC has no copy. In that case, the pod is not affected.</returns>
     public async Task<bool> PutOldVolumeBackAsync(CancellationToken cancellationToken)
     {
         await StartGate.WaitAsync(cancellationToken);
@@ -221,7 +222,7 @@ internal sealed partial class PodWorker
         }
     }
 
-    // What a member preallocates is holes, and stays so.
+    // etcd's preallocated files are sparse, so keep the copies sparse too.
     private static Task<string> CopyAsync(string from, string to, CancellationToken cancellationToken) =>
         HostProgram.RunAsync("cp", ["-a", "--sparse=always", from + "/.", to], cancellationToken);
 

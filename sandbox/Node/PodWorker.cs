@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>The parts of the node that every pod uses.</summary>
+/// <summary>The node services that all pods share.</summary>
 internal sealed record NodeServices(
     IKubernetes Client,
     ClusterView View,
@@ -25,7 +25,7 @@ internal sealed record NodeServices(
     ILogger Logger
 );
 
-/// <summary>One pod on the node, from its network to its last status.</summary>
+/// <summary>Manages the lifecycle of one pod, from setting up its network to reporting its final status.</summary>
 [SuppressMessage(
     "Reliability",
     "CA1001",
@@ -33,7 +33,7 @@ internal sealed record NodeServices(
 )]
 internal sealed partial class PodWorker : IPodOfContainer
 {
-    // What a pod still gets that was taken from the API server without a grace period.
+    // The grace period for a pod that was force-deleted from the API server.
     private static readonly TimeSpan ForcedGrace = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan MissingRetry = TimeSpan.FromSeconds(1);
 
@@ -82,7 +82,7 @@ internal sealed partial class PodWorker : IPodOfContainer
 
     public void StatusChanged() => _statusChanged.Set();
 
-    /// <summary>Takes in the pod as the API server has it now: a deletion that was asked for begins.</summary>
+    /// <summary>Records the latest version of the pod, and starts termination if the pod is being deleted.</summary>
     public void Observe(V1Pod latest)
     {
         _pod = latest;
@@ -93,21 +93,21 @@ internal sealed partial class PodWorker : IPodOfContainer
         }
     }
 
-    /// <summary>The API server has the pod no more.</summary>
+    /// <summary>Stops a pod that no longer exists in the API server.</summary>
     public void Vanished()
     {
         _vanished.TrySetResult();
         Stop(ForcedGrace);
     }
 
-    /// <exception cref="ApiException">As <see cref="IContainers.Find"/> says.</exception>
+    /// <exception cref="ApiException">See <see cref="IContainers.Find"/>.</exception>
     public IContainerShell Shell(string? container)
     {
         var found = Named(container, _containers);
         return found.Shell() ?? throw ApiException.BadRequest($"container {found.Name} of pod {Pod.Metadata.Name} does not run");
     }
 
-    /// <exception cref="ApiException">As <see cref="IContainers.Run"/> says.</exception>
+    /// <exception cref="ApiException">See <see cref="IContainers.Run"/>.</exception>
     public ContainerRun Run(string? container, bool previous)
     {
         var found = Named(container, [.. _init, .. _containers]);
@@ -120,7 +120,7 @@ internal sealed partial class PodWorker : IPodOfContainer
             );
     }
 
-    /// <exception cref="ApiException">As <see cref="IContainers.ConnectAsync"/> says.</exception>
+    /// <exception cref="ApiException">See <see cref="IContainers.ConnectAsync"/>.</exception>
     public Task<Socket> ConnectAsync(int port, CancellationToken cancellationToken) =>
         PodSocket.ConnectAsync(
             _place ?? throw ApiException.BadRequest($"pod {Pod.Metadata.Name} is not on the network"),
@@ -158,7 +158,7 @@ internal sealed partial class PodWorker : IPodOfContainer
         }
         catch (ContainerConfigException e)
         {
-            // A running pod keeps the files that it has, as under a kubelet.
+            // As under a kubelet, a running pod keeps its existing files.
             Logger.LogDebug("volumes of pod {Pod} stay as they are: {Reason}", Pod.Metadata.Name, e.Message);
         }
     }
@@ -185,7 +185,7 @@ internal sealed partial class PodWorker : IPodOfContainer
             TerminationLog = Path.Combine(_folder, container.Name + ".termination"),
         };
 
-    /// <summary>Runs until the pod is stopped and gone, from the node and from the API server.</summary>
+    /// <summary>Runs the pod until it has stopped and has been removed from both the node and the API server.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var publishing = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -197,7 +197,7 @@ internal sealed partial class PodWorker : IPodOfContainer
         }
         catch
         {
-            // The pod is taken up again by a new worker, with a network of its own.
+            // A new worker will restart the pod in a new network namespace.
             await KillAsync();
             await LeaveNetworkAsync();
             throw;
@@ -210,8 +210,8 @@ internal sealed partial class PodWorker : IPodOfContainer
 
         if (_lost)
         {
-            // The processes are gone, and nobody is there to say so: the pod stays until its node is back, or somebody takes it from the
-            // API server by force.
+            // A failed node cannot report that the processes have exited. The pod remains until the node recovers or the pod is
+            // force-deleted.
             await LeaveNetworkAsync();
             if (await Task.WhenAny(_vanished.Task, _returned.Task).WaitAsync(cancellationToken) == _returned.Task)
             {
@@ -228,8 +228,7 @@ internal sealed partial class PodWorker : IPodOfContainer
         {
             if (_node.Delays.Start.Draw() is { Ticks: > 0 } delay)
             {
-                // As under a kubelet that pulls an image or attaches a volume: the pod has no address yet, and its status says
-                // ContainerCreating.
+                // Simulate pulling an image or attaching a volume. The pod has no address yet, and its status is ContainerCreating.
                 await Task.Delay(delay, Time, cancellationToken);
             }
 
@@ -249,7 +248,7 @@ internal sealed partial class PodWorker : IPodOfContainer
             StatusChanged();
             await Task.WhenAll(_containers.Select(container => container.RunAsync(Grace, cancellationToken)));
 
-            // A pod whose containers have all ended stays, with its status, until someone deletes it.
+            // After all containers have exited, the pod keeps its status until it is deleted.
             await Task.Delay(Timeout.InfiniteTimeSpan, Time, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested) { }
@@ -304,7 +303,7 @@ internal sealed partial class PodWorker : IPodOfContainer
     {
         lock (_gate)
         {
-            // A later, shorter period (delete --force after delete) holds for what has not been asked to end yet.
+            // A shorter grace period, such as from a later "delete --force", applies only to containers that have not been signaled yet.
             _grace = _grace is { } known && known < grace ? known : grace;
         }
 
@@ -374,7 +373,7 @@ internal sealed partial class PodWorker : IPodOfContainer
         _volumes.Remove();
         if (_endAsked is { } asked && Options.EndNoticed - Time.GetElapsedTime(asked) is { Ticks: > 0 } early)
         {
-            // Ended by force from here on: whoever takes the pod from the API server waits no longer.
+            // A force deletion cuts this wait short.
             await Task.WhenAny(_vanished.Task, Task.Delay(early, Time, cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();
         }
@@ -394,7 +393,7 @@ internal sealed partial class PodWorker : IPodOfContainer
         }
         catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
         {
-            // Gone already, or another pod has the name by now.
+            // The pod is already deleted, or a new pod has the same name.
         }
     }
 }

@@ -2,11 +2,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>Repeats one probe and tells each change of its verdict, after as many equal answers as the probe's thresholds ask
-/// for.</summary>
+/// <summary>Runs a probe periodically, and reports each result that reaches the probe's success or failure threshold.</summary>
 internal sealed class ProbeLoop(V1Probe probe, Func<CancellationToken, Task<string?>> ask, TimeProvider time)
 {
-    /// <param name="verdict">Called with null when the container is well, with the reason when it is not.</param>
+    /// <param name="verdict">Receives the reason for a failure, or null for a success. Returning false stops the loop.</param>
     public async Task RunAsync(Func<string?, bool> verdict, CancellationToken cancellationToken)
     {
         var period = TimeSpan.FromSeconds(probe.PeriodSeconds ?? 10);

@@ -3,14 +3,14 @@ using System.Runtime.InteropServices;
 namespace GitOpsOperator.Sandbox.Node;
 
 /// <summary>
-/// Files of a ConfigMap or Secret as a pod sees them. All change at once: each file is a link through <c>..data</c>, and an update
-/// is the rename of that one link, as a kubelet does it; programs that watch for it (Prometheus' reloaders) rely on this.
+/// Writes the files of a ConfigMap or Secret volume atomically, as a kubelet does. Each file is a symbolic link through <c>..data</c>, and
+/// an update replaces only that link. Programs that watch for updates, such as Prometheus config reloaders, rely on this layout.
 /// </summary>
 internal static class ProjectedFolder
 {
     private const string DataLink = "..data";
 
-    /// <summary>Writes the files if they differ from what is there; returns whether they did.</summary>
+    /// <summary>Writes the files if their contents have changed. Returns true if the files were written.</summary>
     public static bool Write(string folder, IReadOnlyDictionary<string, byte[]> files)
     {
         Directory.CreateDirectory(folder);
@@ -44,7 +44,7 @@ internal static class ProjectedFolder
         return true;
     }
 
-    // File.Move follows the link, finds a folder and refuses.
+    // File.Move cannot be used, because it follows the link and then rejects the directory.
     private static void Rename(string from, string to)
     {
         if (NativeRename(from, to) != 0)

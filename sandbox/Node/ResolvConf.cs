@@ -2,7 +2,7 @@ using GitOpsOperator.Sandbox.Dns;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>/etc/resolv.conf as a kubelet writes it for policy ClusterFirst.</summary>
+/// <summary>Generates /etc/resolv.conf as a kubelet does for the ClusterFirst DNS policy.</summary>
 internal static class ResolvConf
 {
     public static string For(NodeOptions options, string @namespace) =>

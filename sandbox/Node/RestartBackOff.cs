@@ -1,6 +1,8 @@
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>How long a container that ended waits for its restart: the first time not at all, then doubling, as a kubelet has it.</summary>
+/// <summary>
+/// Computes the delay before a container restarts. As with a kubelet, the first restart is immediate and later delays double.
+/// </summary>
 internal sealed class RestartBackOff(TimeSpan first, TimeSpan most, TimeSpan forgottenAfter)
 {
     private TimeSpan? _last;

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Sandbox.Node;
 
 /// <summary>
-/// One node: runs every pod that was given to it, and has a folder for each claim whose volume is to be here. An ordinary API client, so it
-/// serves an in-process API server and a real one alike.
+/// A node that runs its assigned pods and stores a directory for each of its PVCs. It uses only the Kubernetes API, so it works with both
+/// the built-in and a real API server.
 /// </summary>
 internal sealed class SandboxNode
 {
@@ -32,20 +32,19 @@ internal sealed class SandboxNode
         services.View.Secrets.Notify(_filesChanged.Set);
     }
 
-    /// <summary>The running pod of that name; null when there is none here.</summary>
+    /// <summary>Returns the worker for a pod, or null if the pod is not on this node.</summary>
     public PodWorker? Pod(string @namespace, string name) => _pods.GetValueOrDefault((@namespace, name));
 
     public string Name => _services.Options.Name;
 
     public bool IsLost => _lost;
 
-    /// <summary>In what it is slow.</summary>
     public NodeDelays Delays => _services.Delays;
 
     /// <summary>
-    /// Fault: the node is gone, as by a power cut. Its processes end, and nobody says anything of its pods any more; one that is deleted
-    /// stays until that is done by force, or until <see cref="ComeUpAsync"/>. Kubernetes would also delete them after five minutes, which
-    /// is left to whoever wants to see it.
+    /// Simulates a power failure. The node's processes are killed, and its pods receive no more status updates. A deleted pod remains until
+    /// it is force-deleted or <see cref="ComeUpAsync"/> is called. Unlike Kubernetes, the sandbox does not evict the pods after five
+    /// minutes.
     /// </summary>
     public async Task GoDownAsync(CancellationToken cancellationToken)
     {
@@ -54,8 +53,7 @@ internal sealed class SandboxNode
         await Task.WhenAll(_pods.Values.Select(pod => pod.NodeDownAsync(cancellationToken)));
     }
 
-    /// <summary>Ends <see cref="GoDownAsync"/>, as a node that is started again: pods that are still its own run anew, on the volumes that
-    /// they had.</summary>
+    /// <summary>Reverses <see cref="GoDownAsync"/>. Pods that are still assigned to the node restart with their existing volumes.</summary>
     public async Task ComeUpAsync(CancellationToken cancellationToken)
     {
         await NodeObject.WriteUpAsync(_services.Client, _services.Options, _services.Time, cancellationToken);
@@ -152,7 +150,7 @@ internal sealed class SandboxNode
         var key = (pod.Metadata.NamespaceProperty, pod.Metadata.Name);
         if (_pods.TryGetValue(key, out var running))
         {
-            // A new pod of the same name waits until the old one has left; its end is a change as well.
+            // A new pod with the same name waits for the old worker to finish, which triggers another sync.
             if (running.Pod.Metadata.Uid == pod.Metadata.Uid)
             {
                 running.Observe(pod);
@@ -176,7 +174,7 @@ internal sealed class SandboxNode
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested) { }
         catch (Exception e)
         {
-            // One pod's error must not end the node. The pod is taken up again, and its status tells in the meantime.
+            // An error in one pod must not stop the node. The next sync starts a new worker for the pod.
             _services.Logger.LogError(e, "pod {Namespace}/{Pod} broke and is taken up again", key.Namespace, key.Name);
             await Task.Delay(Retry, _services.Time, CancellationToken.None);
         }
@@ -187,7 +185,7 @@ internal sealed class SandboxNode
         }
     }
 
-    /// <summary>A new claim gets its volume after the delay that was drawn when it was first seen.</summary>
+    /// <summary>Checks whether a PVC's storage delay has elapsed. The delay is chosen when the node first sees the PVC.</summary>
     private bool HasVolume(V1PersistentVolumeClaim claim)
     {
         var now = _services.Time.GetUtcNow();
@@ -199,7 +197,9 @@ internal sealed class SandboxNode
         return !_volumesDue.TryGetValue(claim.Metadata.Uid, out var due) || due <= now;
     }
 
-    /// <summary>A folder is as large as it is asked to be; it only has to be said.</summary>
+    /// <summary>
+    /// Checks whether a PVC reports its requested capacity. Directories have no size limit, so resizing only updates the API objects.
+    /// </summary>
     private static bool Holds(V1PersistentVolumeClaim claim) =>
         !string.IsNullOrEmpty(claim.Spec.VolumeName)
         && (
@@ -220,11 +220,11 @@ internal sealed class SandboxNode
         }
         catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
         {
-            // The claim is gone, or another of its name has come: the watch will say, and the folder and its volume go with it.
+            // The PVC was deleted or replaced. The directory and volume are removed when the watch delivers that change.
         }
     }
 
-    // The folder of a deleted claim goes with it (reclaim policy Delete), but never from under a running pod.
+    // Deletes the directories of deleted PVCs (reclaim policy Delete), unless a running pod still uses them.
     private async Task<bool> DropVolumesAsync(CancellationToken cancellationToken)
     {
         var root = _services.Options.VolumesFolder;

@@ -3,16 +3,18 @@ using GitOpsOperator.Sandbox.Api;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>The nodes of the sandbox, and who is where.</summary>
+/// <summary>The sandbox's nodes, with lookups for the pods that run on them.</summary>
 internal sealed class SandboxNodes(IReadOnlyList<SandboxNode> nodes) : IContainers
 {
     public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(nodes.Select(node => node.RunAsync(cancellationToken)));
 
-    /// <summary>The node of that name; null when there is none.</summary>
+    /// <summary>Finds a node by name, or returns null.</summary>
     public SandboxNode? Node(string name) => nodes.FirstOrDefault(node => node.Name == name);
 
-    /// <summary>The running pod of that name; null when there is none. While a lost node has one and another node its successor, that
-    /// one.</summary>
+    /// <summary>
+    /// Finds a running pod, or returns null. If a failed node and a healthy node both have a pod with the name, returns the pod on the
+    /// healthy node.
+    /// </summary>
     public PodWorker? Pod(string @namespace, string name) =>
         nodes.OrderBy(node => node.IsLost).Select(node => node.Pod(@namespace, name)).FirstOrDefault(pod => pod is not null);
 

@@ -5,23 +5,25 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Node;
 
 /// <summary>
-/// What a pod asks the API server with: its service account's token and the authority to trust, where every client library looks for
-/// them. The token is asked for as a kubelet does (TokenRequest), so a real API server serves it as well.
+/// Provides a pod's service account token and the API server's CA at the standard path. Like a kubelet, the node obtains the token with a
+/// TokenRequest, which also works with a real API server.
 /// </summary>
 internal sealed class ServiceAccountFiles(IKubernetes client, byte[] authority)
 {
     public const string Folder = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-    /// <summary>Returns where they are on the node, below the pod's own folder.</summary>
+    /// <summary>Returns the node directory for these files, given the pod's directory.</summary>
     public static string FolderIn(string pod) => Path.Combine(pod, "serviceaccount");
 
-    /// <summary>Returns whether a volume has the files, as one that Kubernetes mounts by itself.</summary>
+    /// <summary>Checks whether a volume projects a service account token, like the volume that Kubernetes adds automatically.</summary>
     public static bool IsIn(V1Volume volume) => volume.Projected?.Sources?.Any(source => source.ServiceAccountToken is not null) == true;
 
-    /// <summary>Writes them into a folder on the node and returns it; null where the pod wants none.</summary>
+    /// <summary>
+    /// Writes the files to a directory on the node and returns the directory. Returns null if the pod does not need a token.
+    /// </summary>
     public async Task<string?> WriteAsync(V1Pod pod, string folder, CancellationToken cancellationToken)
     {
-        // The default account has no rights to anything, and pods that name none do not expect more.
+        // The default service account has no permissions, so pods that use it do not get a token.
         if (
             (pod.Spec.AutomountServiceAccountToken == false && pod.Spec.Volumes?.Any(IsIn) != true)
             || pod.Spec.ServiceAccountName is not { Length: > 0 } account

@@ -5,8 +5,8 @@ using GitOpsOperator.Sandbox.Launch;
 namespace GitOpsOperator.Sandbox.Node;
 
 /// <summary>
-/// Has a process wait longer each time that it has the kernel write through to the disk, until this is disposed or the process ends. strace
-/// does it from outside: etcd is a static program, so nothing that is preloaded gets hold of its calls.
+/// Delays a process's fsync and fdatasync calls until this object is disposed or the process exits. It uses strace, because etcd is
+/// statically linked and a preloaded library cannot intercept its calls.
 /// </summary>
 internal sealed class SlowDisk : IAsyncDisposable
 {
@@ -16,10 +16,10 @@ internal sealed class SlowDisk : IAsyncDisposable
 
     private SlowDisk(BackgroundProgram tracer) => _tracer = tracer;
 
-    /// <summary>Returns once it is in force.</summary>
-    /// <param name="pid">Process id as the node sees it.</param>
-    /// <param name="log">File for what strace says.</param>
-    /// <exception cref="HostProgramException">The process cannot be traced; the message says why.</exception>
+    /// <summary>Attaches to the process, and completes when the delay is in effect.</summary>
+    /// <param name="pid">The PID as seen from the node.</param>
+    /// <param name="log">The file for strace's output.</param>
+    /// <exception cref="HostProgramException">The process cannot be traced. The message includes the reason.</exception>
     public static async Task<SlowDisk> BeginAsync(int pid, TimeSpan delay, string log, CancellationToken cancellationToken)
     {
         var said = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -37,7 +37,7 @@ internal sealed class SlowDisk : IAsyncDisposable
         );
         try
         {
-            // Its first words are that it is attached, or why it cannot be.
+            // The first line from strace reports either a successful attach or an error.
             await Task.WhenAny(said.Task, tracer.EndedAsync(cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();
             var words = said.Task.IsCompleted ? await said.Task : "it ended without a word";
@@ -52,7 +52,7 @@ internal sealed class SlowDisk : IAsyncDisposable
         }
     }
 
-    /// <summary>In order: a process whose tracer is killed may lose a signal.</summary>
+    /// <summary>Stops strace gracefully, because the traced process can lose a signal if its tracer is killed.</summary>
     public ValueTask DisposeAsync() => _tracer.DisposeAsync();
 
     private static BackgroundProgram Start(IReadOnlyList<string> command, string log, Action<string> heard)

@@ -4,7 +4,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>A merge patch that sets a pod's whole status: what is absent now is null in it, so that the server drops it.</summary>
+/// <summary>
+/// Builds a merge patch that replaces a pod's entire status. Missing fields are set to null, so that the server removes them.
+/// </summary>
 internal static class StatusPatch
 {
     private static readonly string[] Fields =

@@ -1,13 +1,13 @@
 namespace GitOpsOperator.Sandbox.Node;
 
 /// <summary>
-/// A folder of the machine's own programs in a container, read-only. A volume may be mounted below it at a place that the machine does not
-/// have: folders on the way there are made anew, with all that the machine has in them.
+/// Mounts one of the host's system directories read-only in a container. If a volume needs a mount point that does not exist on the host,
+/// the parent directories are recreated in the container and their entries are mounted individually.
 /// </summary>
 internal static class SystemFolder
 {
-    /// <param name="mountPoints">Of the container, wherever they are.</param>
-    /// <returns>Arguments of bubblewrap.</returns>
+    /// <param name="mountPoints">All mount points of the container.</param>
+    /// <returns>The bubblewrap arguments.</returns>
     public static IEnumerable<string> Mount(string folder, IReadOnlyCollection<string> mountPoints)
     {
         if (!mountPoints.Any(point => IsNewBelow(folder, point)))

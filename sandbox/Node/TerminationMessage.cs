@@ -3,17 +3,19 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Node;
 
-/// <summary>What a container left as its last word: the file it wrote, or the end of its log where the pod asks for that.</summary>
+/// <summary>
+/// Reads a container's termination message from its message file, or from the end of its log if the pod's policy allows that.
+/// </summary>
 internal static class TerminationMessage
 {
     public const string DefaultPath = "/dev/termination-log";
 
-    // A kubelet's own limits.
+    // These limits are the same as in the kubelet.
     private const int MaxBytesOfFile = 4096;
     private const int MaxBytesOfLog = 2048;
     private const int MaxLinesOfLog = 80;
 
-    /// <param name="logStart">Where this run of the container begins in the log, which all its runs share.</param>
+    /// <param name="logStart">The offset at which this run's output starts. All runs of a container share one log file.</param>
     public static string? Read(V1Container container, string file, string log, long logStart, int exitCode)
     {
         var message = Tail(file, 0, MaxBytesOfFile);

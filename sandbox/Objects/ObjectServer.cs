@@ -14,16 +14,15 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Sandbox.Objects;
 
 /// <summary>
-/// An object store on this machine, for trying and testing: as much of Amazon's S3 as backups need. Like many older stores it does not take
-/// bodies in signed chunks; one that is signed as a whole has to be what its signature says. Like a bucket with Object Lock it takes none
-/// without its MD5.
+/// A local object store for tests and demos that implements the subset of Amazon S3 that backups use. Like many older stores, it rejects
+/// uploads with signed chunks. It verifies the hash of a signed body. Like a bucket with Object Lock, it requires a Content-MD5 header.
 /// </summary>
 public sealed class ObjectServer : IAsyncDisposable
 {
     private const string Unsigned = "UNSIGNED-PAYLOAD";
     private const int PageSize = 1000;
 
-    /// <summary>The hyphen says that it is no hash of the whole.</summary>
+    /// <summary>The ETag of a multipart upload. A hyphen in an ETag indicates that it is not a hash of the whole object.</summary>
     private const string TagOfParts = "\"stored-in-parts\"";
 
     private static readonly XNamespace Xml = "http://s3.amazonaws.com/doc/2006-03-01/";
@@ -57,7 +56,7 @@ public sealed class ObjectServer : IAsyncDisposable
         _app.Run(ServeAsync);
     }
 
-    /// <summary>Without a slash at its end.</summary>
+    /// <summary>The base URL, without a trailing slash.</summary>
     public string Address { get; private set; } = "";
 
     public static async Task<ObjectServer> StartAsync(ObjectServerOptions options, CancellationToken cancellationToken)
@@ -78,7 +77,7 @@ public sealed class ObjectServer : IAsyncDisposable
         return server;
     }
 
-    /// <summary>Until it is cancelled.</summary>
+    /// <summary>Runs a server until the token is canceled.</summary>
     public static async Task RunAsync(ObjectServerOptions options, CancellationToken cancellationToken)
     {
         await using var server = await StartAsync(options, cancellationToken);
@@ -247,7 +246,7 @@ public sealed class ObjectServer : IAsyncDisposable
             }
 
             stream.Position = 0;
-#pragma warning disable CA5351 // S3 says so of what was stored at once, and its clients compare it.
+#pragma warning disable CA5351 // S3 uses MD5 for the ETag of a single-part upload, and clients verify it.
             var hash = await MD5.HashDataAsync(stream);
 #pragma warning restore CA5351
             if (told != Convert.ToBase64String(hash))

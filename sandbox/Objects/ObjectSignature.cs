@@ -6,12 +6,15 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace GitOpsOperator.Sandbox.Objects;
 
-/// <summary>Signature version 4 of a request, as Amazon describes it ("Authenticating Requests: Using the Authorization Header").</summary>
+/// <summary>
+/// Verifies AWS Signature Version 4, as described in "Authenticating Requests: Using the Authorization Header" in the Amazon S3
+/// documentation.
+/// </summary>
 internal static class ObjectSignature
 {
     private const string Algorithm = "AWS4-HMAC-SHA256";
 
-    /// <returns>S3's code for what is wrong with it; null where it is right.</returns>
+    /// <returns>The S3 error code, or null if the signature is valid.</returns>
     public static string? Fault(HttpRequest request, string keyId, string secret)
     {
         var header = request.Headers.Authorization.ToString();

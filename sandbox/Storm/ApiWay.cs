@@ -6,8 +6,8 @@ using GitOpsOperator.Sandbox.Launch;
 namespace GitOpsOperator.Sandbox.Storm;
 
 /// <summary>
-/// The operator's way to the API server, which may stand still, so that requests are taken and nobody answers, or be late, so that what is
-/// told was so some time ago.
+/// A TCP proxy between the operator and the API server. It can freeze, so that requests get no response, or delay responses, so that the
+/// operator sees stale data.
 /// </summary>
 internal sealed class ApiWay : IDisposable
 {
@@ -25,10 +25,10 @@ internal sealed class ApiWay : IDisposable
         _listener.Listen();
     }
 
-    /// <summary>On 127.0.0.1.</summary>
+    /// <summary>The port that the proxy listens on at 127.0.0.1.</summary>
     public int Port => ((IPEndPoint)_listener.LocalEndPoint!).Port;
 
-    /// <summary>How old answers are; zero is as it should be.</summary>
+    /// <summary>The delay that is added to responses. Zero disables the delay.</summary>
     public TimeSpan Late
     {
         get => TimeSpan.FromTicks(Interlocked.Read(ref _lateTicks));
@@ -37,10 +37,10 @@ internal sealed class ApiWay : IDisposable
 
     public void Freeze() => _open = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Ends <see cref="Freeze"/>.</summary>
+    /// <summary>Reverses <see cref="Freeze"/>.</summary>
     public void Thaw() => _open.TrySetResult();
 
-    /// <summary>Carries what comes to the API server's port on 127.0.0.1.</summary>
+    /// <summary>Forwards connections to the API server's port on 127.0.0.1.</summary>
     public async Task RunAsync(int apiPort, CancellationToken cancellationToken)
     {
         try
@@ -66,7 +66,7 @@ internal sealed class ApiWay : IDisposable
                 var there = CarryAsync(accepted, api, () => TimeSpan.Zero, over.Token);
                 var back = CarryAsync(api, accepted, () => Late, over.Token);
 
-                // Whichever side ends, the connection is over: a client that is gone must not leave a watch behind.
+                // Close both sides when either side closes, so that a disconnected client does not leave a watch open.
                 await Task.WhenAny(there, back);
                 await over.CancelAsync();
                 await Task.WhenAll(there, back);

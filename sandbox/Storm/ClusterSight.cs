@@ -4,20 +4,20 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>A pod of a member, and what the member says.</summary>
-/// <param name="Node">Null while it has none.</param>
-/// <param name="Address">Null while it has none.</param>
-/// <param name="Answer">Null where it does not answer.</param>
+/// <summary>A member's pod and the status that the member reports.</summary>
+/// <param name="Node">The pod's node, or null if the pod is not scheduled.</param>
+/// <param name="Address">The pod's IP address, or null if it is not assigned yet.</param>
+/// <param name="Answer">The member's status, or null if the member does not respond.</param>
 internal sealed record SeenMember(string Name, string? Node, string? Address, MemberAnswer? Answer)
 {
-    /// <summary>Of its one pod.</summary>
+    /// <summary>The name of the member's pod.</summary>
     public string Pod => $"{Name}-0";
 
-    /// <summary>Of its volume.</summary>
+    /// <summary>The name of the member's PVC.</summary>
     public string Claim => $"data-{Name}-0";
 }
 
-/// <summary>How the cluster is, asked of Kubernetes and of the members and never of the operator.</summary>
+/// <summary>Observes the cluster by querying Kubernetes and the members directly, without relying on the operator.</summary>
 internal sealed class ClusterSight(IKubernetes client, MemberAnswers answers, TimeProvider time)
 {
     public const string Namespace = "default";
@@ -26,7 +26,7 @@ internal sealed class ClusterSight(IKubernetes client, MemberAnswers answers, Ti
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(300);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(12);
 
-    /// <summary>Every member that has a pod, in the order of their names.</summary>
+    /// <summary>Returns all members that have a pod, sorted by name.</summary>
     public async Task<IReadOnlyList<SeenMember>> MembersAsync(CancellationToken cancellationToken) =>
         [
             .. (
@@ -49,11 +49,10 @@ internal sealed class ClusterSight(IKubernetes client, MemberAnswers answers, Ti
         ];
 
     /// <summary>
-    /// Whether the cluster without one member is whole: a majority of all voters, that one not among them, agrees, and each of that
-    /// majority has applied all that was committed before this was called. The one has to be stopped or cut off already, so that nothing
-    /// more is acknowledged with its help.
+    /// Checks that the cluster can lose a member without losing data. The other members must form a quorum in which each member has applied
+    /// all entries committed before this call. Stop or partition the member first, so that it cannot help to commit more writes.
     /// </summary>
-    /// <param name="damaged">Members that hold less than they acknowledged, or something else.</param>
+    /// <param name="damaged">The members whose data is incomplete or has diverged. They do not count toward the quorum.</param>
     public async Task<bool> IsWholeWithoutAsync(string without, IReadOnlySet<string> damaged, CancellationToken cancellationToken)
     {
         var begun = time.GetTimestamp();
@@ -84,7 +83,7 @@ internal sealed class ClusterSight(IKubernetes client, MemberAnswers answers, Ti
             >= (voters.Count / 2) + 1;
     }
 
-    /// <summary>Whether the member is one of the cluster that a majority agrees on, and is not behind the others.</summary>
+    /// <summary>Checks whether a member belongs to a cluster that has quorum, and has caught up with the other members.</summary>
     public async Task<bool> HasCaughtUpAsync(string name, IReadOnlyList<SeenMember> members, CancellationToken cancellationToken)
     {
         var member = members.FirstOrDefault(one => one.Name == name);

@@ -1,11 +1,11 @@
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>A volume of a member that was deleted, and what was so at that moment.</summary>
-/// <param name="ByPerson">Whoever plays the person did it.</param>
-/// <param name="ListedBy">Other members that still listed its member.</param>
-/// <param name="Answered">Other members that answered.</param>
-/// <param name="Voters">Of the largest list that was given.</param>
-/// <param name="Words">What the operator said of it.</param>
+/// <summary>A member's deleted volume, and the cluster's membership at the time of the deletion.</summary>
+/// <param name="ByPerson">Whether the simulated administrator deleted the volume.</param>
+/// <param name="ListedBy">The other members that still had the volume's member in their member list.</param>
+/// <param name="Answered">The number of other members that responded.</param>
+/// <param name="Voters">The highest number of voting members in any response.</param>
+/// <param name="Words">The operator's most recent log lines about the member.</param>
 internal sealed record DeletedVolume(
     string Claim,
     DateTimeOffset At,
@@ -16,9 +16,12 @@ internal sealed record DeletedVolume(
     IReadOnlyList<string> Words
 )
 {
-    /// <summary>A quorum of the others still had its member, so it may have held what nobody else has.</summary>
+    /// <summary>
+    /// Whether the operator deleted the volume while a quorum still listed its member. Such a volume could have held the only copy of some
+    /// data.
+    /// </summary>
     public bool OfListedMember => !ByPerson && Voters > 0 && ListedBy.Count >= (Voters / 2) + 1;
 
-    /// <summary>Too few answered to say.</summary>
+    /// <summary>Whether too few members responded to determine if the deletion was safe.</summary>
     public bool Unclear => !ByPerson && !OfListedMember && Answered - ListedBy.Count < (Voters / 2) + 1 && ListedBy.Count > 0;
 }

@@ -3,7 +3,7 @@ using GitOpsOperator.Sandbox.Node;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>The git repository with one document, <c>orders</c>, and what the operator answers on its status branch.</summary>
+/// <summary>Manages the Git repository that contains the <c>orders</c> manifest, and reads the operator's status branch.</summary>
 internal sealed class DesiredCluster(string repository, string clone)
 {
     public const string Name = "orders";
@@ -18,22 +18,22 @@ internal sealed class DesiredCluster(string repository, string clone)
 
     public required string Version { get; set; }
 
-    /// <summary>Small, so that who comes later is sent a snapshot.</summary>
+    /// <summary>The snapshot count is low, so that new members must catch up from a snapshot.</summary>
     public int SnapshotCount { get; set; } = 200;
 
     public int HeartbeatInterval { get; set; } = 100;
 
     public bool Tls { get; init; }
 
-    /// <summary>Further lines of <c>spec</c>, for as long as they stand there.</summary>
+    /// <summary>Additional lines for the manifest's <c>spec</c>.</summary>
     public SortedSet<string> Further { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Of the annotation that approves; null for none.</summary>
+    /// <summary>The value of the approval annotation, or null to omit the annotation.</summary>
     public string? Approval { get; set; }
 
     /// <summary>
-    /// Whether a commit has the document as it was pushed last. The operator names the one that it knows it from, and stays with that for
-    /// as long as later ones change nothing.
+    /// Checks whether a commit contains the latest manifest. The operator keeps reporting an older commit if newer commits do not change
+    /// the manifest.
     /// </summary>
     public bool IsCurrent(string commit) => _current.Contains(commit);
 
@@ -44,7 +44,7 @@ internal sealed class DesiredCluster(string repository, string clone)
         Directory.CreateDirectory(Path.Combine(clone, "clusters"));
     }
 
-    /// <summary>Commits the document as it is to be and pushes it.</summary>
+    /// <summary>Commits and pushes the manifest with the current settings.</summary>
     public async Task PushAsync(string subject, CancellationToken cancellationToken)
     {
         var annotations = Approval is null ? "" : $"\n  annotations: {{gitops-operator.dev/approve: \"{Approval}\"}}";
@@ -81,7 +81,7 @@ internal sealed class DesiredCluster(string repository, string clone)
         _current.Add((await GitAsync(["rev-parse", "HEAD"], cancellationToken)).Trim());
     }
 
-    /// <summary>Null while the operator has said nothing.</summary>
+    /// <summary>Returns the cluster's status from the status branch, or null if the operator has not written it yet.</summary>
     public async Task<StormStatus?> StatusAsync(CancellationToken cancellationToken)
     {
         var (code, yaml, _) = await HostProgram.TryAsync(

@@ -8,21 +8,21 @@ using Grpc.Net.Client;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>A member as it answers for itself.</summary>
-/// <param name="Id">Its own.</param>
-/// <param name="Applied">Index up to which it has applied the log.</param>
-/// <param name="Committed">Index that it knows to be committed.</param>
+/// <summary>The status that a member reports.</summary>
+/// <param name="Id">The member's own ID.</param>
+/// <param name="Applied">The index of the last log entry that the member applied.</param>
+/// <param name="Committed">The highest log index that the member knows to be committed.</param>
 internal sealed record MemberAnswer(ulong Id, ulong Leader, ulong Term, ulong Applied, ulong Committed, bool IsLearner);
 
-/// <summary>Asks members of etcd one by one, from the node's own address, through the sandbox's control socket.</summary>
-/// <param name="certificates">Folder of <see cref="StormOptions.Certificates"/>; null in plain text.</param>
+/// <summary>Queries individual etcd members through the sandbox's control socket. The requests originate from the node's address.</summary>
+/// <param name="certificates">The <see cref="StormOptions.Certificates"/> directory, or null to connect without TLS.</param>
 internal sealed class MemberAnswers(string controlSocket, string? certificates, TimeProvider time)
 {
     public const int ClientPort = 2379;
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(2);
 
-    /// <summary>A connection to an address of the inside.</summary>
+    /// <summary>Creates a channel to an address inside the sandbox.</summary>
     public GrpcChannel Connect(string host) =>
         GrpcChannel.ForAddress(
             $"{(certificates is null ? Uri.UriSchemeHttp : Uri.UriSchemeHttps)}://{host}:{ClientPort}",
@@ -43,10 +43,13 @@ internal sealed class MemberAnswers(string controlSocket, string? certificates, 
             }
         );
 
-    /// <summary>Members are asked by their addresses, which certificates do not have.</summary>
+    /// <summary>
+    /// Returns TLS options that ignore name mismatches. Members are queried by IP address, and their certificates do not list those
+    /// addresses.
+    /// </summary>
     private static SslClientAuthenticationOptions Encrypted(string certificates)
     {
-        // Until the operator has made them nobody can be asked.
+        // Queries cannot succeed until the operator has issued the client certificate.
         if (!File.Exists(Path.Combine(certificates, "tls.key")))
         {
             return new();
@@ -58,7 +61,7 @@ internal sealed class MemberAnswers(string controlSocket, string? certificates, 
         return options;
     }
 
-    /// <summary>Null where it does not answer.</summary>
+    /// <summary>Returns a member's status, or null if the member does not respond.</summary>
     public Task<MemberAnswer?> StatusAsync(string address, CancellationToken cancellationToken) =>
         AskAsync(
             address,
@@ -81,8 +84,8 @@ internal sealed class MemberAnswers(string controlSocket, string? certificates, 
             cancellationToken
         );
 
-    /// <summary>The members that it lists; null where it does not answer.</summary>
-    /// <param name="agreed">Only as a majority has it; what it holds itself otherwise.</param>
+    /// <summary>Returns a member's member list, or null if the member does not respond.</summary>
+    /// <param name="agreed">Whether to use a linearizable read, which requires quorum. If false, the member returns its local list.</param>
     public Task<IReadOnlyList<Member>?> ListAsync(string address, bool agreed, CancellationToken cancellationToken) =>
         AskAsync(
             address,

@@ -2,26 +2,26 @@ using GitOpsOperator.Sandbox.Launch;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>Lets things happen in the sandbox, as <c>gitops-sandbox fault</c> does.</summary>
+/// <summary>Injects faults into the sandbox, like the <c>gitops-sandbox fault</c> command.</summary>
 internal sealed class SandboxFaults(string controlSocket)
 {
     private readonly HashSet<string> _kept = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// From now on nothing that ends by itself continues or heals this pod: it has to stand still or be cut off for as long as something is
-    /// done to what it holds, and a forced member for as long as it is there.
+    /// Blocks requests to continue or heal a pod, including requests from faults that expire. A pod must remain stopped or partitioned
+    /// while its data is being damaged. A member that was forced into its own cluster must remain partitioned until it is removed.
     /// </summary>
     public void Keep(string pod) => _kept.Add(pod);
 
-    /// <summary>Ends <see cref="Keep"/>.</summary>
+    /// <summary>Reverses <see cref="Keep"/>.</summary>
     public void Release(string pod) => _kept.Remove(pod);
 
-    /// <returns>False where it could not happen: no such pod runs any more, or it has no address yet.</returns>
+    /// <returns>False if the fault was not applied, for example because the pod is not running or has no address yet.</returns>
     public async Task<bool> OfPodAsync(Fault fault, string pod, CancellationToken cancellationToken) =>
         !((fault == Faults.Heal || fault == Faults.Continue) && _kept.Contains(pod))
         && await AskAsync($"fault {fault.Name} {ClusterSight.Namespace} {pod}", cancellationToken);
 
-    /// <summary>What the pod sends there does not arrive.</summary>
+    /// <summary>Drops the pod's outgoing traffic to an address.</summary>
     public Task<bool> CutAsync(string pod, string from, CancellationToken cancellationToken) =>
         AskAsync($"partition {ClusterSight.Namespace} {pod} {from}", cancellationToken);
 

@@ -1,10 +1,10 @@
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>What a storm does, with how often it is drawn. The heaviest are those that put two truths into one cluster.</summary>
-/// <param name="Name">As the report has it.</param>
-/// <param name="Weight">Of all weights together, the share of draws.</param>
-/// <param name="Least">How many seconds it lasts at least, where it lasts.</param>
-/// <param name="Most">How many seconds it lasts at most.</param>
+/// <summary>An action that a storm can perform. Actions that can cause divergent histories in a cluster have the highest weights.</summary>
+/// <param name="Name">The name in the report.</param>
+/// <param name="Weight">The action's relative probability.</param>
+/// <param name="Least">The minimum duration in seconds.</param>
+/// <param name="Most">The maximum duration in seconds, or 0 for an instantaneous action.</param>
 internal sealed record StormAction(string Name, int Weight, int Least, int Most)
 {
     public static readonly StormAction CutMinority = new("partition of a minority", 4, 5, 60);

@@ -2,14 +2,14 @@ using System.Globalization;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>What people commit during a storm: changes that are meant, slips, and settings that are taken back.</summary>
+/// <summary>Simulates users' commits during a storm: intended changes, mistakes, and settings that are later reverted.</summary>
 internal sealed class StormCommits(StormScene scene, IReadOnlyList<string> versions)
 {
     private static readonly int[] Sizes = [3, 5, 4, 5, 3, 3];
     private static readonly int[] SnapshotCounts = [100, 200, 500];
     private static readonly int[] Heartbeats = [100, 120, 150];
 
-    /// <summary>What people commit by mistake: what cannot be read, and what can and cannot be carried out.</summary>
+    /// <summary>Typical mistakes: an unknown field, and valid settings that a cluster may be unable to satisfy.</summary>
     private static readonly string[] Slips =
     [
         "sizee: 3",
@@ -26,7 +26,7 @@ internal sealed class StormCommits(StormScene scene, IReadOnlyList<string> versi
         "maintenance: {schedule: \"* * * * *\"}",
     ];
 
-    /// <returns>What was committed; null where it stands there already.</returns>
+    /// <returns>A description of the commit, or null if the manifest already contains the line.</returns>
     public Task<string?> DoAsync(StormEvent drawn, CancellationToken cancellationToken)
     {
         if (drawn.Action == StormAction.Slip)
@@ -64,7 +64,7 @@ internal sealed class StormCommits(StormScene scene, IReadOnlyList<string> versi
         return what;
     }
 
-    /// <summary>Somebody notices after a time, and takes it back.</summary>
+    /// <summary>Commits a line, and reverts it when the event's duration has elapsed.</summary>
     private async Task<string?> CommitForAWhileAsync(StormEvent drawn, string[] lines, CancellationToken cancellationToken)
     {
         var line = lines[drawn.Pick % lines.Length];

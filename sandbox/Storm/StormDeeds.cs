@@ -4,10 +4,12 @@ using k8s;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>Carries out what was drawn, on whoever is there; what nobody may do, since too little would be left, is not done.</summary>
+/// <summary>Performs scheduled storm events on the current members. It skips any action that would leave too few intact members.</summary>
 internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> versions)
 {
-    /// <summary>Seconds: from a disk that etcd warns of to one whose leader is taken for gone.</summary>
+    /// <summary>
+    /// The fsync delays in seconds. They range from delays that cause etcd warnings to delays that cause a leader election.
+    /// </summary>
     private static readonly string[] DiskDelays = ["0.02", "0.1", "0.4", "1.5"];
     private static readonly TimeSpan RestartPatience = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(50);
@@ -16,7 +18,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
     private readonly HashSet<string> _copied = new(StringComparer.Ordinal);
     private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
 
-    /// <returns>Whom it happened to; null where it could not happen now.</returns>
+    /// <returns>A description of the target, or null if the action is currently impossible.</returns>
     public async Task<string?> DoAsync(StormEvent drawn, CancellationToken cancellationToken)
     {
         var members = await scene.Sight.MembersAsync(cancellationToken);
@@ -104,7 +106,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
         };
     }
 
-    /// <summary>Copies the volumes of all members, so that there are old ones from the beginning.</summary>
+    /// <summary>Copies the volumes of all members, so that old copies are available from the start of the storm.</summary>
     public async Task CopyAllAsync(CancellationToken cancellationToken)
     {
         foreach (var member in await scene.Sight.MembersAsync(cancellationToken))
@@ -119,10 +121,10 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
         return CutAsync(drawn, members, (one, other) => one < few != other < few, cancellationToken);
     }
 
-    /// <summary>In a ring each has two neighbours, and the others are far.</summary>
+    /// <summary>Checks whether two positions in a ring are not adjacent.</summary>
     private static bool IsFar(int one, int other, int count) => Math.Abs(one - other) is var apart && apart > 1 && apart < count - 1;
 
-    /// <param name="cut">Of which to which nothing arrives, by their places.</param>
+    /// <param name="cut">Receives the indexes of a sender and a receiver, and returns true to drop that traffic.</param>
     private async Task<string?> CutAsync(
         StormEvent drawn,
         SeenMember[] members,
@@ -198,7 +200,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
 
     private async Task<string?> CopyAsync(SeenMember[] members, CancellationToken cancellationToken)
     {
-        // Of a damaged member the copy would be of what it was damaged to.
+        // Skip damaged members, because the copy would contain the damaged data.
         var member = Array.Find(members, member => member.Answer is not null && !scene.Damaged.ContainsKey(member.Name));
         if (await OnceAsync(member, Sandbox.Faults.CopyVolume, cancellationToken) is not { } name)
         {
@@ -209,10 +211,15 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
         return name;
     }
 
-    /// <summary>A minority at most; whether the rest is whole is looked at besides.</summary>
+    /// <summary>
+    /// Whether another member can be damaged while a majority remains intact. Callers must also check the health of the other members.
+    /// </summary>
     private bool MayDamage => scene.Damaged.Count < (scene.Desired.Size - 1) / 2;
 
-    /// <summary>What is in the way ends for it: a member that is damaged teaches more than another partition. A node stays gone.</summary>
+    /// <summary>
+    /// Checks that the cluster can lose a member, and heals other faults first if necessary. Damaging a member is a more valuable test than
+    /// another partition. No faults are healed while a node is down.
+    /// </summary>
     private async Task<bool> IsWholeOnceHealedAsync(string without, CancellationToken cancellationToken)
     {
         if (await scene.IsWholeWithoutAsync(without, cancellationToken))
@@ -229,7 +236,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
         return await scene.IsWholeWithoutAsync(without, cancellationToken);
     }
 
-    /// <summary>Takes from a member what it holds, once it stands still and the others hold all of it.</summary>
+    /// <summary>Stops a member and damages its data, after checking that the other members hold all committed writes.</summary>
     private async Task<string?> DamageAsync(SeenMember? member, Fault fault, CancellationToken cancellationToken)
     {
         if (!MayDamage || member is null || !await scene.Faults.OfPodAsync(Sandbox.Faults.Stop, member.Pod, cancellationToken))
@@ -253,8 +260,8 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
     }
 
     /// <summary>
-    /// A member is cut off, started by hand as a cluster of its own, and comes back. Clients never reach it from then on: what it would
-    /// acknowledge would be lost by whoever forced it.
+    /// Partitions a member, restarts it with force-new-cluster, and reconnects it to its peers. The writer is blocked from reaching the
+    /// member, because any writes that the member acknowledged would be lost through no fault of the operator.
     /// </summary>
     private async Task<string?> ForceAsync(SeenMember? member, TimeSpan lasts, CancellationToken cancellationToken)
     {
@@ -291,7 +298,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
             await scene.Programs.ContinueWriterAsync(cancellationToken);
         }
 
-        // Nothing else happens meanwhile: what is looked for is what the operator makes of it.
+        // Inject no other faults during this time, so that the operator's reaction can be observed.
         scene.Journal.Tell($"{member.Name} is a cluster of its own");
         var begun = scene.Time.GetTimestamp();
         var told = "";
@@ -333,7 +340,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
             await Task.Delay(Look, scene.Time, cancellationToken);
         }
 
-        // It has read its environment by then; what it makes of its data takes a moment.
+        // The member has read its environment by now, but it needs a moment to rewrite its data.
         await Task.Delay(TimeSpan.FromSeconds(2), scene.Time, cancellationToken);
     }
 
@@ -429,7 +436,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
         return "";
     }
 
-    /// <summary>There, and back again: forwards and backwards, whichever comes first.</summary>
+    /// <summary>Shifts the operator's clock and later restores it, so the operator sees a jump in each direction.</summary>
     private string? JumpClock(StormEvent drawn, TimeSpan ahead)
     {
         var clock = scene.Programs.ClockOf(0);
@@ -491,7 +498,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
         return string.Create(CultureInfo.InvariantCulture, $"{node} for {drawn.Lasts.TotalSeconds:F0} s");
     }
 
-    /// <summary>The next member that was never seen is cut off as soon as it has an address, which is before it has begun.</summary>
+    /// <summary>Partitions the next new member as soon as its pod has an address, which is before etcd starts.</summary>
     private string? AwaitNewcomer(StormEvent drawn, CancellationToken cancellationToken)
     {
         var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -515,7 +522,7 @@ internal sealed class StormDeeds(StormScene scene, IReadOnlyList<string> version
         return "whoever comes";
     }
 
-    /// <param name="whole">From everything, not from the other members alone.</param>
+    /// <param name="whole">True to block all traffic, or false to block only traffic to the other members.</param>
     private async Task CutNewcomerAsync(Action<string> cut, bool whole, CancellationToken cancellationToken)
     {
         var seen = _seen.ToHashSet(StringComparer.Ordinal);

@@ -3,7 +3,7 @@ using System.Globalization;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>What has happened, line by line, and what the operator said meanwhile.</summary>
+/// <summary>Records the events of a storm and the operator's log output.</summary>
 internal sealed class StormJournal(TextWriter output, string file, TimeProvider time) : IAsyncDisposable
 {
     private readonly StreamWriter _file = new(file, append: false) { AutoFlush = true };
@@ -12,7 +12,7 @@ internal sealed class StormJournal(TextWriter output, string file, TimeProvider 
     private readonly ConcurrentDictionary<string, int> _counts = new(StringComparer.Ordinal);
     private readonly Lock _lock = new();
 
-    /// <summary>How often each thing was done.</summary>
+    /// <summary>The number of times that each event occurred.</summary>
     public IReadOnlyDictionary<string, int> Counts => _counts;
 
     public void Tell(string line)
@@ -27,10 +27,10 @@ internal sealed class StormJournal(TextWriter output, string file, TimeProvider 
 
     public void Count(string what) => _counts.AddOrUpdate(what, 1, (_, count) => count + 1);
 
-    /// <summary>A line of the operator.</summary>
+    /// <summary>Records a line of the operator's output.</summary>
     public void Hear(string line) => _heard.Enqueue((time.GetUtcNow(), line));
 
-    /// <summary>The last lines of the operator that contain a word.</summary>
+    /// <summary>Returns the operator's most recent lines that contain a word.</summary>
     public IReadOnlyList<string> Heard(string word, int count) =>
         [.. _heard.Where(entry => entry.Line.Contains(word, StringComparison.Ordinal)).TakeLast(count).Select(entry => entry.Line)];
 

@@ -1,32 +1,32 @@
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>How a storm is made.</summary>
+/// <summary>Options for running a storm, which is a test of an etcd cluster under random faults.</summary>
 public sealed record StormOptions
 {
-    /// <summary>The same seed draws the same actions.</summary>
+    /// <summary>The random seed. The same seed produces the same sequence of actions.</summary>
     public required int Seed { get; init; }
 
-    /// <summary>How long things are made to happen; what comes before and after takes some minutes more.</summary>
+    /// <summary>How long faults are injected. Setup and verification take a few additional minutes.</summary>
     public required TimeSpan Duration { get; init; }
 
-    /// <summary>The operator's program.</summary>
+    /// <summary>The path of the operator's executable.</summary>
     public required string Operator { get; init; }
 
-    /// <summary>Folder of everything that it writes.</summary>
+    /// <summary>The directory for all files that the storm writes.</summary>
     public required string Directory { get; init; }
 
-    /// <summary>Folder that scripts/binaries.sh filled.</summary>
+    /// <summary>The directory that scripts/binaries.sh populated.</summary>
     public required string Binaries { get; init; }
 
-    /// <summary>Connections are encrypted, with the certificates that the operator makes.</summary>
+    /// <summary>Whether connections use TLS, with certificates that the operator issues.</summary>
     public bool Tls { get; init; }
 
-    /// <summary>What clients prove themselves with, once the operator has made it; null in plain text.</summary>
+    /// <summary>The directory that receives the client certificate from the operator, or null if TLS is disabled.</summary>
     public string? Certificates => Tls ? Path.Combine(Directory, "certificates") : null;
 
-    /// <summary>How long a silent member is waited for by the operator: short, so that many an outage lasts longer.</summary>
+    /// <summary>How long the operator waits for an unresponsive member. The value is short, so that many outages exceed it.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>How long the cluster may take to converge once all is healed.</summary>
+    /// <summary>The time limit for the cluster to converge after all faults are healed.</summary>
     public TimeSpan Settling { get; init; } = TimeSpan.FromMinutes(8);
 }

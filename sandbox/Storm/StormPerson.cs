@@ -4,7 +4,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>Answers what the operator leaves to people, as its remediation says, once it has stood there for a while.</summary>
+/// <summary>
+/// Simulates an administrator. If the cluster has been blocked for a while, this class follows the operator's remediation advice.
+/// </summary>
 internal sealed partial class StormPerson(StormScene scene, Random random)
 {
     private static readonly TimeSpan OfTruth = TimeSpan.FromSeconds(20);
@@ -14,7 +16,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
 
     private (string Rule, DateTimeOffset Since) _told = ("", DateTimeOffset.MinValue);
 
-    /// <summary>Looks at the status and answers what is due.</summary>
+    /// <summary>Reads the cluster's status, and intervenes if the cluster has been blocked long enough.</summary>
     public async Task LookAsync(CancellationToken cancellationToken)
     {
         await scene.RefreshDamagedAsync(cancellationToken);
@@ -56,7 +58,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
         }
     }
 
-    /// <summary>By the approval that the operator asks for, or by hand.</summary>
+    /// <summary>Resolves divergent histories, either by committing the requested approval or by removing the damaged member.</summary>
     private async Task<bool> ChooseAsync(StormStatus.Blocker blocked, CancellationToken cancellationToken)
     {
         var minority = scene.Damaged.OrderBy(one => one.Value).Select(one => one.Key).FirstOrDefault();
@@ -82,7 +84,9 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
         return await BringBackAsync(blocked.Rule, cancellationToken);
     }
 
-    /// <summary>The node comes back; or it is taken for gone, and its member for lost, while it may still come back later.</summary>
+    /// <summary>
+    /// Either restores a failed node or approves the loss of its member. After an approval, the node can still return later.
+    /// </summary>
     private async Task<bool> ReturnOrApproveAsync(StormStatus.Blocker blocked, CancellationToken cancellationToken)
     {
         if (
@@ -140,7 +144,7 @@ internal sealed partial class StormPerson(StormScene scene, Random random)
         return true;
     }
 
-    /// <summary>What runs on an older copy and does not find back is taken away, as a member whose disk is broken.</summary>
+    /// <summary>Removes damaged members that do not recover, as an administrator would remove a member with a broken disk.</summary>
     private async Task GiveUpOldVolumesAsync(CancellationToken cancellationToken)
     {
         var now = scene.Time.GetUtcNow();

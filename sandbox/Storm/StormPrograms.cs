@@ -5,13 +5,13 @@ using GitOpsOperator.Sandbox.Node;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>The programs of a storm: the sandbox, the operator once or twice, and the client that writes.</summary>
+/// <summary>Manages the processes of a storm: the sandbox, up to two operators, and the writer.</summary>
 internal sealed partial class StormPrograms : IAsyncDisposable
 {
-    /// <summary>The client's own, so that a member can be cut off from it alone.</summary>
+    /// <summary>The writer's source address. It is unique, so that a member can be partitioned from only the writer.</summary>
     public const string WriterAddress = "10.128.0.3";
 
-    /// <summary>The operator's, and that of whoever looks after a node.</summary>
+    /// <summary>The source address of the operator and of other processes on the host.</summary>
     public const string OperatorAddress = "10.128.0.1";
 
     private static readonly TimeSpan StartDeadline = TimeSpan.FromSeconds(90);
@@ -37,7 +37,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
 
     public string ControlSocket { get; }
 
-    /// <summary>Reaches the API server from outside, whatever <see cref="ApiWay"/> does.</summary>
+    /// <summary>The path of a kubeconfig that reaches the API server from outside the sandbox and bypasses <see cref="ApiWay"/>.</summary>
     public string Kubeconfig => Path.Combine(SandboxFolder(_options), "kubeconfig");
 
     public string HistoryPath => Path.Combine(_options.Directory, "history.jsonl");
@@ -48,8 +48,8 @@ internal sealed partial class StormPrograms : IAsyncDisposable
 
     public bool OperatorRuns(int which) => _operators[which] is { Running: true };
 
-    /// <param name="heard">Gets every line that an operator prints.</param>
-    /// <param name="apiPort">Port on 127.0.0.1 by which the operator reaches the API server.</param>
+    /// <param name="heard">Receives every line that an operator prints.</param>
+    /// <param name="apiPort">The port on 127.0.0.1 through which the operator reaches the API server.</param>
     public static async Task<StormPrograms> StartAsync(
         StormOptions options,
         string repositories,
@@ -101,7 +101,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
         }
     }
 
-    /// <param name="which">0, or 1 for a second one beside it.</param>
+    /// <param name="which">0 for the primary operator, or 1 for a second operator that runs concurrently.</param>
     public void StartOperator(int which)
     {
         _wanted[which] = true;
@@ -112,9 +112,10 @@ internal sealed partial class StormPrograms : IAsyncDisposable
         );
     }
 
-    /// <summary>Starts operators again that have ended by themselves, as one does that another has taken over from; Kubernetes does the
-    /// same.</summary>
-    /// <returns>How many there were.</returns>
+    /// <summary>
+    /// Restarts operators that have exited, as Kubernetes would. For example, an operator exits when it loses the leader election.
+    /// </summary>
+    /// <returns>The number of operators that were restarted.</returns>
     public async Task<int> RestartEndedOperatorsAsync()
     {
         var ended = (int[])[.. Enumerable.Range(0, _operators.Length).Where(which => _wanted[which] && !OperatorRuns(which))];
@@ -127,7 +128,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
         return ended.Length;
     }
 
-    /// <summary>SIGKILL.</summary>
+    /// <summary>Kills an operator with SIGKILL.</summary>
     public async Task KillOperatorAsync(int which)
     {
         _wanted[which] = false;
@@ -144,7 +145,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
     public Task PauseOperatorAsync(int which, CancellationToken cancellationToken) =>
         SignalAsync(_operators[which], "-STOP", cancellationToken);
 
-    /// <summary>Ends <see cref="PauseOperatorAsync"/>.</summary>
+    /// <summary>Reverses <see cref="PauseOperatorAsync"/>.</summary>
     public Task ContinueOperatorAsync(int which, CancellationToken cancellationToken) =>
         SignalAsync(_operators[which], "-CONT", cancellationToken);
 
@@ -168,10 +169,10 @@ internal sealed partial class StormPrograms : IAsyncDisposable
 
     public Task PauseWriterAsync(CancellationToken cancellationToken) => SignalAsync(_writer, "-STOP", cancellationToken);
 
-    /// <summary>Ends <see cref="PauseWriterAsync"/>.</summary>
+    /// <summary>Reverses <see cref="PauseWriterAsync"/>.</summary>
     public Task ContinueWriterAsync(CancellationToken cancellationToken) => SignalAsync(_writer, "-CONT", cancellationToken);
 
-    /// <summary>Ends the writer in order, so that every call of it has its end in the history.</summary>
+    /// <summary>Stops the writer gracefully, so that the history records the outcome of every call.</summary>
     public async Task StopWriterAsync()
     {
         if (_writer is { } writer)
@@ -187,7 +188,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
         {
             if (program is not null)
             {
-                // Paused ones hear no other signal.
+                // A paused process cannot handle SIGTERM, so resume it first.
                 await SignalAsync(program, "-CONT", CancellationToken.None);
                 await program.DisposeAsync();
             }
@@ -203,7 +204,7 @@ internal sealed partial class StormPrograms : IAsyncDisposable
     private IReadOnlyList<string> Inside(IReadOnlyList<string> command) =>
         [.. ProgramPath.Self(), "exec", "--directory", SandboxFolder(_options), "--", .. command];
 
-    /// <summary>To the program and all that it started: the first is only the way into the sandbox.</summary>
+    /// <summary>Sends a signal to the whole process tree, because the root process is only a wrapper that enters the sandbox.</summary>
     private static async Task SignalAsync(BackgroundProgram? program, string signal, CancellationToken cancellationToken)
     {
         if (program is { Running: true })
@@ -275,5 +276,5 @@ internal sealed partial class StormPrograms : IAsyncDisposable
     private static partial Regex Server();
 }
 
-/// <summary>The storm could not be made; the message says why.</summary>
+/// <summary>The storm could not be run. The message includes the reason.</summary>
 internal sealed class StormFailedException(string message) : Exception(message);

@@ -3,7 +3,7 @@ using GitOpsOperator.Sandbox.History;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>A storm in words.</summary>
+/// <summary>Formats the result of a storm as text.</summary>
 internal static class StormReport
 {
     public static IEnumerable<string> Of(StormOptions options, StormVerdict verdict, IReadOnlyDictionary<string, int> counts, string status)

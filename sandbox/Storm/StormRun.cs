@@ -10,8 +10,8 @@ using k8s.Autorest;
 namespace GitOpsOperator.Sandbox.Storm;
 
 /// <summary>
-/// One storm: a cluster under a writer, to which things happen by a seed; then all is healed, and what was acknowledged is held against
-/// what is there.
+/// Runs one storm. It injects seeded random faults into a cluster while a client writes. It then heals all faults and checks that every
+/// acknowledged write still exists.
 /// </summary>
 internal sealed class StormRun(StormOptions options, TextWriter output, TimeProvider time)
 {
@@ -23,9 +23,10 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PersonLooks = TimeSpan.FromSeconds(3);
 
-    /// <returns>0 where everything holds, 3 where an acknowledged write is lost, an answer is not as etcd promises it, or a volume was
-    /// wrongly deleted.</returns>
-    /// <exception cref="StormFailedException">It could not be made.</exception>
+    /// <returns>
+    /// 0 if all checks pass. 3 if an acknowledged write was lost, a response violated etcd's guarantees, or a volume was deleted unsafely.
+    /// </returns>
+    /// <exception cref="StormFailedException">The storm could not be run.</exception>
     public async Task<int> RunAsync(CancellationToken cancellationToken)
     {
         if (SandboxState.Running(Path.Combine(options.Directory, "sandbox")) is { } running)
@@ -135,7 +136,7 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         return verdict.Holds ? Held : Violated;
     }
 
-    /// <summary>Gives clients their Secret as soon as the operator has made it, as a kubelet does with what a pod mounts.</summary>
+    /// <summary>Waits for the operator to create the client Secret and writes its files to a directory, like a mounted Secret.</summary>
     private async Task MountAsync(IKubernetes client, string folder, CancellationToken cancellationToken)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -212,7 +213,9 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         }
     }
 
-    /// <summary>Null once the operator says of the commit that it is reached; else what was in the way to the last.</summary>
+    /// <summary>
+    /// Waits until the operator reports that the latest commit has converged. Returns null on success, or the last status after a timeout.
+    /// </summary>
     private async Task<string?> UntilConvergedAsync(
         StormScene scene,
         StormPerson person,
@@ -263,7 +266,9 @@ internal sealed class StormRun(StormOptions options, TextWriter output, TimeProv
         return new(told.Puts, stored is null ? null : told.Puts.Lost(stored), told.Verify(versions), ended, scene.Volumes.Deleted, left);
     }
 
-    /// <summary>What a majority holds, read through any member that answers; null where none does.</summary>
+    /// <summary>
+    /// Reads the stored keys with a linearizable read through any voting member. Returns null if no member can serve the read.
+    /// </summary>
     private async Task<IReadOnlyDictionary<string, string>?> StoredAsync(
         StormScene scene,
         MemberAnswers answers,

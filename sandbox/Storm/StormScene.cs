@@ -4,7 +4,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>What a storm happens to, and what was done to it that has not ended.</summary>
+/// <summary>The components that a storm acts on, and the faults that are currently active.</summary>
 internal sealed class StormScene(
     IKubernetes client,
     StormPrograms programs,
@@ -38,12 +38,11 @@ internal sealed class StormScene(
 
     public TimeProvider Time => time;
 
-    /// <summary>A node that is gone now.</summary>
+    /// <summary>The node that is currently down, or null if all nodes are up.</summary>
     public string? NodeDown { get; set; }
 
     /// <summary>
-    /// Members that hold less than they have acknowledged, or something else, by when that was done to them. Never so many that the rest
-    /// is not whole.
+    /// The members whose data is incomplete or has diverged, with the time of the damage. They are always a minority of the cluster.
     /// </summary>
     public IReadOnlyDictionary<string, DateTimeOffset> Damaged => _damaged;
 
@@ -54,14 +53,14 @@ internal sealed class StormScene(
     public Task<bool> IsWholeWithoutAsync(string member, CancellationToken cancellationToken) =>
         sight.IsWholeWithoutAsync(member, _damaged.Keys.ToHashSet(StringComparer.Ordinal), cancellationToken);
 
-    /// <summary>Is ended when its time has come, or when all is healed.</summary>
+    /// <summary>Registers an active fault, which is reverted when its duration elapses or when all faults are healed.</summary>
     public void Last(string what, TimeSpan lasts, Func<CancellationToken, Task> end) => _lasting.Add((time.GetUtcNow() + lasts, what, end));
 
-    /// <summary>Ends what has lasted long enough.</summary>
+    /// <summary>Reverts the faults whose duration has elapsed.</summary>
     public Task EndDueAsync(CancellationToken cancellationToken) => EndAsync(entry => entry.Due <= time.GetUtcNow(), cancellationToken);
 
-    /// <summary>Ends all that lasts, and heals every member.</summary>
-    /// <param name="but">One that is left as it is; null for none.</param>
+    /// <summary>Reverts all active faults and heals every member.</summary>
+    /// <param name="but">A member to skip, or null to heal all members.</param>
     public async Task HealAsync(string? but, CancellationToken cancellationToken)
     {
         await EndAsync(_ => true, cancellationToken);
@@ -72,7 +71,7 @@ internal sealed class StormScene(
         }
     }
 
-    /// <summary>Forgets of damaged members those that have caught up again, and those that are gone with their volumes.</summary>
+    /// <summary>Removes members from the damaged list if they have caught up, or if their pod and volume have been deleted.</summary>
     public async Task RefreshDamagedAsync(CancellationToken cancellationToken)
     {
         if (_damaged.Count == 0)
@@ -92,11 +91,11 @@ internal sealed class StormScene(
         }
     }
 
-    /// <summary>As the remediation says: a member's side is taken away with its volume.</summary>
-    /// <returns>False where that would leave too little.</returns>
+    /// <summary>Deletes a member's StatefulSet and PVC, as the operator's remediation advises.</summary>
+    /// <returns>False if the other members do not form an up-to-date quorum.</returns>
     public async Task<bool> TakeAwayAsync(string member, CancellationToken cancellationToken)
     {
-        // A forced member tells its peers that they are removed, and they end: the rest can only be whole without hearing that.
+        // Partition the member first. A member that was forced into its own cluster reports its peers as removed, which makes them exit.
         await faults.OfPodAsync(Sandbox.Faults.Partition, $"{member}-0", cancellationToken);
         if (!await IsWholeWithoutAsync(member, cancellationToken))
         {
@@ -120,7 +119,7 @@ internal sealed class StormScene(
         return true;
     }
 
-    /// <summary>How a member is told to begin a cluster of its own, or no longer.</summary>
+    /// <summary>Sets ETCD_FORCE_NEW_CLUSTER in a member's boot ConfigMap. A null value removes the variable.</summary>
     public Task ForceAsync(string member, string? force, CancellationToken cancellationToken) =>
         TryAsync(() =>
             client.CoreV1.PatchNamespacedConfigMapAsync(
@@ -134,7 +133,9 @@ internal sealed class StormScene(
             )
         );
 
-    /// <summary>Does something in Kubernetes that may be done already, or of which there is nothing any more.</summary>
+    /// <summary>
+    /// Sends a Kubernetes request, and returns false if the API server rejects it, for example because the object is already deleted.
+    /// </summary>
     public static async Task<bool> TryAsync(Func<Task> act)
     {
         try

@@ -1,17 +1,19 @@
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <param name="Pause">After the one before.</param>
-/// <param name="Pick">Chooses whom it happens to, among those who are there by then.</param>
-/// <param name="Lasts">How long, where it lasts.</param>
+/// <param name="Pause">The delay after the previous event.</param>
+/// <param name="Pick">A random number that selects the target among the members that exist when the event runs.</param>
+/// <param name="Lasts">The duration of the fault, or zero for an instantaneous action.</param>
 internal sealed record StormEvent(int Number, TimeSpan Pause, StormAction Action, int Pick, TimeSpan Lasts);
 
-/// <summary>What happens and when, drawn from a seed alone; whom it happens to depends on who is there.</summary>
+/// <summary>
+/// Generates the actions and their timing from a seed. The targets also depend on which members exist when each event runs.
+/// </summary>
 internal static class StormSchedule
 {
     private const double ShortestPause = 2;
     private const double LongestPause = 12;
 
-    /// <summary>Without end.</summary>
+    /// <summary>Returns an infinite sequence of events.</summary>
     public static IEnumerable<StormEvent> Of(int seed)
     {
         var random = new Random(seed);

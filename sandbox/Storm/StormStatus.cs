@@ -2,7 +2,7 @@ using k8s;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>What the operator says of the cluster on its status branch, as far as a person looks at it.</summary>
+/// <summary>The fields of the cluster's file on the status branch that the simulated administrator reads.</summary>
 internal sealed class StormStatus
 {
     public string Phase { get; set; } = "";
@@ -19,7 +19,7 @@ internal sealed class StormStatus
 
     public static StormStatus Parse(string yaml) => KubernetesYaml.Deserialize<StormStatus>(yaml);
 
-    /// <summary>In one line.</summary>
+    /// <summary>Returns a one-line summary.</summary>
     public override string ToString() =>
         Blocked is { } blocked
             ? $"{Phase}, {blocked.Rule}: {blocked.Reason}"

@@ -2,12 +2,15 @@ using GitOpsOperator.Sandbox.History;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>What came of a storm.</summary>
-/// <param name="Lost">Numbers of acknowledged writes that are not there any more; null where nothing could be read.</param>
-/// <param name="Clients">What of the answers that clients got is not as etcd promises it.</param>
-/// <param name="WriterEnded">What the writer said when it ended before its time, which it does only when it saw something
-/// impossible.</param>
-/// <param name="Converged">Null where the cluster is as git says; else what is in the way.</param>
+/// <summary>The result of a storm.</summary>
+/// <param name="Lost">The numbers of the acknowledged writes that are missing, or null if the cluster could not be read.</param>
+/// <param name="Clients">The result of checking the clients' responses against etcd's guarantees.</param>
+/// <param name="WriterEnded">
+/// The writer's last output if it exited early, or null. It exits early only after it detects a consistency violation.
+/// </param>
+/// <param name="Converged">
+/// Null if the cluster converged to the state in Git. Otherwise, the last status that the operator reported.
+/// </param>
 internal sealed record StormVerdict(
     PutHistory Puts,
     IReadOnlyList<long>? Lost,
@@ -17,7 +20,8 @@ internal sealed record StormVerdict(
     string? Converged
 )
 {
-    /// <summary>Nothing was lost, every answer is as it may be, and no volume was deleted whose member a quorum of the others
-    /// listed.</summary>
+    /// <summary>
+    /// Whether no write was lost, all responses were valid, and no volume was deleted while a quorum still listed its member.
+    /// </summary>
     public bool Holds => Lost is { Count: 0 } && Clients.Holds && WriterEnded is null && !Volumes.Any(volume => volume.OfListedMember);
 }

@@ -4,7 +4,7 @@ using k8s.Autorest;
 
 namespace GitOpsOperator.Sandbox.Storm;
 
-/// <summary>Sees members' volumes go, and asks the other members at once whether they list whose volume it was.</summary>
+/// <summary>Detects the deletion of a member's volume, and immediately checks whether the other members still list that member.</summary>
 internal sealed class VolumeWatch(IKubernetes client, ClusterSight sight, MemberAnswers answers, StormJournal journal, TimeProvider time)
 {
     private const string Prefix = "data-" + DesiredCluster.Name + "-";
@@ -15,10 +15,10 @@ internal sealed class VolumeWatch(IKubernetes client, ClusterSight sight, Member
     private readonly ConcurrentQueue<DeletedVolume> _deleted = new();
     private readonly Dictionary<string, string> _known = new(StringComparer.Ordinal);
 
-    /// <summary>In their order.</summary>
+    /// <summary>The deleted volumes in chronological order.</summary>
     public IReadOnlyCollection<DeletedVolume> Deleted => _deleted;
 
-    /// <summary>Whether the last look has seen the claim.</summary>
+    /// <summary>Checks whether the PVC existed at the last poll.</summary>
     public bool Has(string claim)
     {
         lock (_known)
@@ -27,7 +27,7 @@ internal sealed class VolumeWatch(IKubernetes client, ClusterSight sight, Member
         }
     }
 
-    /// <summary>What is deleted by hand is nobody's mistake but the person's.</summary>
+    /// <summary>Marks a PVC as deleted by the simulated administrator, so that the deletion is not attributed to the operator.</summary>
     public void Expect(string claim) => _byPerson[claim] = true;
 
     public async Task RunAsync(CancellationToken cancellationToken)

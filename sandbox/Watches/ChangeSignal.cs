@@ -2,7 +2,7 @@ using System.Threading.Channels;
 
 namespace GitOpsOperator.Sandbox.Watches;
 
-/// <summary>Says that something changed; any number of changes before the wait is over are one.</summary>
+/// <summary>Signals that a change occurred. Multiple changes before the next wait are combined into one signal.</summary>
 internal sealed class ChangeSignal
 {
     private readonly Channel<bool> _pending = Channel.CreateBounded<bool>(
@@ -13,7 +13,7 @@ internal sealed class ChangeSignal
 
     public async Task WaitAsync(CancellationToken cancellationToken) => await _pending.Reader.ReadAsync(cancellationToken);
 
-    /// <summary>Waits for a change, but not longer than this: for what no event announces.</summary>
+    /// <summary>Waits for a change or a timeout. Use this overload for conditions that do not raise an event.</summary>
     public async Task WaitAsync(TimeSpan atMost, TimeProvider time, CancellationToken cancellationToken)
     {
         using var deadline = new CancellationTokenSource(atMost, time);

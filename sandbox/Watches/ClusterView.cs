@@ -4,7 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Sandbox.Watches;
 
-/// <summary>One cache for each kind that node, controller and DNS look at; shared, so that each kind is watched once.</summary>
+/// <summary>
+/// Holds one cache for each kind that the nodes, controllers and DNS server read. The caches are shared, so each kind is watched only once.
+/// </summary>
 internal sealed class ClusterView
 {
     public ClusterView(IKubernetes client, TimeProvider time, ILogger logger)

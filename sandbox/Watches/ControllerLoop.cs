@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Sandbox.Watches;
 
 /// <summary>
-/// What every controller of the sandbox does: at each change it looks at all objects of its kind, one after the other; what the API server
-/// refused or could not be asked is tried again a little later.
+/// The main loop of a sandbox controller. After each change, it reconciles all objects of its kind sequentially. If an API request fails,
+/// it retries after a short delay.
 /// </summary>
 internal sealed class ControllerLoop<T>(ClusterView view, ObjectCache<T> objects, TimeProvider time, ILogger logger)
     where T : class, IKubernetesObject<V1ObjectMeta>
@@ -16,7 +16,7 @@ internal sealed class ControllerLoop<T>(ClusterView view, ObjectCache<T> objects
 
     private readonly ChangeSignal _changed = new();
 
-    /// <summary>Has changes of a kind wake the loop. To be used before it runs.</summary>
+    /// <summary>Triggers the loop when objects of a kind change. Call this method before the loop starts.</summary>
     public ControllerLoop<T> WokenBy<TOther>(ObjectCache<TOther> others)
         where TOther : class, IKubernetesObject<V1ObjectMeta>
     {

@@ -5,10 +5,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Watches;
 
-/// <summary>What controllers that make pods have in common: whose a pod is, and its deletion.</summary>
+/// <summary>Shared helpers with which controllers own, adopt and delete pods.</summary>
 internal static class ControllerPods
 {
-    /// <summary>The reference by which a pod goes with its controller.</summary>
+    /// <summary>Returns the owner reference that causes a pod to be deleted with its controller.</summary>
     public static V1OwnerReference Reference(string kind, V1ObjectMeta controller) =>
         new()
         {
@@ -23,7 +23,7 @@ internal static class ControllerPods
     public static bool IsOwnedBy(V1ObjectMeta pod, V1ObjectMeta controller) =>
         pod.OwnerReferences?.Any(owner => owner.Controller == true && owner.Uid == controller.Uid) == true;
 
-    /// <summary>As Kubernetes does: a pod that a controller selects, and that belongs to nobody, may be taken over.</summary>
+    /// <summary>Checks whether a pod can be adopted. As in Kubernetes, the pod must match the selector and have no controller.</summary>
     public static bool MayBeAdopted(V1LabelSelector selector, V1Pod pod) =>
         pod.Metadata.DeletionTimestamp is null
         && pod.Metadata.OwnerReferences?.Any(owner => owner.Controller == true) is not true
@@ -31,8 +31,9 @@ internal static class ControllerPods
         && labels.All(label => pod.GetLabel(label.Key) == label.Value);
 
     /// <summary>
-    /// Makes a pod that belongs to nobody a controller's; one that is gone or changed meanwhile is left to the watch. The controller is
-    /// read anew first, as Kubernetes' own do: whoever deletes it and leaves the pods would lose them if it took them back on its way out.
+    /// Makes a controller the owner of an orphaned pod, unless the pod has changed or been deleted. As in Kubernetes, the controller is
+    /// read again first. Otherwise, a controller that is being deleted with the orphan policy could readopt its pods and cause their
+    /// deletion.
     /// </summary>
     public static async Task AdoptAsync<T>(
         IKubernetes client,
@@ -71,7 +72,7 @@ internal static class ControllerPods
         catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict) { }
     }
 
-    /// <summary>Deletes just this pod; one that is gone already, or replaced by another of the same name, is left to the watch.</summary>
+    /// <summary>Deletes a pod by UID. Has no effect if the pod has already been deleted or replaced.</summary>
     public static async Task DeleteAsync(IKubernetes client, V1Pod pod, CancellationToken cancellationToken)
     {
         try

@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Sandbox.Watches;
 
 /// <summary>
-/// The API server's objects of one kind, kept current by list and watch. KubernetesClient has no informer, and node, controller
-/// and DNS must be ordinary clients, so that they run against a real API server as well.
+/// Caches the objects of one kind by using list and watch, because KubernetesClient has no informer. The nodes, controllers and DNS server
+/// read through the API, so that they also work with a real API server.
 /// </summary>
 internal sealed class ObjectCache<T>(string kind, ObjectCache<T>.List list, ObjectCache<T>.Watch watch, TimeProvider time, ILogger logger)
     where T : IKubernetesObject<V1ObjectMeta>
@@ -29,14 +29,14 @@ internal sealed class ObjectCache<T>(string kind, ObjectCache<T>.List list, Obje
         CancellationToken cancellationToken
     );
 
-    /// <summary>Completes when the first list has arrived: before that, an absent object is not known to be absent.</summary>
+    /// <summary>Completes after the first list. Until then, an object that is missing from the cache may still exist.</summary>
     public Task Listed => _listed.Task;
 
     public ICollection<T> All => _objects.Values;
 
     public T? Get(string @namespace, string name) => _objects.TryGetValue((@namespace, name), out var found) ? found : default;
 
-    /// <summary>Calls back at every change. To be used before <see cref="RunAsync"/>.</summary>
+    /// <summary>Registers a callback for every change. Call this method before <see cref="RunAsync"/>.</summary>
     public void Notify(Action observer) => _observers.Add(observer);
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -103,7 +103,7 @@ internal sealed class ObjectCache<T>(string kind, ObjectCache<T>.List list, Obje
             switch (failure)
             {
                 case null:
-                    // An orderly end (the server's own time limit): go on from the version reached.
+                    // The server closed the watch after its timeout. Resume from the last resource version.
                     break;
                 case KubernetesException { Status.Code: (int)HttpStatusCode.Gone }:
                     return;

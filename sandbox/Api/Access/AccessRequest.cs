@@ -3,10 +3,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sandbox.Api.Access;
 
-/// <summary>A request in the words of access rules.</summary>
-/// <param name="Resource">With its subresource, as rules name it: <c>pods/eviction</c>.</param>
-/// <param name="Namespace">Empty for all namespaces, and for what lies in none.</param>
-/// <param name="Name">Empty where no object is named: creation, and lists and watches without a field selector for one.</param>
+/// <summary>The attributes of a request that RBAC rules are matched against.</summary>
+/// <param name="Resource">The resource, including any subresource, such as <c>pods/eviction</c>.</param>
+/// <param name="Namespace">The namespace, or empty if the request spans all namespaces or the resource is cluster-scoped.</param>
+/// <param name="Name">
+/// The object's name. It is empty for a create request, and for a list or watch that does not select an object by name.
+/// </param>
 internal sealed record AccessRequest(string Verb, ResourceKind Kind, string Resource, string Namespace, string Name)
 {
     public string Group => Kind.Group;

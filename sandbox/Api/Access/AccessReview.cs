@@ -4,7 +4,8 @@ using GitOpsOperator.Sandbox.Api.Definitions;
 namespace GitOpsOperator.Sandbox.Api.Access;
 
 /// <summary>
-/// <c>SelfSubjectAccessReview</c> and <c>SubjectAccessReview</c>: whether somebody may do something, without doing it. Nothing is stored.
+/// Implements <c>SelfSubjectAccessReview</c> and <c>SubjectAccessReview</c>, which check a permission without using it. Reviews are not
+/// stored.
 /// </summary>
 internal sealed class AccessReview(Store store, DefinedKinds kinds)
 {
@@ -12,9 +13,9 @@ internal sealed class AccessReview(Store store, DefinedKinds kinds)
 
     public static bool IsOne(string? path) => path is $"{Path}selfsubjectaccessreviews" or $"{Path}subjectaccessreviews";
 
-    /// <param name="asking">Null where the administrator asks.</param>
-    /// <returns>The review with its status.</returns>
-    /// <exception cref="ApiException">Who asks may do so about itself alone.</exception>
+    /// <param name="asking">The service account that sent the review, or null for the administrator.</param>
+    /// <returns>The review with its status filled in.</returns>
+    /// <exception cref="ApiException">A service account sent a <c>SubjectAccessReview</c>. It may review only its own access.</exception>
     public JsonObject Answer(string path, JsonObject review, ServiceAccountName? asking)
     {
         var spec = review["spec"]?["resourceAttributes"] ?? throw ApiException.BadRequest("spec.resourceAttributes is missing");
@@ -36,7 +37,7 @@ internal sealed class AccessReview(Store store, DefinedKinds kinds)
         return review;
     }
 
-    /// <summary>Also of a kind that is not defined: a role may name any.</summary>
+    /// <summary>Builds the request to check. Unknown kinds are accepted, because a role can refer to any resource.</summary>
     private AccessRequest Request(JsonNode spec)
     {
         string Text(string name) => spec[name]?.ToString() ?? "";

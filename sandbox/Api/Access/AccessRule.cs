@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Sandbox.Api.Access;
 
-/// <summary>One verb on one resource that a role grants.</summary>
-/// <param name="Role">As <c>ClusterRole/gitops-operator</c>.</param>
-/// <param name="Namespace">Where it holds; null: everywhere.</param>
-/// <param name="Name">Of the one object that it is about; null: of any.</param>
+/// <summary>A role's permission to use one verb on one resource.</summary>
+/// <param name="Role">The role's kind and name, such as <c>ClusterRole/gitops-operator</c>.</param>
+/// <param name="Namespace">The namespace in which the rule applies, or null for all namespaces.</param>
+/// <param name="Name">The name of the object to which the rule applies, or null for all objects.</param>
 internal sealed record AccessRule(string Role, string? Namespace, string Verb, string Group, string Resource, string? Name)
 {
     public bool Allows(AccessRequest request) =>

@@ -4,12 +4,12 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Sandbox.Api.Access;
 
 /// <summary>
-/// Who has written what, and when by the store's own counter: a line of JSON for each write that was asked for with a service account's
-/// token. Of a Lease it says who holds it then. Revisions order it all, so that it can be judged who wrote after another had taken over.
+/// Logs one line of JSON for each write request from a service account. An entry for a Lease also records the current holder. Entries are
+/// ordered by store revision, so a test can detect a replica that wrote after another replica took over the Lease.
 /// </summary>
 internal sealed class AuditLog(Store store, string path) : IDisposable
 {
-    /// <summary>Not of HTTP itself; what nginx and Kubernetes' own logs write.</summary>
+    /// <summary>A nonstandard HTTP status code that nginx and Kubernetes use in their logs.</summary>
     private const int ClientClosedRequest = 499;
 
     private readonly Lock _lock = new();
@@ -24,7 +24,7 @@ internal sealed class AuditLog(Store store, string path) : IDisposable
         await serve();
         var there = store.Get(request.Kind, request.Namespace, request.Name);
 
-        // What a client gave up while it could not reach us comes late and broken off, when the network is whole again, and does nothing.
+        // A request that the client abandoned during a network partition can arrive truncated after the partition heals. It has no effect.
         var brokenOff = !context.Response.HasStarted && there is { } unchanged && unchanged.Revision <= arrived;
         var entry = new JsonObject
         {

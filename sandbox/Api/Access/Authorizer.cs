@@ -6,20 +6,20 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Sandbox.Api.Access;
 
 /// <summary>
-/// Holds what is asked with a service account's token to the roles that are bound to it, and remembers which rules were of use. The
-/// administrator's token may do everything, so who asks for no such token meets no authorizer.
+/// Checks a service account's requests against its roles, and records which rules were used. Requests with the administrator's token skip
+/// these checks.
 /// </summary>
 internal sealed class Authorizer(Store store, DefinedKinds kinds)
 {
     private readonly ConcurrentDictionary<AccessRule, bool> _used = [];
 
-    /// <returns>What is asked for; null where it is only what kinds there are.</returns>
-    /// <exception cref="ApiException">403: no rule allows it. 404 or 501: there is no such thing to be allowed.</exception>
+    /// <returns>The authorized request, or null for a discovery request.</returns>
+    /// <exception cref="ApiException">403 if no rule allows the request. 404 or 501 if the resource is unknown.</exception>
     public AccessRequest? Demand(ServiceAccountName account, HttpRequest http)
     {
         if (http.Path.Value?.Split('/') is not (["", "api", _, _, ..] or ["", "apis", _, _, _, ..]))
         {
-            // What kinds there are, and the version: anybody who is known may ask.
+            // Every authenticated client may use the discovery and version endpoints.
             return null;
         }
 
@@ -32,19 +32,19 @@ internal sealed class Authorizer(Store store, DefinedKinds kinds)
             && store.Get(request.Kind, request.NamespaceOrNone, wanted.Name) is null
         )
         {
-            // As a real server has it: what is made by applying needs the right to create, too.
+            // As in Kubernetes, a server-side apply that creates an object also requires the create permission.
             Demand(account, wanted with { Verb = "create" });
         }
         else if (wanted is { Verb: "get", Resource: "pods/exec" or "pods/portforward" })
         {
-            // A WebSocket begins with GET. Since Kubernetes 1.35 whoever opens one here needs both rights.
+            // A WebSocket starts with a GET request. Since Kubernetes 1.35, these subresources require both get and create.
             Demand(account, wanted with { Verb = "create" });
         }
 
         return wanted;
     }
 
-    /// <summary>What is granted to the account and was never needed.</summary>
+    /// <summary>Returns the account's permissions that no request has used.</summary>
     public IReadOnlyList<string> Unused(ServiceAccountName account) =>
         [
             .. BoundRules
@@ -55,7 +55,7 @@ internal sealed class Authorizer(Store store, DefinedKinds kinds)
                 .Order(StringComparer.Ordinal),
         ];
 
-    /// <exception cref="ApiException">403: no rule allows it.</exception>
+    /// <exception cref="ApiException">403 if no rule allows the request.</exception>
     public void Demand(ServiceAccountName account, AccessRequest request)
     {
         var allowing =

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Access;
 
-/// <summary>The rules that are bound to a service account, as the stored roles and bindings say now.</summary>
+/// <summary>Finds the rules of a service account from the roles and bindings that are currently stored.</summary>
 internal static class BoundRules
 {
     private const string RbacGroup = "rbac.authorization.k8s.io";

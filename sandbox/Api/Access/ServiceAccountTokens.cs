@@ -3,17 +3,17 @@ using System.Security.Cryptography;
 
 namespace GitOpsOperator.Sandbox.Api.Access;
 
-/// <summary>A service account; everything that is asked with its token is held to the rules that are bound to it.</summary>
+/// <summary>Identifies a service account. Requests with the account's token are subject to RBAC.</summary>
 public readonly record struct ServiceAccountName(string Namespace, string Name)
 {
-    /// <summary>By the name that it has as a user; null where that is no service account's.</summary>
+    /// <summary>Parses a user name. Returns null if the user is not a service account.</summary>
     public static ServiceAccountName? OfUser(string user) =>
         user.Split(':') is ["system", "serviceaccount", var @namespace, var name] ? new(@namespace, name) : null;
 
     public override string ToString() => $"system:serviceaccount:{Namespace}:{Name}";
 }
 
-/// <summary>Tokens that were given out. They last as long as the server does.</summary>
+/// <summary>Issues and looks up service account tokens. Tokens are valid until the server stops.</summary>
 internal sealed class ServiceAccountTokens
 {
     private readonly ConcurrentDictionary<string, ServiceAccountName> _byToken = new(StringComparer.Ordinal);

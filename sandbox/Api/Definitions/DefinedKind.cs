@@ -2,12 +2,12 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Definitions;
 
-/// <summary>What a CustomResourceDefinition says of its kind beyond names and fields.</summary>
-/// <param name="Columns">What <c>kubectl get</c> shows beside the name.</param>
+/// <summary>The validation rules and printer columns that a CRD declares for its kind.</summary>
+/// <param name="Columns">The columns that <c>kubectl get</c> shows after the name.</param>
 internal sealed record DefinedKind(FieldRules Rules, IReadOnlyList<PrinterColumn> Columns)
 {
-    /// <summary>Reads the one version that a definition may have here.</summary>
-    /// <exception cref="ApiException">422 or 501: what is wrong with the definition, or not known here.</exception>
+    /// <summary>Parses a CRD. The sandbox supports only one version per CRD.</summary>
+    /// <exception cref="ApiException">422 if the CRD is invalid. 501 if it uses an unsupported feature.</exception>
     public static ResourceKind Read(JsonObject definition)
     {
         var spec = definition.Object("spec");

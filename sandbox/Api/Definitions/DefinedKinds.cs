@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 
 namespace GitOpsOperator.Sandbox.Api.Definitions;
 
-/// <summary>Every kind that the server has now: those that are built in, and those of the CustomResourceDefinitions in its store.</summary>
+/// <summary>Lists the kinds that the server currently serves: the built-in kinds and the kinds of all stored CRDs.</summary>
 internal sealed class DefinedKinds(Store store)
 {
-    // A definition is read once for each of its states.
+    // Caches parsed CRDs, so that each revision is parsed only once.
     private readonly ConcurrentDictionary<string, (long Revision, ResourceKind Kind)> _read = new(StringComparer.Ordinal);
 
     public IEnumerable<ResourceKind> All => Kinds.BuiltIn.Concat(Defined);

@@ -7,11 +7,13 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Api.Definitions;
 
-/// <summary>What a definition's <c>openAPIV3Schema</c> demands of a field and of what lies below it: the part of OpenAPI that structural
-/// schemas are mostly made of.</summary>
+/// <summary>
+/// The validation rules for a field and its children, from the <c>openAPIV3Schema</c> of a CRD. Only the common keywords of structural
+/// schemas are supported.
+/// </summary>
 internal sealed class FieldRules
 {
-    /// <summary>Beside those, a keyword is answered with 501: a rule that is silently not held is worse than none.</summary>
+    /// <summary>The supported keywords. Other keywords fail with 501, so that a validation rule is never silently ignored.</summary>
     private static readonly FrozenSet<string> Known = FrozenSet.Create(
         "type",
         "description",
@@ -86,7 +88,7 @@ internal sealed class FieldRules
     {
         try
         {
-            // As Go's expressions: what would need to go back is not known, and none takes longer than its text.
+            // Like Go's regular expressions, this mode rejects constructs that need backtracking and matches in linear time.
             return new(pattern, RegexOptions.CultureInvariant | RegexOptions.NonBacktracking);
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
@@ -95,10 +97,10 @@ internal sealed class FieldRules
         }
     }
 
-    /// <exception cref="ApiException">501: a keyword that is not known here.</exception>
+    /// <exception cref="ApiException">501 if the schema uses an unsupported keyword.</exception>
     public static FieldRules Of(JsonObject schema) => new(schema, "openAPIV3Schema");
 
-    /// <summary>The whole object's fields: those of the schema, and the metadata of every object.</summary>
+    /// <summary>Returns the schema of the whole object, including the standard apiVersion, kind and metadata fields.</summary>
     public Schema.Struct ToSchema() =>
         new(
             new(() =>
@@ -115,7 +117,7 @@ internal sealed class FieldRules
             Atomic: false
         );
 
-    /// <summary>Adds what is wrong with an object; its metadata is checked elsewhere.</summary>
+    /// <summary>Validates an object and adds any errors to the list. Metadata is validated separately.</summary>
     public void Check(JsonObject node, List<InvalidField> faults)
     {
         foreach (var (name, rules) in _properties.Where(field => field.Key is not ("apiVersion" or "kind" or "metadata")))
@@ -137,7 +139,7 @@ internal sealed class FieldRules
             "object" => new Schema.Struct(new(() => _properties.ToDictionary(field => field.Key, field => field.Value.Below())), _atomic),
             "array" => new Schema.ListOf(_each?.Below() ?? new Schema.Any(), _merge),
 
-            // Values are kept as they came: what they may be is checked with the rules.
+            // Scalars are stored unchanged. Check() validates their types later.
             _ => new Schema.Any(),
         };
     }

@@ -3,11 +3,11 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Sandbox.Api.Definitions;
 
-/// <summary>One of a definition's <c>additionalPrinterColumns</c>.</summary>
-/// <param name="Priority">Above 0: only in wide listings.</param>
+/// <summary>An entry in the <c>additionalPrinterColumns</c> of a CRD.</summary>
+/// <param name="Priority">A column with a priority above 0 appears only in wide output.</param>
 internal sealed partial record PrinterColumn(string Name, string Type, long Priority, IReadOnlyList<string> Path)
 {
-    /// <exception cref="ApiException">501: a JSON path that is more than fields with dots between them.</exception>
+    /// <exception cref="ApiException">501 if the JSON path is not a plain sequence of field names separated by dots.</exception>
     public static PrinterColumn Read(JsonObject column)
     {
         var path = column.Text("jsonPath") ?? "";
@@ -16,7 +16,7 @@ internal sealed partial record PrinterColumn(string Name, string Type, long Prio
             : throw ApiException.NotImplemented($"the JSON path {path} of a column");
     }
 
-    /// <summary>Empty where the object has no such field, as kubectl shows it.</summary>
+    /// <summary>Returns the cell's text. As in kubectl, the cell is empty if the object lacks the field.</summary>
     public string Cell(JsonObject node) => node.At([.. Path])?.ToString() ?? "";
 
     [GeneratedRegex(@"\A(\.[A-Za-z_][A-Za-z0-9_-]*)+\z")]

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Disruptions;
 
-/// <summary>What a PodDisruptionBudget comes to with the pods that are there, counted as Kubernetes' own controller does.</summary>
-/// <param name="Fault">Why it cannot be counted; nothing may be evicted then.</param>
+/// <summary>The pod counts of a PodDisruptionBudget, calculated in the same way as in the Kubernetes disruption controller.</summary>
+/// <param name="Fault">The reason why the calculation failed, or null if it succeeded. A failure blocks all evictions.</param>
 internal sealed record BudgetCount(long Expected, long Healthy, long Desired, string? Fault = null)
 {
     public long Allowed => Fault is null && Expected > 0 ? Math.Max(0, Healthy - Desired) : 0;
@@ -22,7 +22,7 @@ internal sealed record BudgetCount(long Expected, long Healthy, long Desired, st
             return new(pods.Count, healthy, number);
         }
 
-        // What is asked for counts, and not what is there: a pod that is missing is unavailable.
+        // The expected count comes from the controllers' desired replicas, so a missing pod counts as unavailable.
         var scales = Scales(store, pods);
         if (pods.Find(pod => !pod.OwnerUids.Any(scales.ContainsKey)) is { } free)
         {
@@ -36,7 +36,7 @@ internal sealed record BudgetCount(long Expected, long Healthy, long Desired, st
     public static bool IsReady(JsonObject pod) =>
         pod.Items("status", "conditions").Any(condition => condition.Text("type") == "Ready" && condition.Text("status") == "True");
 
-    /// <summary>How many pods their controllers are to have, by the controllers' identities.</summary>
+    /// <summary>Returns the desired replica count of each controller that owns one of the pods, keyed by the controller's UID.</summary>
     private static Dictionary<string, long> Scales(Store store, IEnumerable<StoredObject> pods) =>
         pods.SelectMany(pod => pod.OwnerUids)
             .Distinct()
@@ -48,7 +48,7 @@ internal sealed record BudgetCount(long Expected, long Healthy, long Desired, st
     private static long? Whole(JsonNode? value) =>
         long.TryParse(value?.ToString(), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;
 
-    /// <summary>A number, or a percentage rounded up.</summary>
+    /// <summary>Resolves an integer or a percentage to a pod count. Percentages are rounded up.</summary>
     private static long Amount(JsonNode? value, long of) =>
         Whole(value)
         ?? (

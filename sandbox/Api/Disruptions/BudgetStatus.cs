@@ -4,8 +4,8 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Sandbox.Api.Disruptions;
 
 /// <summary>
-/// Keeps the status of PodDisruptionBudgets true. In a real cluster this is a controller beside the API server; here it runs inside, as the
-/// eviction that asks the budgets does.
+/// Updates the status of PodDisruptionBudgets. Kubernetes uses a separate controller for this. The sandbox runs it inside the API server,
+/// together with the eviction endpoint that checks the budgets.
 /// </summary>
 internal sealed class BudgetStatus(Store store, TimeProvider time)
 {
@@ -13,7 +13,7 @@ internal sealed class BudgetStatus(Store store, TimeProvider time)
     {
         while (!cancellationToken.IsCancellationRequested)
         {
-            // A subscription ends when it lags behind; all budgets are counted each time, so nothing is missed by starting anew.
+            // The store closes a subscription that falls behind. Each new subscription recounts all budgets, so no change is missed.
             using var changes = store.Subscribe(null, null, store.Revision);
             Count(_ => true);
             while (await changes.Changes.WaitToReadAsync(cancellationToken))
@@ -40,7 +40,7 @@ internal sealed class BudgetStatus(Store store, TimeProvider time)
         }
     }
 
-    /// <summary>Without any it matters to no budget how many there are to be.</summary>
+    /// <summary>Checks whether the namespace has pods. Without pods, a change to a replica count cannot affect a budget.</summary>
     private bool HasPods(string @namespace) => store.List(Kinds.Pod, @namespace).Objects.Count > 0;
 
     private void Count(Func<StoredObject, bool> isConcerned)
@@ -70,7 +70,7 @@ internal sealed class BudgetStatus(Store store, TimeProvider time)
         status["observedGeneration"] = budget.Number("metadata", "generation") ?? 0;
         status["conditions"] = new JsonArray(Condition(budget, count));
 
-        // As it would be read, for the comparison with what was.
+        // Round-trip through JSON, so that the result can be compared with the stored status.
         return JsonNode.Parse(Json.Bytes(status))!.AsObject();
     }
 

@@ -4,17 +4,21 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Api.Fields;
 
-/// <summary>A body in the shape that the server keeps: only known fields, of the right types, no nulls, no empty lists and maps,
-/// quantities in their canonical form. This is what decoding into typed objects does in a real server.</summary>
+/// <summary>
+/// Normalizes a request body for storage, with the same effect as decoding into typed objects in Kubernetes. It checks types, converts
+/// quantities to canonical form, and drops unknown fields, nulls, empty lists and empty maps.
+/// </summary>
 internal sealed class Conform
 {
     private readonly List<string> _unknown = [];
     private bool _defined;
 
-    /// <summary>Fields that the kind does not have; they are dropped, and told or refused as fieldValidation asks.</summary>
+    /// <summary>
+    /// The unknown fields that were dropped. The fieldValidation option determines whether they cause a warning or an error.
+    /// </summary>
     public IReadOnlyList<string> Unknown => _unknown;
 
-    /// <exception cref="ApiException">400: a value of the wrong type.</exception>
+    /// <exception cref="ApiException">400 if a value has the wrong type.</exception>
     public JsonObject Object(JsonNode node, ResourceKind kind)
     {
         _defined = kind.Definition is not null;
@@ -53,7 +57,7 @@ internal sealed class Conform
             case Schema.Any:
                 return node.DeepClone();
 
-            // Its own rules are checked when the object is whole, and with another answer.
+            // A custom resource is validated later against its CRD, after any merge. That check reports type errors as 422.
             case not Schema.Scalar when _defined && path.Length > 0 && !path.StartsWith("metadata", StringComparison.Ordinal):
                 return node.DeepClone();
             default:

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Fields;
 
-/// <summary>Laying an applied configuration over a live object, and taking fields out again.</summary>
+/// <summary>Merges an applied configuration into a live object, and removes fields from objects.</summary>
 internal static class FieldMerge
 {
     public static JsonNode Merge(JsonNode? live, JsonNode applied, Schema schema)
@@ -21,7 +21,7 @@ internal static class FieldMerge
 
                 return merged;
             case (Schema.ListOf { Merge.Kind: not ListMergeKind.Atomic } list, JsonArray there, JsonArray wanted):
-                // Present items keep their place, new ones follow.
+                // Existing items keep their order, and new items are appended.
                 var items = ListItems.ByName(wanted, list.Merge);
                 var result = new JsonArray();
                 foreach (var item in there)
@@ -42,8 +42,10 @@ internal static class FieldMerge
         }
     }
 
-    /// <summary>The object without the fields in <paramref name="remove"/>, except those that <paramref name="kept"/> still names
-    /// and containers of such. Null: nothing is left.</summary>
+    /// <summary>
+    /// Removes the fields in <paramref name="remove"/>, except for the fields in <paramref name="kept"/> and their parents. Returns null if
+    /// the whole node is removed.
+    /// </summary>
     public static JsonNode? Remove(JsonNode node, Schema schema, FieldSet remove, FieldSet? kept)
     {
         var goes = remove.IsMember && kept is not { IsEmpty: false };

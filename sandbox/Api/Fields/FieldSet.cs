@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Fields;
 
-/// <summary>A set of field paths as a tree, in the notation of managedFields' fieldsV1. Unchangeable from outside.</summary>
+/// <summary>An immutable set of field paths, stored as a tree in the fieldsV1 notation of managedFields.</summary>
 internal sealed class FieldSet
 {
     private readonly SortedDictionary<string, FieldSet> _children = new(StringComparer.Ordinal);
@@ -11,14 +11,14 @@ internal sealed class FieldSet
 
     public bool IsEmpty => !_member && _children.Count == 0;
 
-    /// <summary>The path itself is in the set (and not only paths below it).</summary>
+    /// <summary>Whether this node's own path is in the set, regardless of its children.</summary>
     public bool IsMember => _member;
 
     public IEnumerable<KeyValuePair<string, FieldSet>> Children => _children;
 
     public FieldSet? Child(string element) => _children.GetValueOrDefault(element);
 
-    /// <summary>Every field that an object sets, down to what is owned as a whole.</summary>
+    /// <summary>Returns the fields that an object sets. An atomic value counts as a single field.</summary>
     public static FieldSet Of(JsonNode? node, Schema schema)
     {
         var set = new FieldSet();
@@ -51,7 +51,7 @@ internal sealed class FieldSet
         return set;
     }
 
-    /// <summary>The fields that both objects set, to different values.</summary>
+    /// <summary>Returns the fields that exist in both objects but have different values.</summary>
     public static FieldSet Modified(JsonNode? before, JsonNode? after, Schema schema)
     {
         var set = new FieldSet();
@@ -129,7 +129,7 @@ internal sealed class FieldSet
         return set;
     }
 
-    /// <summary>The paths as people write them: <c>.spec.containers[name="etcd"].image</c>.</summary>
+    /// <summary>Returns the paths in readable form, such as <c>.spec.containers[name="etcd"].image</c>.</summary>
     public IEnumerable<string> Paths(string prefix = "")
     {
         if (_member)

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Fields;
 
-/// <summary>How an item of a list is named in a field set: <c>k:{"name":"etcd"}</c> or <c>v:"a-finalizer"</c>.</summary>
+/// <summary>Builds the keys that identify list items in a field set, such as <c>k:{"name":"etcd"}</c> or <c>v:"a-finalizer"</c>.</summary>
 internal static class ListItems
 {
     public static string NameOf(JsonNode? item, ListMerge merge)
@@ -15,7 +15,7 @@ internal static class ListItems
         var key = new JsonObject();
         foreach (var field in merge.Keys.Order(StringComparer.Ordinal))
         {
-            // A port without protocol is a TCP port, also before defaults are filled in.
+            // A port's protocol defaults to TCP. The key must be the same before and after defaulting.
             key[field] = item.At(field)?.DeepClone() ?? (field == "protocol" ? "TCP" : null);
         }
 

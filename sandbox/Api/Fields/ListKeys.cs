@@ -4,18 +4,18 @@ namespace GitOpsOperator.Sandbox.Api.Fields;
 
 internal enum ListMergeKind
 {
-    /// <summary>Replaced as a whole.</summary>
+    /// <summary>The list is replaced as a whole.</summary>
     Atomic,
 
-    /// <summary>Each value is an item of its own (finalizers).</summary>
+    /// <summary>Items are identified by their value, as with finalizers.</summary>
     Set,
 
-    /// <summary>Items are told apart by key fields (containers by name).</summary>
+    /// <summary>Items are identified by key fields, such as a container's name.</summary>
     Map,
 }
 
-/// <param name="Keys">Server-side apply's key fields.</param>
-/// <param name="PatchKey">The key of a strategic merge patch, which is one field only and so at times another.</param>
+/// <param name="Keys">The key fields for server-side apply.</param>
+/// <param name="PatchKey">The key for a strategic merge patch. It is always a single field, so it can differ from <c>Keys</c>.</param>
 internal sealed record ListMerge(ListMergeKind Kind, IReadOnlyList<string> Keys, string? PatchKey)
 {
     public static ListMerge Atomic { get; } = new(ListMergeKind.Atomic, [], null);
@@ -26,8 +26,10 @@ internal sealed record ListMerge(ListMergeKind Kind, IReadOnlyList<string> Keys,
     public static ListMerge By(string patchKey, params string[] keys) => new(ListMergeKind.Map, keys, patchKey);
 }
 
-/// <summary>How the lists of the known kinds merge (x-kubernetes-list-type of the real API). A list that is not here is atomic,
-/// volumeClaimTemplates among them.</summary>
+/// <summary>
+/// The merge strategies for lists in built-in kinds (x-kubernetes-list-type in the Kubernetes API). All other lists are atomic, including
+/// volumeClaimTemplates.
+/// </summary>
 internal static class ListKeys
 {
     private static readonly Dictionary<(Type, string), ListMerge> Known = new()

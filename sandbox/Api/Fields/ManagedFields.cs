@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Fields;
 
-/// <summary>Who writes, as managedFields remembers it.</summary>
+/// <summary>Identifies a writer in managedFields.</summary>
 internal sealed record FieldManager(string Name, string Operation, string ApiVersion, string Subresource);
 
-/// <summary>Which manager owns which fields of one object.</summary>
+/// <summary>Tracks which manager owns each field of an object.</summary>
 internal sealed class ManagedFields
 {
     private readonly Dictionary<FieldManager, (FieldSet Fields, string Time)> _owners = [];
@@ -71,7 +71,7 @@ internal sealed class ManagedFields
         node.Metadata()["managedFields"] = entries;
     }
 
-    /// <summary>An update: what it changed is its own from now on, and nobody else's.</summary>
+    /// <summary>Records an update. The manager becomes the sole owner of the fields that it changed.</summary>
     public void Update(FieldManager manager, JsonObject? before, JsonObject after, Schema schema, string time)
     {
         var old = before is null ? null : Owned(before);
@@ -89,7 +89,7 @@ internal sealed class ManagedFields
         Set(manager, this[manager].Union(changed).Minus(removed), time);
     }
 
-    /// <summary>Fields that an apply would change and that others own, by owner.</summary>
+    /// <summary>Returns the changed fields that belong to other managers, grouped by manager.</summary>
     public IReadOnlyList<(FieldManager Manager, FieldSet Fields)> Conflicts(FieldManager manager, FieldSet changed) =>
         [
             .. _owners
@@ -121,7 +121,9 @@ internal sealed class ManagedFields
         }
     }
 
-    /// <summary>The object without what nobody owns: its identity and what the server writes by itself.</summary>
+    /// <summary>
+    /// Returns a copy of the object without the fields that cannot have an owner: its identity and the metadata that the server sets.
+    /// </summary>
     public static JsonObject Owned(JsonObject node)
     {
         var owned = node.DeepClone().AsObject();

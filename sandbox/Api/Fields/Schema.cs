@@ -5,8 +5,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Api.Fields;
 
-/// <summary>What a field may hold. Names and types come from the client library's models, so the server knows every field of its kinds
-/// without a line per field; how lists merge comes from <see cref="ListKeys"/>.</summary>
+/// <summary>
+/// Describes the values that a field accepts. Field names and types are read from the client library's models by reflection. The merge
+/// strategies of lists come from <see cref="ListKeys"/>.
+/// </summary>
 internal abstract record Schema
 {
     private static readonly ConcurrentDictionary<Type, Struct> Structs = new();
@@ -14,23 +16,23 @@ internal abstract record Schema
     /// <summary>A single value.</summary>
     public sealed record Scalar(Type Type) : Schema;
 
-    /// <summary>Anything at all, kept as it is (an extension object, managed fields).</summary>
+    /// <summary>An arbitrary value that is stored unchanged, such as an extension object or managed fields.</summary>
     public sealed record Any : Schema;
 
     public sealed record MapOf(Schema Element) : Schema;
 
     public sealed record ListOf(Schema Element, ListMerge Merge) : Schema;
 
-    /// <param name="Atomic">Owned and replaced as a whole.</param>
+    /// <param name="Atomic">Whether the object is owned and replaced as a whole.</param>
     public sealed record Struct(Lazy<IReadOnlyDictionary<string, Schema>> Known, bool Atomic) : Schema
     {
         public IReadOnlyDictionary<string, Schema> Fields => Known.Value;
     }
 
-    /// <summary>Of a model of the client library.</summary>
+    /// <summary>Returns the schema of a model in the client library.</summary>
     public static Struct Of<TModel>() => Of(typeof(TModel));
 
-    /// <summary>The schema of a field of an object under this schema; null when there is none.</summary>
+    /// <summary>Returns the schema of a child field, or null if the field does not exist.</summary>
     public Schema? Field(string name) =>
         this switch
         {

@@ -2,10 +2,14 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Fields;
 
-/// <summary>One manager's configuration over the live object: conflicts, takeover by force, and removal of what it let go.</summary>
+/// <summary>
+/// Implements server-side apply: conflict detection, forced ownership, and removal of fields that the manager no longer applies.
+/// </summary>
 internal static class ServerSideApply
 {
-    /// <summary>The live object with the configuration laid over it, and <paramref name="managed"/> brought in line.</summary>
+    /// <summary>
+    /// Returns the live object merged with the applied configuration, and updates the ownership in <paramref name="managed"/>.
+    /// </summary>
     public static JsonObject Over(
         JsonObject live,
         JsonObject applied,

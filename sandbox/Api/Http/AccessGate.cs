@@ -6,8 +6,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sandbox.Api.Http;
 
-/// <summary>Who asks, and whether they may: the administrator everything, a service account what its roles say, anybody else
-/// nothing.</summary>
+/// <summary>
+/// Authenticates and authorizes requests. The administrator has full access, and a service account is limited by its roles. All other
+/// clients are rejected.
+/// </summary>
 internal sealed class AccessGate(
     string administratorToken,
     ServiceAccountTokens tokens,
@@ -16,7 +18,7 @@ internal sealed class AccessGate(
     AuditLog? audit
 )
 {
-    /// <summary>For the administrator, beside Kubernetes' own paths: what is granted to a service account and was never needed.</summary>
+    /// <summary>A sandbox-specific endpoint where the administrator can list the unused permissions of a service account.</summary>
     private const string UnusedRules = "/sandbox/unused-rules";
 
     /// <summary>https://kubernetes.io/docs/reference/access-authn-authz/authentication/#user-impersonation</summary>
@@ -26,7 +28,7 @@ internal sealed class AccessGate(
 
     private readonly byte[] _administrator = Encoding.UTF8.GetBytes($"Bearer {administratorToken}");
 
-    /// <summary>Null where the administrator asks.</summary>
+    /// <summary>Returns the service account that sent the request, or null for the administrator.</summary>
     public static ServiceAccountName? AccountOf(HttpContext context) =>
         context.Items.TryGetValue(typeof(ServiceAccountName), out var account) ? (ServiceAccountName)account! : null;
 

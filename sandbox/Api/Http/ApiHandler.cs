@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Sandbox.Api.Http;
 
-/// <summary>One request to one answer: verbs by method and path.</summary>
+/// <summary>Dispatches each request to an API verb based on its HTTP method and path.</summary>
 internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, ServiceAccountTokens tokens, ApiServerOptions options)
 {
     private readonly Discovery _discovery = new(kinds);
@@ -17,7 +17,7 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
     private readonly WatchStream _watches = new(store, options);
     private readonly PodSubresources _pods = new(store, new Deletions(store, options.Time), options.Time);
 
-    /// <summary>Null while no node has them.</summary>
+    /// <summary>The nodes' containers, or null if no node is connected.</summary>
     public IContainers? Containers { get; set; }
 
     public async Task HandleAsync(HttpContext context)
@@ -40,11 +40,11 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
-            // The client went away, or the server stops: there is nobody to answer.
+            // The client disconnected or the server is stopping, so a response cannot be sent.
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            // A fault of the server's own: said where it is looked for, and to the client in the form that it reads.
+            // Log the internal error, and return it as a Status object that the client can parse.
             LogFault(options.Logger, error, request.Method, request.Path);
             if (response.HasStarted)
             {
@@ -236,7 +236,7 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
 
     private Task LogAsync(ApiRequest request, HttpResponse response, CancellationToken cancellationToken)
     {
-        // As a real server does it: a pod that no node has says nothing.
+        // As in Kubernetes, the log of an unscheduled pod is empty.
         return Existing(request).Fields["spec.nodeName"].Length == 0
             ? Task.CompletedTask
             : LogStream.ServeAsync(
@@ -265,8 +265,7 @@ internal sealed partial class ApiHandler(Store store, DefinedKinds kinds, Servic
         await Bodies.WriteAsync(response, 201, Success(201, null), cancellationToken);
     }
 
-    /// <summary>A token of a service account, as <c>kubectl create token</c> asks for it: who uses it is held to that account's
-    /// roles.</summary>
+    /// <summary>Issues a service account token, as for <c>kubectl create token</c>. The token grants only the account's roles.</summary>
     private async Task TokenAsync(ApiRequest request, HttpResponse response, CancellationToken cancellationToken)
     {
         var answer = await Bodies.ReadObjectAsync(request.Http, options.MaxBodyBytes, cancellationToken);

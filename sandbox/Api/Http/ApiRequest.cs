@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sandbox.Api.Http;
 
-/// <summary>What a request's path and query say: which kind, where, which object, which part of it, and how.</summary>
+/// <summary>The parsed path and query of a request: kind, namespace, name, subresource and options.</summary>
 internal sealed record ApiRequest(ResourceKind Kind, string? Namespace, string? Name, string Subresource, HttpRequest Http)
 {
     public string NamespaceOrNone => Namespace ?? "";
@@ -17,7 +17,7 @@ internal sealed record ApiRequest(ResourceKind Kind, string? Namespace, string? 
 
     public Selection Selection => new(LabelSelector.Parse(Query("labelSelector")), FieldSelector.Parse(Kind, Query("fieldSelector")));
 
-    /// <summary>Null: not given.</summary>
+    /// <summary>The resourceVersion query parameter, or null if it is absent.</summary>
     public long? ResourceVersion
     {
         get
@@ -58,7 +58,7 @@ internal sealed record ApiRequest(ResourceKind Kind, string? Namespace, string? 
             _ => throw ApiException.InvalidOptions($"dryRun: Unsupported value: \"{value}\": supported values: \"All\""),
         };
 
-    /// <exception cref="ApiException">404: no such path; 501: a kind that only a real cluster has.</exception>
+    /// <exception cref="ApiException">404 if the path does not exist. 501 for a Kubernetes kind that the sandbox lacks.</exception>
     public static ApiRequest Parse(HttpRequest http, DefinedKinds kinds)
     {
         var parts = (http.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
@@ -73,7 +73,7 @@ internal sealed record ApiRequest(ResourceKind Kind, string? Namespace, string? 
             throw ApiException.NoSuchPath();
         }
 
-        // /namespaces/NAME and its own subresources are the Namespace object; anything else below a name lies in that namespace.
+        // /namespaces/NAME and its subresources refer to the Namespace object. Other paths below it refer to objects in that namespace.
         string? ns = null;
         if (rest is ["namespaces", var inside, var plural, ..] && plural is not ("status" or "finalize"))
         {
@@ -90,7 +90,9 @@ internal sealed record ApiRequest(ResourceKind Kind, string? Namespace, string? 
         return new ApiRequest(kind, ns, rest.Length > 1 ? rest[1] : null, rest.Length > 2 ? rest[2] : "", http);
     }
 
-    /// <summary>Kinds that a real server may have are told by name; one of a group that is somebody's own is just not there.</summary>
+    /// <summary>
+    /// Returns the error for an unknown kind: "not implemented" for a Kubernetes API group, or "not found" for a third-party group.
+    /// </summary>
     private static ApiException Missing(string method, string group, string version, string plural)
     {
         if (group.Contains('.', StringComparison.Ordinal) && !group.EndsWith(".k8s.io", StringComparison.Ordinal))
@@ -98,7 +100,7 @@ internal sealed record ApiRequest(ResourceKind Kind, string? Namespace, string? 
             return ApiException.NoSuchPath();
         }
 
-        // kubectl describes a namespace by these too, and goes without them where a server says that it has none.
+        // "kubectl describe namespace" lists quotas and limit ranges, and skips them if the server returns 404.
         var what = $"kind {plural} of {(group.Length == 0 ? version : $"{group}/{version}")}";
         return method == "GET" && plural is ("resourcequotas" or "limitranges")
             ? ApiException.NotServed(what)

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sandbox.Api.Http;
 
-/// <summary>Bodies in and out.</summary>
+/// <summary>Reads request bodies and writes response bodies.</summary>
 internal static class Bodies
 {
     public static async Task<JsonObject?> ReadOptionalAsync(HttpRequest request, int limit, CancellationToken cancellationToken)
@@ -13,8 +13,9 @@ internal static class Bodies
         return bytes.Length == 0 ? null : Parse(request, bytes);
     }
 
-    /// <exception cref="ApiException">400: it is no object. 413: it is too large. 415: it is written in a way that is not known
-    /// here.</exception>
+    /// <exception cref="ApiException">
+    /// 400 if the body is not an object, 413 if it is too large, or 415 if its media type is unsupported.
+    /// </exception>
     public static async Task<JsonObject> ReadObjectAsync(HttpRequest request, int limit, CancellationToken cancellationToken) =>
         Parse(request, await ReadAsync(request, limit, cancellationToken));
 

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sandbox.Api.Http;
 
-/// <summary>What the server is and which kinds it has.</summary>
+/// <summary>Serves the discovery, version, OpenAPI and health endpoints.</summary>
 internal sealed class Discovery(DefinedKinds kinds)
 {
     public async Task<bool> TryAnswerAsync(HttpRequest request, HttpResponse response, CancellationToken cancellationToken)
@@ -59,7 +59,7 @@ internal sealed class Discovery(DefinedKinds kinds)
     private static JsonObject Version() =>
         new()
         {
-            // The behaviours are those of this line of releases; the suffix says that it is not one.
+            // The sandbox imitates this Kubernetes version. The suffix shows that it is not a real release.
             ["major"] = "1",
             ["minor"] = "32",
             ["gitVersion"] = "v1.32.0-gitops-operator-sandbox",

@@ -7,8 +7,8 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Sandbox.Api.Http;
 
 /// <summary>
-/// <c>pods/exec</c> over a WebSocket: each message is one byte that names the channel, and the bytes that went through it
-/// (v4.channel.k8s.io; v5 adds the end of the input). What older clients speak instead, SPDY, is not known here.
+/// Implements <c>pods/exec</c> over a WebSocket. Each message consists of a one-byte channel number followed by data (v4.channel.k8s.io).
+/// Version 5 adds a message that closes stdin. The SPDY protocol of older clients is not supported.
 /// </summary>
 internal sealed class ExecStream : IDisposable
 {
@@ -28,7 +28,7 @@ internal sealed class ExecStream : IDisposable
 
     public void Dispose() => _sending.Dispose();
 
-    /// <exception cref="ApiException">The request asks for what is not known here, or names no running container.</exception>
+    /// <exception cref="ApiException">The request uses an unsupported option, or the container is not running.</exception>
     public static async Task ServeAsync(IContainers containers, ApiRequest request, CancellationToken cancellationToken)
     {
         var http = request.Http;
@@ -71,7 +71,7 @@ internal sealed class ExecStream : IDisposable
             await input.Writer.CompleteAsync();
         }
 
-        // Also where no input is wanted: only who receives answers the client's pings and hears it hang up.
+        // Receive even without stdin, because the WebSocket handles pings and detects disconnects only during a receive.
         var receiving = ReceiveAsync(input.Writer, running);
         try
         {
@@ -86,7 +86,7 @@ internal sealed class ExecStream : IDisposable
         }
         catch (Exception e) when (e is WebSocketException or OperationCanceledException)
         {
-            // The client went away in the middle, and the command was ended with it: there is nobody to tell.
+            // The client disconnected, which terminated the command. The result cannot be sent.
         }
         finally
         {
@@ -95,7 +95,7 @@ internal sealed class ExecStream : IDisposable
         }
     }
 
-    /// <summary>Until the client closes, which ends the command.</summary>
+    /// <summary>Copies the client's input to the command. Cancels the command when the client closes the connection.</summary>
     private async Task ReceiveAsync(PipeWriter input, CancellationTokenSource running)
     {
         var buffer = new byte[BufferSize];
@@ -125,7 +125,7 @@ internal sealed class ExecStream : IDisposable
         }
         catch (Exception e) when (e is WebSocketException or OperationCanceledException)
         {
-            // As told above: the client is gone, or the command has ended.
+            // The client disconnected, or the command exited.
         }
 
         await input.CompleteAsync();
@@ -166,7 +166,7 @@ internal sealed class ExecStream : IDisposable
         };
     }
 
-    /// <summary>What is written to it goes out as messages of one channel.</summary>
+    /// <summary>A write-only stream that sends its data as messages on one channel.</summary>
     private sealed class Channel(ExecStream owner, byte number) : Stream
     {
         public override bool CanRead => false;

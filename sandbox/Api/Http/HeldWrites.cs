@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sandbox.Api.Http;
 
-/// <summary>Lets a request run into the hold that waits for it.</summary>
+/// <summary>Middleware that pauses a request if it matches a hold.</summary>
 internal static class HeldWrites
 {
     public static async Task HandleAsync(Holds holds, HttpContext context, Func<HttpContext, Task> handle)
@@ -11,7 +11,7 @@ internal static class HeldWrites
         var hold = holds.Take(context.Request.Method, context.Request.Path.Value ?? "", AccessGate.AccountOf(context)?.ToString());
         if (hold is not null)
         {
-            // What was written is read once more, to tell it by.
+            // Buffer the body, because it is read a second time to compute its digest.
             context.Request.EnableBuffering();
         }
 
@@ -33,7 +33,9 @@ internal static class HeldWrites
         }
     }
 
-    /// <summary>The answer waits in memory, so that not a byte of it tells the client that the write is done.</summary>
+    /// <summary>
+    /// Handles the write and then pauses. The response is buffered, so the client cannot detect that the write has completed.
+    /// </summary>
     private static async Task HandleThenStandAsync(Holds.Hold hold, HttpContext context, Func<HttpContext, Task> handle)
     {
         var body = context.Response.Body;
@@ -48,7 +50,7 @@ internal static class HeldWrites
         }
     }
 
-    /// <returns>False where the client has gone meanwhile, so that there is nobody to serve.</returns>
+    /// <returns>False if the client disconnected while the write was paused.</returns>
     private static async Task<bool> StandAsync(Holds.Hold hold, HttpContext context)
     {
         try
@@ -62,7 +64,7 @@ internal static class HeldWrites
         }
     }
 
-    /// <summary>Method, path and a digest of what is written, by which it is known when it comes again.</summary>
+    /// <summary>Returns the method, path and body digest of a write. A test uses this text to recognize a repeated write.</summary>
     private static async Task<string> NameOfAsync(HttpContext context)
     {
         context.Request.Body.Position = 0;

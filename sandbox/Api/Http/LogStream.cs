@@ -3,17 +3,17 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sandbox.Api.Http;
 
-/// <summary><c>pods/log</c>: what one run of a container has written, and what it goes on to write.</summary>
+/// <summary>Implements <c>pods/log</c>, which returns or follows the output of one run of a container.</summary>
 internal sealed class LogStream(ContainerRun run, TimeProvider time)
 {
     private const int BufferSize = 32 * 1024;
 
-    /// <summary>How long what is written may take to be told.</summary>
+    /// <summary>The interval at which a followed log is polled for new output.</summary>
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100);
 
     private readonly byte[] _buffer = new byte[BufferSize];
 
-    /// <exception cref="ApiException">The request asks for what is not known here, or for what no container has written.</exception>
+    /// <exception cref="ApiException">The request uses an unsupported option, or the requested log does not exist.</exception>
     public static async Task ServeAsync(
         IContainers containers,
         ApiRequest request,
@@ -82,7 +82,7 @@ internal sealed class LogStream(ContainerRun run, TimeProvider time)
         log.Position = tail is null ? run.LogStart : await TailAsync(log, tail.Value, cancellationToken);
         while (left > 0)
         {
-            // What was written before its end is known to be there: asked the other way round, the last lines could be missed.
+            // Check whether the run has ended before reading the length. In the opposite order, the last lines could be missed.
             var ended = run.LogEnd.IsCompletedSuccessfully;
             var end = ended ? await run.LogEnd : log.Length;
             while (left > 0 && log.Position < end)
@@ -106,7 +106,7 @@ internal sealed class LogStream(ContainerRun run, TimeProvider time)
         }
     }
 
-    /// <summary>Where the last lines begin.</summary>
+    /// <summary>Returns the file offset at which the requested number of final lines starts.</summary>
     private async Task<long> TailAsync(FileStream log, long lines, CancellationToken cancellationToken)
     {
         var end = run.LogEnd.IsCompletedSuccessfully ? await run.LogEnd : log.Length;
@@ -123,7 +123,7 @@ internal sealed class LogStream(ContainerRun run, TimeProvider time)
             await log.ReadExactlyAsync(part, cancellationToken);
             for (var i = part.Length - 1; i >= 0; i--)
             {
-                // The end of the last line begins none.
+                // A trailing newline does not start another line.
                 var position = at - part.Length + i;
                 if (part.Span[i] == '\n' && position < end - 1 && --lines == 0)
                 {

@@ -3,8 +3,10 @@ using GitOpsOperator.Sandbox.Api.Definitions;
 
 namespace GitOpsOperator.Sandbox.Api.Http;
 
-/// <summary>As much of the OpenAPI description as kubectl asks before it applies: whether the server checks fields by itself
-/// (it does). The schemas themselves are left open.</summary>
+/// <summary>
+/// Serves a minimal OpenAPI document. Before an apply, kubectl reads it to learn that the server validates fields. The schemas in the
+/// document accept any object.
+/// </summary>
 internal static class OpenApi
 {
     public static JsonObject? V3(string[] path, DefinedKinds known)

@@ -8,9 +8,9 @@ using System.Text;
 namespace GitOpsOperator.Sandbox.Api.Http;
 
 /// <summary>
-/// <c>pods/portforward</c> over a WebSocket as libraries speak it, and kubectl does not: each message begins with the number of its
-/// channel. Each port of the query has two, one for what goes to and fro and one for what goes wrong, and both begin with the port
-/// (kubernetes, <c>portforward/websocket.go</c>).
+/// Implements the WebSocket protocol for <c>pods/portforward</c> that client libraries use. kubectl uses a different protocol. Each message
+/// starts with a channel number. Each port has a data channel and an error channel, and the first message on both is the port number (see
+/// <c>portforward/websocket.go</c> in Kubernetes).
 /// </summary>
 internal sealed class PortChannels : IDisposable
 {
@@ -36,7 +36,7 @@ internal sealed class PortChannels : IDisposable
 
     public void Dispose() => _sending.Dispose();
 
-    /// <exception cref="ApiException">The pod does not run, the client speaks another protocol, or the query names no port.</exception>
+    /// <exception cref="ApiException">The pod is not running, the client uses another protocol, or the query has no port.</exception>
     public static async Task ServeAsync(IContainers containers, ApiRequest request, CancellationToken cancellationToken)
     {
         containers.CheckRuns(request.NamespaceOrNone, request.Name!);
@@ -81,7 +81,7 @@ internal sealed class PortChannels : IDisposable
         }
         catch (Exception e) when (e is IOException or SocketException or WebSocketException or OperationCanceledException)
         {
-            // One side went away in the middle: with it ends all that is forwarded.
+            // The client or the pod disconnected, which stops forwarding on all ports.
         }
         finally
         {
@@ -117,7 +117,7 @@ internal sealed class PortChannels : IDisposable
         await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    /// <summary>Until the client is gone, which ends all.</summary>
+    /// <summary>Passes the client's messages to their ports. Stops all forwarding when the client disconnects.</summary>
     private async Task ReceiveAsync(CancellationTokenSource over)
     {
         var buffer = new byte[BufferSize];
@@ -143,7 +143,7 @@ internal sealed class PortChannels : IDisposable
         }
         catch (Exception e) when (e is WebSocketException or OperationCanceledException)
         {
-            // It broke off, or all has ended.
+            // The connection failed, or forwarding has finished.
         }
 
         await over.CancelAsync();

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sandbox.Api.Http;
 
-/// <summary>Objects as the client asked for them: whole, only their metadata, or as a table.</summary>
+/// <summary>Serializes objects in the format that the client requested: full objects, metadata only, or a table.</summary>
 internal sealed class Representation
 {
     private const string Whole = "";
@@ -21,14 +21,14 @@ internal sealed class Representation
     private Representation(string form, HttpRequest request, TimeProvider time) =>
         (_form, _tables) = (form, new(form == Table ? Tables.RowObjectOf(request.Query["includeObject"]) : RowObject.None, time));
 
-    /// <summary>Of one object, or of the objects that a watch tells of.</summary>
-    /// <exception cref="ApiException">406: the form is one of lists.</exception>
+    /// <summary>Selects the format for a single object or for watch events.</summary>
+    /// <exception cref="ApiException">406 if the client requested a list format.</exception>
     public static Representation OfOne(HttpRequest request, TimeProvider time) =>
         FormOf(request) is MetadataList
             ? throw ApiException.NotAcceptable($"you requested {MetadataList}, but the requested object is not a list")
             : new(FormOf(request), request, time);
 
-    /// <exception cref="ApiException">406: the form is one of single objects.</exception>
+    /// <exception cref="ApiException">406 if the client requested a single-object format.</exception>
     public static Representation OfList(HttpRequest request, TimeProvider time) =>
         FormOf(request) is Metadata
             ? throw ApiException.NotAcceptable($"you requested {Metadata}, but the requested object is a list")
@@ -42,7 +42,7 @@ internal sealed class Representation
             _ => Partial(stored),
         };
 
-    /// <summary>One event's object; a table names its columns in its first event only.</summary>
+    /// <summary>Serializes the object of a watch event. For a table, only the first event includes the column definitions.</summary>
     public byte[] InWatch(StoredObject stored, bool first) =>
         _form switch
         {
@@ -50,7 +50,7 @@ internal sealed class Representation
             _ => One(stored),
         };
 
-    /// <summary>A bookmark's object, which has no more than metadata.</summary>
+    /// <summary>Serializes the object of a bookmark event, which contains only metadata.</summary>
     public byte[] Bookmark(ResourceKind kind, JsonObject metadata)
     {
         var (named, apiVersion) = _form == Whole ? (kind.Kind, kind.ApiVersion) : (_form, MetaVersion);
@@ -71,7 +71,7 @@ internal sealed class Representation
             return _tables.Of(kind, page, withColumns: true);
         }
 
-        // Objects are kept as the bytes that they are told in, and a list of many large ones is not read to be written again.
+        // Objects are stored as serialized JSON. Copy those bytes to avoid parsing and serializing every object in a large list.
         var (named, apiVersion) = _form == Whole ? (kind.Kind + "List", kind.ApiVersion) : (MetadataList, MetaVersion);
         var head = Json.Bytes(
             new JsonObject
@@ -108,7 +108,7 @@ internal sealed class Representation
     private static byte[] Partial(StoredObject stored) => [.. PartialHead, .. stored.Metadata, .. "}"u8];
 
     /// <summary>
-    /// The first form of those that the client takes and that are known; else whole objects as JSON, which every client understands.
+    /// Returns the first supported format in the Accept header. The fallback is full objects as JSON, which every client can read.
     /// </summary>
     private static string FormOf(HttpRequest request)
     {

@@ -4,8 +4,10 @@ using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Sandbox.Api.Http;
 
-/// <summary>A watch: the present objects if asked for, what was missed since the client's version, and then each change, until the
-/// client goes, its time is up, or it lags behind.</summary>
+/// <summary>
+/// Serves a watch. It sends the existing objects or the changes since the client's resource version, and then each new change. The watch
+/// closes when it times out, or when the client disconnects or falls behind.
+/// </summary>
 internal sealed class WatchStream(Store store, ApiServerOptions options)
 {
     private static readonly TimeSpan MaxWatch = TimeSpan.FromMinutes(30);
@@ -57,11 +59,11 @@ internal sealed class WatchStream(Store store, ApiServerOptions options)
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            // The time that the client asked for is up: the stream ends in order.
+            // The requested timeout has expired, so close the stream normally.
         }
         catch (ApiException error) when (error.Code == 410)
         {
-            // As the real server's cache does: the watch is accepted, and its first event says that it came too late.
+            // Like the Kubernetes watch cache, accept the watch and report the expired resource version in the first event.
             await writer.ErrorAsync(error, cancellationToken);
         }
     }
@@ -108,7 +110,9 @@ internal sealed class WatchStream(Store store, ApiServerOptions options)
         }
     }
 
-    /// <summary>The store's revision, but only if everything up to it has been sent: a bookmark must never run ahead of events.</summary>
+    /// <summary>
+    /// Returns the store's revision, or null if events are still queued. A bookmark must never be ahead of the events that were sent.
+    /// </summary>
     private long? RevisionIfIdle(Store.Subscription subscription)
     {
         lock (store.Gate)
@@ -132,7 +136,7 @@ internal sealed class WatchStream(Store store, ApiServerOptions options)
 
         public Task ChangeAsync(StoreEvent change, CancellationToken cancellationToken)
         {
-            // With a selector, an object that begins to match is added and one that ceases to is deleted, whatever really happened.
+            // With a selector, an object is reported as added when it starts to match, and as deleted when it stops matching.
             var was = change.Previous is not null && selection.Matches(change.Previous);
             var matches = !change.Deleted && selection.Matches(change.Object);
             return (was, matches) switch

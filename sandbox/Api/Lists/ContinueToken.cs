@@ -5,11 +5,12 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Lists;
 
-/// <summary>Where the next page of a list begins, in the form that a real server gives it: clients hand it back unread.</summary>
+/// <summary>The position of the next page in a list, encoded as in Kubernetes. Clients treat the token as opaque.</summary>
 /// <param name="Revision">
-/// The state that all pages show; <see cref="Latest"/> where that one is forgotten and the rest is to show the present one.
+/// The revision that all pages are read at. <see cref="Latest"/> selects the current revision, and is used after the original revision has
+/// been compacted.
 /// </param>
-/// <param name="After">The key of the last object that was told.</param>
+/// <param name="After">The key of the last object on the previous page.</param>
 internal readonly record struct ContinueToken(long Revision, (string Namespace, string Name) After)
 {
     public const long Latest = -1;
@@ -27,7 +28,7 @@ internal readonly record struct ContinueToken(long Revision, (string Namespace, 
             )
         );
 
-    /// <exception cref="ApiException">400: it is none that this server gave.</exception>
+    /// <exception cref="ApiException">400 if the token is malformed.</exception>
     public static ContinueToken Parse(string text)
     {
         if (

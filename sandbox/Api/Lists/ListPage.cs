@@ -3,13 +3,13 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Lists;
 
-/// <summary>A list, or the part of it that was asked for.</summary>
-/// <param name="Revision">The state that it shows.</param>
-/// <param name="Next">Where the next part begins; null at the end.</param>
-/// <param name="Remaining">How many are left then; null where only some of the objects were selected, as nobody has counted them.</param>
+/// <summary>A complete list, or one page of a list.</summary>
+/// <param name="Revision">The revision at which the list was read.</param>
+/// <param name="Next">The token for the next page, or null on the last page.</param>
+/// <param name="Remaining">The number of objects after this page. It is null on the last page, and if the request has a selector.</param>
 internal sealed record ListPage(IReadOnlyList<StoredObject> Objects, long Revision, ContinueToken? Next = null, int? Remaining = null)
 {
-    /// <summary>What a list says of itself.</summary>
+    /// <summary>Returns the metadata of the list response.</summary>
     public JsonObject Metadata()
     {
         var metadata = new JsonObject { ["resourceVersion"] = Revision.ToString(CultureInfo.InvariantCulture) };
@@ -27,7 +27,7 @@ internal sealed record ListPage(IReadOnlyList<StoredObject> Objects, long Revisi
     }
 
     /// <exception cref="ApiException">
-    /// 410: the state that the pages show is forgotten. 504: the one that was asked for is not reached.
+    /// 410 if the requested revision was compacted. 504 if it is newer than the current revision.
     /// </exception>
     public static ListPage Of(Store store, ListQuery query)
     {
@@ -47,7 +47,7 @@ internal sealed record ListPage(IReadOnlyList<StoredObject> Objects, long Revisi
         return new(page, revision, next, query.Selection == Selection.All ? left.Count - limit : null);
     }
 
-    /// <summary>The state to show; null: the present one.</summary>
+    /// <summary>Returns the revision to list at, or null for the current revision.</summary>
     private static long? Wanted(Store store, ListQuery query)
     {
         var current = store.Revision;

@@ -3,9 +3,11 @@ using GitOpsOperator.Sandbox.Api.Http;
 
 namespace GitOpsOperator.Sandbox.Api.Lists;
 
-/// <summary>What a list is asked for.</summary>
-/// <param name="Limit">The most objects of one answer; null: all.</param>
-/// <param name="Exact">The state at <paramref name="ResourceVersion"/> itself; else that one or a later one.</param>
+/// <summary>The parameters of a list request.</summary>
+/// <param name="Limit">The maximum number of objects in a page, or null for no limit.</param>
+/// <param name="Exact">
+/// Whether the list must be read at exactly <paramref name="ResourceVersion"/>. If false, a later revision is allowed.
+/// </param>
 internal sealed record ListQuery(
     ResourceKind Kind,
     string? Namespace,
@@ -16,7 +18,7 @@ internal sealed record ListQuery(
     bool Exact
 )
 {
-    /// <exception cref="ApiException">400 or 422: the query asks for what does not go together.</exception>
+    /// <exception cref="ApiException">400 or 422 if the parameters are invalid or conflict with each other.</exception>
     public static ListQuery Of(ApiRequest request)
     {
         var limit = LimitOf(request);
@@ -28,7 +30,7 @@ internal sealed record ListQuery(
             throw ApiException.BadRequest("specifying resource version is not allowed when using continue");
         }
 
-        // A version of 0 means "whatever you have at hand", and a real server answers that from its cache, which does not know pages.
+        // Resource version 0 means "any version". Kubernetes serves such requests from its cache, which does not support pagination.
         var unpaged = version is 0 && token is not { Length: > 0 };
         return new(
             request.Kind,

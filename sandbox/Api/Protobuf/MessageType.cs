@@ -3,23 +3,25 @@ using System.Globalization;
 
 namespace GitOpsOperator.Sandbox.Api.Protobuf;
 
-/// <summary>What a field of a message holds.</summary>
-/// <param name="Name">As in JSON.</param>
-/// <param name="Type">A scalar's name, or a message's.</param>
-/// <param name="ZeroCounts">A zero is a value, and not Go's way to leave the field out.</param>
+/// <summary>Describes one field of a protobuf message.</summary>
+/// <param name="Name">The field's name in JSON.</param>
+/// <param name="Type">The name of a scalar type or message type.</param>
+/// <param name="ZeroCounts">Whether a zero value is significant. If false, zero means that the Go client omitted the field.</param>
 internal sealed record MessageField(string Name, string Type, bool IsList, bool IsMap, bool ZeroCounts);
 
-/// <summary>Kubernetes' protobuf messages, from the table that scripts/protobuf-fields.sh makes of its own definitions.</summary>
+/// <summary>
+/// A Kubernetes protobuf message type. The types come from a table that scripts/protobuf-fields.sh generates from the Kubernetes sources.
+/// </summary>
 internal sealed record MessageType(string Name, IReadOnlyDictionary<int, MessageField> Fields)
 {
     private static readonly Lazy<FrozenDictionary<string, MessageType>> Known = new(() =>
         Lines().Select(Read).ToFrozenDictionary(type => type.Name, StringComparer.Ordinal)
     );
 
-    /// <summary>Null for a scalar.</summary>
+    /// <summary>Finds a message type by name. Returns null for a scalar type.</summary>
     public static MessageType? Find(string name) => Known.Value.GetValueOrDefault(name);
 
-    /// <summary>The message of a kind of object; null where it is not known here.</summary>
+    /// <summary>Finds the message type for a kind. Returns null if the table does not contain the kind.</summary>
     public static MessageType? OfKind(string apiVersion, string kind)
     {
         var package = apiVersion == "v1" ? "core" : apiVersion.Split('/', '.')[0];

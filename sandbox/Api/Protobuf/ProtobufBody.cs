@@ -6,8 +6,8 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Sandbox.Api.Protobuf;
 
 /// <summary>
-/// A body as kubectl writes it for the built-in kinds: four letters, an envelope that names the kind, and in it the object. It is read into
-/// what the same client would have written in JSON.
+/// Converts the protobuf bodies that kubectl sends for built-in kinds to the equivalent JSON. A body consists of four magic bytes and an
+/// envelope that contains the kind and the object.
 /// </summary>
 internal static class ProtobufBody
 {
@@ -17,8 +17,7 @@ internal static class ProtobufBody
 
     private static ReadOnlySpan<byte> Magic => "k8s\0"u8;
 
-    /// <exception cref="ApiException">400: it is no such body. 415: it is one of a kind that is not known here, or newer than what
-    /// is.</exception>
+    /// <exception cref="ApiException">400 if the body is malformed. 415 if it contains an unknown kind or field.</exception>
     public static JsonObject Parse(ReadOnlySpan<byte> body)
     {
         if (!body.StartsWith(Magic))
@@ -38,7 +37,7 @@ internal static class ProtobufBody
             node["apiVersion"] = apiVersion;
             node["kind"] = kind;
 
-            // Values that were made and not read answer to one type only.
+            // Round-trip through JSON, because a node that was created in code can be read only as its original .NET type.
             return Json.Parse(Json.Bytes(node)).AsObject();
         }
         catch (Exception error) when (error is FormatException or JsonException or DecoderFallbackException or ArgumentOutOfRangeException)
@@ -53,7 +52,7 @@ internal static class ProtobufBody
         var reader = new WireReader(bytes);
         while (reader.Next() is > 0 and var number)
         {
-            // A field that was left out unread would be a wish that nobody hears.
+            // Reject unknown fields. Skipping them would silently drop part of the request.
             var field =
                 type.Fields.GetValueOrDefault(number)
                 ?? throw ApiException.UnsupportedMediaType(
@@ -101,11 +100,11 @@ internal static class ProtobufBody
             }
         }
 
-        // A value that is empty is left out.
+        // The encoder omits an empty value.
         return (key, value ?? Value(field.Type, new WireValue([])));
     }
 
-    /// <summary>Some messages are single values in JSON.</summary>
+    /// <summary>Converts a protobuf value to JSON. Timestamps and FieldsV1 have special JSON representations.</summary>
     private static JsonNode? Value(string type, WireValue value) =>
         type switch
         {

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace GitOpsOperator.Sandbox.Api.Protobuf;
 
-/// <summary>A field's value in protobuf's encoding: bytes, or a number.</summary>
+/// <summary>A field value in the protobuf wire format: either bytes or a number.</summary>
 internal readonly ref struct WireValue
 {
     private readonly ReadOnlySpan<byte> _bytes;
@@ -12,14 +12,14 @@ internal readonly ref struct WireValue
 
     public WireValue(ulong number) => _number = number;
 
-    /// <exception cref="FormatException">It is a number.</exception>
+    /// <exception cref="FormatException">The value is a number.</exception>
     public ReadOnlySpan<byte> Bytes => _number is null ? _bytes : throw new FormatException("a number where bytes are to be");
 
-    /// <exception cref="FormatException">It is bytes.</exception>
+    /// <exception cref="FormatException">The value is a byte sequence.</exception>
     public ulong Number => _number ?? throw new FormatException("bytes where a number is to be");
 }
 
-/// <summary>Protobuf's encoding: numbered fields, each a number or bytes.</summary>
+/// <summary>Reads the numbered fields of a message in the protobuf wire format.</summary>
 internal ref struct WireReader(ReadOnlySpan<byte> bytes)
 {
     private const int VarintType = 0;
@@ -29,11 +29,11 @@ internal ref struct WireReader(ReadOnlySpan<byte> bytes)
 
     private ReadOnlySpan<byte> _left = bytes;
 
-    /// <summary>Of the field that was read last.</summary>
+    /// <summary>The value of the current field.</summary>
     public WireValue Value { get; private set; }
 
-    /// <summary>Goes to the next field, and gives its number; 0 at the end.</summary>
-    /// <exception cref="FormatException">It ends too early, or has what protobuf does not know.</exception>
+    /// <summary>Advances to the next field and returns its number. Returns 0 at the end of the message.</summary>
+    /// <exception cref="FormatException">The message is truncated or malformed.</exception>
     public int Next()
     {
         if (_left.IsEmpty)

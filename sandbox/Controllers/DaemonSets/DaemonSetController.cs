@@ -8,11 +8,14 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Sandbox.Controllers.DaemonSets;
 
-/// <summary>Makes the pods of DaemonSets. An ordinary API client: against a real API server, that server's own controller does this
-/// instead.</summary>
+/// <summary>
+/// Manages the pods of DaemonSets through the API. With a real API server, kube-controller-manager replaces this controller.
+/// </summary>
 internal sealed class DaemonSetController
 {
-    /// <summary>A pod that has not been seen by then has come and gone.</summary>
+    /// <summary>
+    /// If a new pod does not appear in the cache within this time, the controller assumes that it has already been deleted.
+    /// </summary>
     private static readonly TimeSpan CacheLag = TimeSpan.FromSeconds(5);
 
     private readonly IKubernetes _client;
@@ -20,8 +23,10 @@ internal sealed class DaemonSetController
     private readonly TimeProvider _time;
     private readonly ControllerLoop<V1DaemonSet> _loop;
 
-    /// <summary>When a pod was made that is not in the cache yet, by its DaemonSet and node: names are the server's, so it cannot refuse a
-    /// second one.</summary>
+    /// <summary>
+    /// The last pod created for each DaemonSet and node, with its creation time. The API server generates pod names, so it cannot reject a
+    /// duplicate that the controller creates while its cache is stale.
+    /// </summary>
     private readonly Dictionary<(string Set, string Node), (string Pod, long At)> _expected = [];
 
     public DaemonSetController(IKubernetes client, ClusterView view, TimeProvider time, ILogger logger)
@@ -39,7 +44,7 @@ internal sealed class DaemonSetController
 
     private async Task ReconcileAsync(V1DaemonSet set, CancellationToken cancellationToken)
     {
-        // One that is being deleted makes nothing more; its pods go by owner reference.
+        // Do not create pods for a DaemonSet that is being deleted. The garbage collector removes its pods.
         if (set.Metadata.DeletionTimestamp is not null)
         {
             return;
@@ -68,7 +73,7 @@ internal sealed class DaemonSetController
                 );
             }
 
-            // The watch brings them back as this set's own.
+            // Continue when the watch delivers the adopted pods with their new owner.
             return;
         }
 
@@ -135,7 +140,7 @@ internal sealed class DaemonSetController
         }
         catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.NotFound)
         {
-            // Deleted in the meantime.
+            // The DaemonSet has been deleted.
         }
     }
 }

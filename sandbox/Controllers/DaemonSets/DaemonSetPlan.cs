@@ -6,20 +6,20 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Controllers.DaemonSets;
 
-/// <summary>What the controller does next to a DaemonSet's pods.</summary>
-/// <param name="Create">Names of the nodes that get one.</param>
-/// <param name="Nodes">Those that are to have one.</param>
+/// <summary>The next changes to the pods of a DaemonSet.</summary>
+/// <param name="Create">The names of the nodes that need a new pod.</param>
+/// <param name="Nodes">The names of all nodes that should run a pod.</param>
 internal sealed record DaemonSetActions(IReadOnlyList<string> Create, IReadOnlyList<V1Pod> Delete, IReadOnlyList<string> Nodes);
 
 /// <summary>
-/// The decisions of the controller, apart from the calls: one pod on each node that its template may run on, and the scheduler binds it
-/// there (https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/).
+/// Computes the DaemonSet controller's decisions without calling the API. Each eligible node gets one pod, which the scheduler binds to
+/// that node (https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/).
 /// </summary>
 internal static class DaemonSetPlan
 {
     private const string NameField = "metadata.name";
 
-    /// <summary>A node's troubles keep no such pod away, and cordoning neither.</summary>
+    /// <summary>DaemonSet pods tolerate unhealthy and cordoned nodes.</summary>
     private static readonly (string Key, string Effect)[] Tolerated =
     [
         ("node.kubernetes.io/not-ready", "NoExecute"),
@@ -30,7 +30,7 @@ internal static class DaemonSetPlan
         ("node.kubernetes.io/unschedulable", "NoSchedule"),
     ];
 
-    /// <param name="owned">The DaemonSet's own pods, those that are ending too.</param>
+    /// <param name="owned">The DaemonSet's pods, including terminating pods.</param>
     public static DaemonSetActions Next(
         V1DaemonSet set,
         IReadOnlyCollection<V1Node> nodes,
@@ -47,18 +47,18 @@ internal static class DaemonSetPlan
         var live = owned.Where(pod => pod.Metadata.DeletionTimestamp is null).ToList();
         var delete = live.Where(pod => pod.Status?.Phase is "Failed" or "Succeeded" || !staying.Contains(NodeOf(pod) ?? "")).ToList();
 
-        // One node at a time, as by default, and only while all others serve.
+        // Update one node at a time, which is the Kubernetes default, and only while all pods are ready.
         var kept = live.Except(delete).ToList();
         if (set.Spec.UpdateStrategy?.Type != "OnDelete" && kept.Count == wanted.Count && kept.TrueForAll(StatefulSetPlan.IsReady))
         {
             delete.AddRange(kept.Where(pod => !StatefulSetPlan.IsOf(pod, revision)).Take(1));
         }
 
-        // A pod that is still ending has its node for itself.
+        // A node does not get a new pod until its old pod has terminated.
         return new([.. wanted.Except(owned.Select(pod => NodeOf(pod) ?? ""))], delete, wanted);
     }
 
-    /// <summary>Where a pod is to run, bound or not.</summary>
+    /// <summary>Returns the pod's target node, even if the pod is not yet bound.</summary>
     public static string? NodeOf(V1Pod pod) =>
         pod.Spec.NodeName is { Length: > 0 } bound
             ? bound
@@ -71,7 +71,7 @@ internal static class DaemonSetPlan
 
     public static V1Pod Render(V1DaemonSet set, string node, string revision)
     {
-        // A copy: the set's own template is shared by all pods and stands in the cache.
+        // Copy the spec, because the template belongs to the cached DaemonSet and must not be modified.
         var spec = KubernetesJson.Deserialize<V1PodSpec>(KubernetesJson.Serialize(set.Spec.Template.Spec));
         spec.Affinity ??= new();
         spec.Affinity.NodeAffinity ??= new();

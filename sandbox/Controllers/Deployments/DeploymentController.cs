@@ -8,11 +8,14 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Sandbox.Controllers.Deployments;
 
-/// <summary>Makes the pods of Deployments. An ordinary API client: against a real API server, that server's own controller does this
-/// instead.</summary>
+/// <summary>
+/// Manages the pods of Deployments through the API. With a real API server, kube-controller-manager replaces this controller.
+/// </summary>
 internal sealed class DeploymentController
 {
-    /// <summary>A pod that has not been seen by then has come and gone.</summary>
+    /// <summary>
+    /// If a new pod does not appear in the cache within this time, the controller assumes that it has already been deleted.
+    /// </summary>
     private static readonly TimeSpan CacheLag = TimeSpan.FromSeconds(5);
 
     private readonly IKubernetes _client;
@@ -20,8 +23,10 @@ internal sealed class DeploymentController
     private readonly TimeProvider _time;
     private readonly ControllerLoop<V1Deployment> _loop;
 
-    /// <summary>When a pod was made that is not in the cache yet, by its Deployment: names are the server's, so it cannot refuse a second
-    /// one.</summary>
+    /// <summary>
+    /// The last pod created for each Deployment, with its creation time. The API server generates pod names, so it cannot reject a
+    /// duplicate that the controller creates while its cache is stale.
+    /// </summary>
     private readonly Dictionary<string, (string Pod, long At)> _expected = [];
 
     public DeploymentController(IKubernetes client, ClusterView view, TimeProvider time, ILogger logger)
@@ -36,7 +41,7 @@ internal sealed class DeploymentController
 
     private async Task ReconcileAsync(V1Deployment deployment, CancellationToken cancellationToken)
     {
-        // One that is being deleted makes nothing more; its pods go by owner reference.
+        // Do not create pods for a Deployment that is being deleted. The garbage collector removes its pods.
         if (deployment.Metadata.DeletionTimestamp is not null)
         {
             return;
@@ -50,7 +55,7 @@ internal sealed class DeploymentController
             await ControllerPods.DeleteAsync(_client, pod, cancellationToken);
         }
 
-        // One at a time: the next look, which the pod's own appearance brings about, makes the next.
+        // Create one pod per reconcile pass. The new pod's watch event triggers the next pass.
         if (actions.Create > 0 && !IsExpected(deployment, pods))
         {
             var created = await _client.CoreV1.CreateNamespacedPodAsync(
@@ -98,7 +103,7 @@ internal sealed class DeploymentController
         }
         catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.NotFound)
         {
-            // Deleted in the meantime.
+            // The Deployment has been deleted.
         }
     }
 }

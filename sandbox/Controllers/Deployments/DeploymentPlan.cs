@@ -4,19 +4,19 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Controllers.Deployments;
 
-/// <summary>What the controller does next to a Deployment's pods.</summary>
+/// <summary>The next changes to the pods of a Deployment.</summary>
 internal sealed record DeploymentActions(int Create, IReadOnlyList<V1Pod> Delete);
 
 /// <summary>
-/// The decisions of the controller, apart from the calls. Kubernetes keeps a ReplicaSet for each template; here pods belong to the
-/// Deployment itself, because nothing in the sandbox rolls back.
+/// Computes the Deployment controller's decisions without calling the API. The sandbox does not support rollbacks, so it creates no
+/// ReplicaSets and the Deployment owns its pods directly.
 /// </summary>
 internal static class DeploymentPlan
 {
     public const string HashLabel = "pod-template-hash";
 
-    /// <summary>A rolling update with one pod more than wanted at most, and never fewer that are ready than wanted.</summary>
-    /// <param name="owned">The Deployment's own pods, those that are ending too.</param>
+    /// <summary>Plans a rolling update with a maxSurge of 1 and a maxUnavailable of 0.</summary>
+    /// <param name="owned">The Deployment's pods, including terminating pods.</param>
     public static DeploymentActions Next(V1Deployment deployment, IReadOnlyCollection<V1Pod> owned, string hash)
     {
         var replicas = deployment.Spec.Replicas ?? 1;
@@ -28,7 +28,7 @@ internal static class DeploymentPlan
         var delete = new List<V1Pod>(ended);
         delete.AddRange(current.Take(Math.Max(0, current.Count - replicas)));
 
-        // An old pod goes when it serves nothing, or when enough others do without it.
+        // Delete an old pod if it is not ready, or if enough other pods are ready.
         var spare = running.Count(StatefulSetPlan.IsReady) - replicas;
         delete.AddRange(old.Where(pod => !StatefulSetPlan.IsReady(pod)));
         delete.AddRange(old.Where(StatefulSetPlan.IsReady).Take(Math.Max(0, spare)));

@@ -5,13 +5,15 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Controllers.Scheduling;
 
-/// <summary>A pod that has a node.</summary>
+/// <summary>A pod and the node that it is assigned to.</summary>
 internal sealed record PlacedPod(V1Pod Pod, V1Node Node);
 
-/// <summary>What a pod asks of the pods that are on a node, or elsewhere in its part of the topology, already.</summary>
+/// <summary>
+/// Evaluates pod affinity, pod anti-affinity and topology spread constraints against the pods that are already scheduled.
+/// </summary>
 internal sealed class NeighbourRules(V1Pod pod, IReadOnlyCollection<V1Node> nodes, IReadOnlyCollection<PlacedPod> placed)
 {
-    /// <summary>Why a node is not for the pod, in kube-scheduler's words; null where it is.</summary>
+    /// <summary>Returns the kube-scheduler message that explains why the pod cannot run on the node, or null if it can.</summary>
     public string? Against(V1Node node)
     {
         var affinity = pod.Spec.Affinity;
@@ -35,7 +37,10 @@ internal sealed class NeighbourRules(V1Pod pod, IReadOnlyCollection<V1Node> node
             : null;
     }
 
-    /// <summary>The more, the better. Every pod that is shunned counts, so that the node with the fewest of them is taken.</summary>
+    /// <summary>
+    /// Scores a node, where a higher score is better. Each pod that matches an anti-affinity term lowers the score, so the node with the
+    /// fewest matches wins.
+    /// </summary>
     public long Preference(V1Node node)
     {
         const int Spreading = 100;
@@ -49,13 +54,16 @@ internal sealed class NeighbourRules(V1Pod pod, IReadOnlyCollection<V1Node> node
             - Spreads("ScheduleAnyway").Sum(spread => (long)Spreading * Skew(spread, node));
     }
 
-    /// <summary>The pods that a term of <paramref name="whose"/> means, in the node's part of the topology.</summary>
+    /// <summary>Returns the pods in the node's topology domain that match an affinity term of the pod <paramref name="whose"/>.</summary>
     private IEnumerable<PlacedPod> Meant(V1Pod whose, V1PodAffinityTerm term, V1Node node) =>
         NodeRules.Label(node, term.TopologyKey) is not { } domain
             ? []
             : placed.Where(other => NodeRules.Label(other.Node, term.TopologyKey) == domain && Means(whose, term, other.Pod));
 
-    /// <summary>The first of several pods that want each other's company has nobody to go to, and may go anywhere.</summary>
+    /// <summary>
+    /// Checks a required affinity term. The first pod of a group with affinity to itself has no peers yet, so it can run in any topology
+    /// domain.
+    /// </summary>
     private bool HasCompany(V1PodAffinityTerm term, V1Node node) =>
         Meant(pod, term, node).Any()
         || (
@@ -81,8 +89,10 @@ internal sealed class NeighbourRules(V1Pod pod, IReadOnlyCollection<V1Node> node
     private IEnumerable<V1TopologySpreadConstraint> Spreads(string whenUnsatisfiable) =>
         (pod.Spec.TopologySpreadConstraints ?? []).Where(spread => spread.WhenUnsatisfiable == whenUnsatisfiable);
 
-    /// <summary>By how many pods the node's domain would be ahead of the emptiest one; a node without the label is in none, and never
-    /// taken.</summary>
+    /// <summary>
+    /// Returns how many more pods the node's domain would have than the emptiest domain. A node without the topology label gets the maximum
+    /// skew.
+    /// </summary>
     private int Skew(V1TopologySpreadConstraint spread, V1Node node)
     {
         if (NodeRules.Label(node, spread.TopologyKey) is not { } domain)

@@ -3,13 +3,13 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Controllers.Scheduling;
 
-/// <summary>What a pod asks of a node itself, whoever else is there.</summary>
+/// <summary>Evaluates the scheduling rules that depend only on the node: taints, node selectors and node affinity.</summary>
 internal static class NodeRules
 {
     private static readonly V1Taint Cordoned = new() { Key = "node.kubernetes.io/unschedulable", Effect = "NoSchedule" };
 
     /// <summary>
-    /// Why a node is not for a pod, in kube-scheduler's words; null where it is. Taints and selectors:
+    /// Returns the kube-scheduler message that explains why the pod cannot run on the node, or null if it can. See
     /// https://kubernetes.io/docs/concepts/scheduling-eviction/.
     /// </summary>
     public static string? Against(V1Pod pod, V1Node node)
@@ -27,7 +27,7 @@ internal static class NodeRules
         return !Selects(pod, node) ? "node(s) didn't match Pod's node affinity/selector" : null;
     }
 
-    /// <summary>Whether a pod that is there goes on: taints that keep others away do not end it.</summary>
+    /// <summary>Checks whether a running pod can remain on the node. NoSchedule taints do not evict running pods.</summary>
     public static bool MayStay(V1Pod pod, V1Node node) =>
         Selects(pod, node) && (node.Spec?.Taints ?? []).All(taint => taint.Effect != "NoExecute" || Tolerates(pod, taint));
 
@@ -38,7 +38,7 @@ internal static class NodeRules
             && (required is null || required.NodeSelectorTerms.Any(term => Matches(term, node)));
     }
 
-    /// <summary>Sum of the weights of what the pod would like and the node has.</summary>
+    /// <summary>Returns the total weight of the pod's preferred node affinity terms that the node matches.</summary>
     public static int Preference(V1Pod pod, V1Node node) =>
         (pod.Spec.Affinity?.NodeAffinity?.PreferredDuringSchedulingIgnoredDuringExecution ?? [])
             .Where(term => Matches(term.Preference, node))
@@ -64,7 +64,7 @@ internal static class NodeRules
         var labels = term.MatchExpressions ?? [];
         var fields = term.MatchFields ?? [];
 
-        // A term that asks for nothing selects no node.
+        // An empty term matches no node.
         return labels.Count + fields.Count > 0
             && labels.All(requirement => Meets(requirement, Label(node, requirement.Key)))
             && fields.All(requirement => Meets(requirement, requirement.Key == "metadata.name" ? node.Metadata.Name : null));

@@ -3,18 +3,18 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Controllers.Scheduling;
 
-/// <summary>Which node a pod goes to. Pure; the same cluster gives the same node.</summary>
-/// <param name="Node">Null where none takes it.</param>
-/// <param name="Reason">Why none does, as kube-scheduler says it.</param>
+/// <summary>The scheduling decision for a pod. The same cluster state always produces the same decision.</summary>
+/// <param name="Node">The selected node, or null if no node fits.</param>
+/// <param name="Reason">The kube-scheduler message that explains why no node fits.</param>
 internal sealed record Placement(string? Node, string? Reason)
 {
     /// <summary>
-    /// On a claim: where its volume is. A folder cannot go to another node, as the volumes of local disks; Kubernetes' scheduler writes the
-    /// same annotation when a volume is made where its first pod goes (WaitForFirstConsumer).
+    /// The PVC annotation that records the node of the volume. Like a local disk, a sandbox volume cannot move to another node. The
+    /// Kubernetes scheduler sets the same annotation for WaitForFirstConsumer volumes.
     /// </summary>
     public const string SelectedNode = "volume.kubernetes.io/selected-node";
 
-    /// <param name="claim">The claim of a name in the pod's namespace; null where there is none.</param>
+    /// <param name="claim">Looks up a PVC by name in the pod's namespace, and returns null if it does not exist.</param>
     public static Placement Of(
         V1Pod pod,
         IReadOnlyCollection<V1Node> nodes,
@@ -56,7 +56,7 @@ internal sealed record Placement(string? Node, string? Reason)
     public static IEnumerable<string> Claims(V1Pod pod) =>
         (pod.Spec.Volumes ?? []).Select(volume => volume.PersistentVolumeClaim?.ClaimName).OfType<string>().Distinct();
 
-    /// <summary>The node that has a claim's volume; null before there is one.</summary>
+    /// <summary>Returns the node that stores the PVC's volume, or null if no node has been selected yet.</summary>
     public static string? Home(V1PersistentVolumeClaim claim) =>
         claim.Metadata.Annotations?.TryGetValue(SelectedNode, out var node) == true ? node : null;
 

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Sandbox.Controllers.Scheduling;
 
-/// <summary>Gives every pod that has none a node, and its volumes with it. An ordinary API client, as Kubernetes' own.</summary>
+/// <summary>Assigns unscheduled pods and their volumes to nodes. Like kube-scheduler, it uses only the Kubernetes API.</summary>
 internal sealed class Scheduler
 {
     private readonly IKubernetes _client;
@@ -15,10 +15,10 @@ internal sealed class Scheduler
     private readonly TimeProvider _time;
     private readonly ControllerLoop<V1Pod> _loop;
 
-    // What the watch does not show yet: two pods that are to keep apart may come at once.
+    // Assignments that the watch has not delivered yet. They matter when two pods with anti-affinity are created at the same time.
     private readonly Dictionary<string, string> _bound = [];
 
-    // Those of which a claim has no volume yet: Kubernetes' scheduler tells a node of a pod when its volumes are there.
+    // Pods that are waiting for a volume. As in Kubernetes, a pod is bound to its node only after all of its PVCs are bound.
     private readonly HashSet<string> _waiting = [];
 
     public Scheduler(IKubernetes client, ClusterView view, TimeProvider time, ILogger logger)
@@ -45,7 +45,7 @@ internal sealed class Scheduler
             return;
         }
 
-        // Decided already; the pod itself counts as being there.
+        // A waiting pod keeps its node. A second placement would count the pod as its own neighbor.
         var placement = _waiting.Contains(pod.Metadata.Uid)
             ? new(_bound[pod.Metadata.Uid], null)
             : Placement.Of(pod, [.. _view.Nodes.All], Placed(), claim => _view.Claims.Get(pod.Metadata.NamespaceProperty, claim));
@@ -59,7 +59,7 @@ internal sealed class Scheduler
         }
         catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
         {
-            // Gone or bound already: the watch will say.
+            // The pod was deleted or is already bound. The watch will deliver that change.
         }
     }
 

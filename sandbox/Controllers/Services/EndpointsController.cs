@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Sandbox.Controllers.Services;
 
 /// <summary>
-/// Says which pods stand behind each Service, as Endpoints and as an EndpointSlice: what Prometheus' service discovery follows. An ordinary
-/// API client; a real API server has a controller of its own for it. Both objects go with their Service, by owner reference.
+/// Publishes the pods of each Service as Endpoints and an EndpointSlice, which Prometheus uses for service discovery. Both objects are
+/// owned by the Service and are deleted with it. With a real API server, kube-controller-manager replaces this controller.
 /// </summary>
 internal sealed class EndpointsController
 {
@@ -67,7 +67,7 @@ internal sealed class EndpointsController
         }
         catch (HttpOperationException e) when (e.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            // Its namespace has gone, and the Service with it.
+            // The namespace has been deleted, together with the Service.
             return;
         }
 

@@ -3,7 +3,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Controllers.Services;
 
-/// <summary>The two objects that tell of a Service's pods. Pure; the same pods give the same objects.</summary>
+/// <summary>Builds the Endpoints and the EndpointSlice of a Service. The same pods always produce the same objects.</summary>
 internal static class ServiceEndpoints
 {
     public static V1Endpoints Endpoints(V1Service service, IEnumerable<V1Pod> pods)
@@ -19,8 +19,7 @@ internal static class ServiceEndpoints
                     ? null
                     :
                     [
-                        // Where target ports are named, pods of one Service may listen on different numbers; each number is a subset of its
-                        // own.
+                        // A named target port can have a different number in each pod. Each number gets its own subset.
                         .. selected
                             .GroupBy(pod => string.Join(',', Ports(service, pod).Select(port => $"{port.Name}:{port.Number}")))
                             .OrderBy(group => group.Key, StringComparer.Ordinal)

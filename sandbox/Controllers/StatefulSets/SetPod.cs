@@ -5,7 +5,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Controllers.StatefulSets;
 
-/// <summary>Pods and claims of a StatefulSet as Kubernetes' own controller writes them.</summary>
+/// <summary>Builds the pods and PVCs of a StatefulSet in the same way as the Kubernetes controller.</summary>
 internal static class SetPod
 {
     public const string NameLabel = "statefulset.kubernetes.io/pod-name";
@@ -17,7 +17,7 @@ internal static class SetPod
     public static string ClaimName(V1StatefulSet set, V1PersistentVolumeClaim template, int ordinal) =>
         $"{template.Metadata.Name}-{Name(set, ordinal)}";
 
-    /// <summary>The ordinal in a pod's name; null when the name is not one of the set's.</summary>
+    /// <summary>Returns the ordinal in a pod's name, or null if the name does not belong to the StatefulSet.</summary>
     public static int? Ordinal(V1StatefulSet set, string podName)
     {
         var prefix = set.Metadata.Name + "-";
@@ -34,7 +34,7 @@ internal static class SetPod
         var template = set.Spec.Template;
         var name = Name(set, ordinal);
 
-        // A copy: the set's own template is shared by all pods and stands in the cache.
+        // Copy the spec, because the template belongs to the cached StatefulSet and must not be modified.
         var spec = KubernetesJson.Deserialize<V1PodSpec>(KubernetesJson.Serialize(template.Spec));
         spec.Hostname = name;
         spec.Subdomain = set.Spec.ServiceName;
@@ -48,7 +48,7 @@ internal static class SetPod
             {
                 Name = name,
 
-                // Of no use with a name beside it, and there all the same.
+                // Kubernetes sets this field too, although it has no effect when the name is set.
                 GenerateName = set.Metadata.Name + "-",
                 NamespaceProperty = set.Metadata.NamespaceProperty,
                 Annotations = template.Metadata?.Annotations is { } annotations ? new Dictionary<string, string>(annotations) : null,
@@ -75,7 +75,7 @@ internal static class SetPod
                 NamespaceProperty = set.Metadata.NamespaceProperty,
                 Annotations = template.Metadata.Annotations,
 
-                // The set's selector, so that the claims of a set can be found by its labels.
+                // Add the selector's labels, so that the StatefulSet's PVCs can be found by label.
                 Labels = Merge(template.Metadata.Labels, set.Spec.Selector?.MatchLabels),
             },
             Spec = template.Spec,
@@ -85,7 +85,7 @@ internal static class SetPod
     {
         var claims = set.Spec.VolumeClaimTemplates ?? [];
 
-        // A claim wins over a volume of the same name in the template, as in Kubernetes.
+        // As in Kubernetes, a PVC template replaces a volume that has the same name.
         foreach (var volume in fromTemplate.Where(volume => claims.All(claim => claim.Metadata.Name != volume.Name)))
         {
             yield return volume;

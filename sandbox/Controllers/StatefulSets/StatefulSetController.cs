@@ -10,8 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Sandbox.Controllers.StatefulSets;
 
 /// <summary>
-/// Makes the pods and claims of StatefulSets. An ordinary API client: against a real API server, that server's own controller
-/// does this instead.
+/// Manages the pods and PVCs of StatefulSets through the API. With a real API server, kube-controller-manager replaces this controller.
 /// </summary>
 internal sealed class StatefulSetController
 {
@@ -35,7 +34,7 @@ internal sealed class StatefulSetController
 
     private async Task ReconcileAsync(V1StatefulSet set, CancellationToken cancellationToken)
     {
-        // A set that is being deleted makes nothing more; its pods go by owner reference.
+        // Do not create pods for a StatefulSet that is being deleted. The garbage collector removes its pods.
         if (set.Metadata.DeletionTimestamp is not null)
         {
             return;
@@ -61,7 +60,7 @@ internal sealed class StatefulSetController
                 );
             }
 
-            // The watch brings them back as this set's own.
+            // Continue when the watch delivers the adopted pods with their new owner.
             return;
         }
 
@@ -95,7 +94,7 @@ internal sealed class StatefulSetController
         );
     }
 
-    /// <summary>It has the name of one of the set's besides.</summary>
+    /// <summary>Checks whether a pod can be adopted. Its name must also match the StatefulSet's naming pattern.</summary>
     private static bool MayBeAdopted(V1StatefulSet set, V1Pod pod) =>
         SetPod.Ordinal(set, pod.Metadata.Name) is not null && ControllerPods.MayBeAdopted(set.Spec.Selector, pod);
 
@@ -129,7 +128,8 @@ internal sealed class StatefulSetController
     }
 
     /// <summary>
-    /// In an Event, as Kubernetes does: the set's status has no place for it. A refusal in the same words stands there once.
+    /// Reports a rejected pod in an Event, as Kubernetes does, because the StatefulSet's status has no field for the error. Identical
+    /// errors share one Event.
     /// </summary>
     private Task SayRefusedAsync(V1StatefulSet set, V1Pod pod, HttpOperationException refusal, CancellationToken cancellationToken)
     {
@@ -167,7 +167,7 @@ internal sealed class StatefulSetController
         var updated = live.Count(pod => StatefulSetPlan.IsOf(pod, revision));
         var current = set.Status?.CurrentRevision ?? revision;
 
-        // Kubernetes moves the current revision on at the end of a rolling update only; with OnDelete it stays at the first.
+        // Kubernetes advances the current revision only when a rolling update completes. With OnDelete, the first revision remains current.
         if (set.Spec.UpdateStrategy?.Type != "OnDelete" && updated == live.Count)
         {
             current = revision;
@@ -202,11 +202,11 @@ internal sealed class StatefulSetController
         }
         catch (HttpOperationException e) when (e.Response.StatusCode is HttpStatusCode.NotFound)
         {
-            // Deleted in the meantime.
+            // The StatefulSet has been deleted.
         }
     }
 
-    // The cache may lag behind our own last write; the name is the same each time, so the server's refusal is the answer.
+    // The cache can lag behind the controller's last write. Names are deterministic, so a conflict means that the object already exists.
     private static async Task UnlessThereAsync<T>(Func<Task<T>> create)
     {
         try

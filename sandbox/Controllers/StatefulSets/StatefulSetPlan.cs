@@ -3,10 +3,12 @@ using k8s.Models;
 
 namespace GitOpsOperator.Sandbox.Controllers.StatefulSets;
 
-/// <summary>What the controller does next to a set's pods.</summary>
+/// <summary>The next changes to the pods of a StatefulSet.</summary>
 internal sealed record SetActions(IReadOnlyList<int> Create, IReadOnlyList<V1Pod> Delete, IReadOnlyList<string> Foreign);
 
-/// <summary>The decisions of the controller, apart from the calls: which pods are missing, too many, dead or of an old template.</summary>
+/// <summary>
+/// Computes the StatefulSet controller's decisions without calling the API. It finds pods that are missing, surplus, finished or outdated.
+/// </summary>
 internal static class StatefulSetPlan
 {
     public static SetActions Next(V1StatefulSet set, IReadOnlyCollection<V1Pod> podsOfNamespace, string revision)
@@ -76,7 +78,7 @@ internal static class StatefulSetPlan
 
     public static bool IsReady(V1Pod pod) => pod.Status?.Conditions?.Any(c => c.Type == "Ready" && c.Status == "True") == true;
 
-    // One pod at a time, the highest ordinal first, and none while another is not ready.
+    // Update one pod at a time, starting with the highest ordinal. Wait if an updated pod is not ready.
     private static IEnumerable<V1Pod> NextToUpdate(V1StatefulSet set, SortedDictionary<int, V1Pod> owned, string revision)
     {
         var partition = set.Spec.UpdateStrategy?.RollingUpdate?.Partition ?? 0;

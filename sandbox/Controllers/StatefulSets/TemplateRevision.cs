@@ -6,8 +6,8 @@ using k8s.Models;
 namespace GitOpsOperator.Sandbox.Controllers.StatefulSets;
 
 /// <summary>
-/// A name for the content of a set's pod template. Kubernetes keeps each revision as a ControllerRevision object; here the
-/// name alone is kept, in the set's status and on the pods, because nothing in the sandbox rolls back.
+/// Derives a revision name from the content of a pod template. The sandbox does not support rollbacks, so it creates no
+/// ControllerRevisions. The name is stored only in the status and in pod labels.
 /// </summary>
 internal static class TemplateRevision
 {
@@ -15,7 +15,7 @@ internal static class TemplateRevision
 
     public static string Of(V1StatefulSet set) => $"{set.Metadata.Name}-{Hash(set.Spec.Template)}";
 
-    /// <summary>The content alone.</summary>
+    /// <summary>Returns the hash of the template, without the StatefulSet's name.</summary>
     public static string Hash(V1PodTemplateSpec template) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(KubernetesJson.Serialize(template))))[..10];
 }

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace GitOpsOperator.Sandbox.Api.Http.Printing;
 
-/// <summary>How long ago something was, as short as kubectl says it.</summary>
+/// <summary>Formats ages in kubectl's short format.</summary>
 internal static class Ages
 {
     public static string Since(string? timestamp, DateTimeOffset now) =>

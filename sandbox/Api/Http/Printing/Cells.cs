@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Http.Printing;
 
-/// <summary>Cells that are more than one field.</summary>
+/// <summary>Computes the table cells that are derived from several fields.</summary>
 internal static class Cells
 {
     public static string NodeStatus(JsonObject node)

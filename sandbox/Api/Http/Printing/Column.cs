@@ -4,10 +4,10 @@ using System.Text.Json.Nodes;
 namespace GitOpsOperator.Sandbox.Api.Http.Printing;
 
 /// <summary>One column of a kind's table.</summary>
-/// <param name="Wide">Only told with <c>-o wide</c>.</param>
+/// <param name="Wide">Whether the column appears only with <c>-o wide</c>.</param>
 internal sealed record Column(string Name, Func<JsonObject, DateTimeOffset, string> Cell, bool Wide = false)
 {
-    /// <summary>One that shows a field, and something else where there is none.</summary>
+    /// <summary>Creates a column that shows a field, or a placeholder if the field is missing.</summary>
     public static Column Field(string name, string path, string otherwise = "", bool wide = false) =>
         new(name, (node, _) => node.At(path.Split('.'))?.ToString() is { Length: > 0 } text ? text : otherwise, wide);
 

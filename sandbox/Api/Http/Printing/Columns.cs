@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Sandbox.Api.Http.Printing;
 
-/// <summary>The columns of pods, nodes and events, as a real server has them. Other built-in kinds show name and age.</summary>
+/// <summary>The table columns that Kubernetes uses for pods, nodes and events. Other built-in kinds show only the name and age.</summary>
 internal static class Columns
 {
     public static Column Name { get; } = Column.Field("Name", "metadata.name");

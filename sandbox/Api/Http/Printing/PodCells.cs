@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace GitOpsOperator.Sandbox.Api.Http.Printing;
 
-/// <summary>What <c>kubectl get pods</c> says of a pod, by the rules of the real server.</summary>
+/// <summary>Computes the cells of <c>kubectl get pods</c> with the same rules as Kubernetes.</summary>
 internal static class PodCells
 {
     public static string Ready(JsonObject pod)

@@ -4,7 +4,7 @@ using GitOpsOperator.Sandbox.Api.Lists;
 
 namespace GitOpsOperator.Sandbox.Api.Http.Printing;
 
-/// <summary>What a table's rows have beside their cells: as a client sorts or filters by it.</summary>
+/// <summary>Specifies how much of the object each table row includes. Clients use the object for sorting and filtering.</summary>
 internal enum RowObject
 {
     Metadata,
@@ -12,10 +12,10 @@ internal enum RowObject
     Whole,
 }
 
-/// <summary>Lists as kubectl prints them: the server says the columns.</summary>
+/// <summary>Renders lists as Table objects, in which the server defines the columns that kubectl prints.</summary>
 internal sealed class Tables(RowObject rowObject, TimeProvider time)
 {
-    /// <exception cref="ApiException">400: there is no such form.</exception>
+    /// <exception cref="ApiException">400 if the value is not recognized.</exception>
     public static RowObject RowObjectOf(string? includeObject) =>
         includeObject switch
         {
@@ -77,7 +77,7 @@ internal sealed class Tables(RowObject rowObject, TimeProvider time)
     private static Column Of(PrinterColumn column) =>
         new(
             column.Name,
-            // What an object does not have is left blank, whatever its type.
+            // A missing field produces an empty cell, regardless of the column's type.
             (node, now) =>
                 column is { Type: "date" } && column.Cell(node) is { Length: > 0 } time ? Ages.Since(time, now) : column.Cell(node),
             Wide: column.Priority > 0
