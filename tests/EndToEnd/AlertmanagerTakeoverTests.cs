@@ -3,7 +3,7 @@ using static GitOpsOperator.EndToEnd.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>An Alertmanager moves from prometheus-operator to this operator as docs/migrating.md says, and back.</summary>
+/// <summary>An Alertmanager moves from prometheus-operator to this operator as docs/monitoring/migration.md says, and back.</summary>
 public sealed class AlertmanagerTakeoverTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -54,7 +54,7 @@ public sealed class AlertmanagerTakeoverTests
         await run.UntilAsync("the alert sent", async _ => (await SentAsync(run)).Contains("firing Loud by web"), Token);
         var ours = await UidsAsync(run);
 
-        // As docs/migrating.md says, with another document in the folder; the last is what prometheus-operator does then.
+        // As docs/monitoring/migration.md says, with another document in the folder; the last is what prometheus-operator does then.
         await run.CommitAsync("other.yaml", PrometheusDocuments.Rule("other", "vector(1)"), Token);
         await run.CommitAsync("main.yaml", null, Token);
         await run.UntilFileAsync(StatusPath, "no document", status => status.Contains("phase: Orphaned", StringComparison.Ordinal), Token);

@@ -5,7 +5,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Agents move from prometheus-operator to this operator as docs/migrating.md says, and back.</summary>
+/// <summary>Agents move from prometheus-operator to this operator as docs/monitoring/migration.md says, and back.</summary>
 public sealed class PrometheusAgentTakeoverTests
 {
     private const string Selector = "operator.prometheus.io/name=edge";
@@ -64,7 +64,7 @@ public sealed class PrometheusAgentTakeoverTests
         Assert.Equal(count, (await PodsAsync(run)).Split("operator.prometheus.io/name").Length - 1);
         await HasAllSinceAsync(run, since);
 
-        // As docs/migrating.md says; the last is what prometheus-operator does once its object is there and not paused.
+        // As docs/monitoring/migration.md says; the last is what prometheus-operator does once its object is there and not paused.
         await run.CommitAsync("edge.yaml", null, Token);
         await run.UntilFileAsync(Status, "no document", status => status.Contains("phase: Orphaned", StringComparison.Ordinal), Token);
         using (var over = CancellationTokenSource.CreateLinkedTokenSource(Token))

@@ -4,7 +4,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>A Prometheus moves from prometheus-operator to this operator as docs/migrating.md says, and back.</summary>
+/// <summary>A Prometheus moves from prometheus-operator to this operator as docs/monitoring/migration.md says, and back.</summary>
 public sealed class PrometheusTakeoverTests
 {
     private const string Selector = "prometheus=main";
@@ -105,7 +105,7 @@ public sealed class PrometheusTakeoverTests
         var then = TimeProvider.System.GetUtcNow();
         var claims = await run.KubectlAsync(["get", "pvc", "-o", Claims], cancellationToken);
 
-        // As docs/migrating.md says; the last is what prometheus-operator does once its object is not paused.
+        // As docs/monitoring/migration.md says; the last is what prometheus-operator does once its object is not paused.
         await run.CommitAsync("main.yaml", null, cancellationToken);
         await run.UntilStatusAsync(
             "no document",

@@ -229,7 +229,7 @@ public sealed class TlsTests
         );
     }
 
-    /// <summary>What docs/tls.md says to do, with a writer that follows its Secret and is never cut off.</summary>
+    /// <summary>What docs/etcd/tls.md says to do, with a writer that follows its Secret and is never cut off.</summary>
     [Theory]
     [InlineData("  tls: {}", 3)]
     [InlineData("  tls: {issuer: {secret: company-ca}}", 1)]

@@ -6,32 +6,37 @@ namespace GitOpsOperator.Operator.Admission;
 internal static class AdmissionBlockers
 {
     /// <summary>The operator was stopped manually with the stop annotation.</summary>
-    /// <remarks>Remove the annotation. See <see href="#stop-everything">stop everything</see>.</remarks>
+    /// <remarks>Remove the annotation. See <see href="../git/drift.md#emergency-stop">emergency stop</see>.</remarks>
     public static readonly BlockerRule OperatorStopped = new("operator-stopped");
 
     /// <summary>The next step is disruptive, and no maintenance window is open.</summary>
     /// <remarks>
-    /// The change resumes automatically when a window opens. See <see href="#maintenance-windows">maintenance windows</see>.
+    /// The change resumes automatically when a window opens. See <see href="../git/rollouts.md#set-maintenance-windows">maintenance
+    /// windows</see>.
     /// </remarks>
     public static readonly BlockerRule MaintenanceWindow = new("maintenance-window");
 
     /// <summary>The maximum number of clusters is already undergoing a disruptive change.</summary>
     /// <remarks>
-    /// The change resumes automatically when another cluster finishes. See <see href="#how-much-at-once">concurrency limits</see>.
+    /// The change resumes automatically when another cluster finishes. See
+    /// <see href="../git/rollouts.md#limit-concurrent-disruptions">concurrency limits</see>.
     /// </remarks>
     public static readonly BlockerRule TooManyAtOnce = new("too-many-at-once");
 
     /// <summary>Git has a newer manifest for the cluster, but the cluster's wave has not started.</summary>
-    /// <remarks>The change is applied automatically when the wave starts. See <see href="#waves">waves</see>.</remarks>
+    /// <remarks>
+    /// The change is applied automatically when the wave starts. See <see href="../git/rollouts.md#roll-out-in-waves">waves</see>.
+    /// </remarks>
     public static readonly BlockerRule WaveNotBegun = new("wave-not-begun");
 
     /// <summary>Git has a newer manifest for the cluster, but other clusters failed after the same commit.</summary>
-    /// <remarks>Revert the commit, or commit a fix. See <see href="#waves">waves</see>.</remarks>
+    /// <remarks>Revert the commit, or commit a fix. See <see href="../git/rollouts.md#if-a-rollout-fails">failed rollouts</see>.</remarks>
     public static readonly BlockerRule RolloutStopped = new("rollout-stopped");
 
     /// <summary>Git has a newer manifest for the cluster, but the commit changes more clusters than allowed.</summary>
     /// <remarks>
-    /// Add the annotation shown in the message, or revert the changes. See <see href="#how-much-at-once">concurrency limits</see>.
+    /// Add the annotation shown in the message, or revert the changes. See <see href="../git/rollouts.md#limit-bulk-changes">bulk
+    /// changes</see>.
     /// </remarks>
     public static readonly BlockerRule TooManyChanged = new("too-many-clusters-changed");
 

@@ -30,7 +30,7 @@ public sealed class AllowConfiguration
 
     /// <summary>
     /// Node-level privileges that pods may have, such as <c>hostPath</c>. Use <c>*</c> to allow all privileges. A manifest that requests an
-    /// unlisted privilege fails validation. For the valid names, see docs/security.md.
+    /// unlisted privilege fails validation. For the valid names, see docs/multi-tenancy.md#pod-privileges.
     /// </summary>
     public IList<string> Privileges { get; set; } = [];
 

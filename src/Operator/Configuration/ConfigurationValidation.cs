@@ -135,7 +135,7 @@ internal static partial class ConfigurationValidation
         if (configuration.Limits.ClustersDisruptedAtOnce < 1)
         {
             yield return $"limits.clustersDisruptedAtOnce: {configuration.Limits.ClustersDisruptedAtOnce} would let nothing be done; "
-                + "to stop the operator see docs/operations.md";
+                + "to stop the operator see docs/git/drift.md#emergency-stop";
         }
 
         if (configuration.Limits.ClustersChangedAtOnce < 0)

@@ -35,7 +35,7 @@ internal static class RenamedClusters
     /// <summary>Describes the effect on both clusters, as a sentence without a final period.</summary>
     public static string Explain(ClusterKey added, ClusterKey former) =>
         $"a cluster cannot be renamed: {added} is a new one and begins empty; {former} keeps running with its data, and is no longer "
-        + "managed. How the data comes along: docs/operations.md, \"Another name or namespace\"";
+        + "managed. How the data comes along: docs/git/removed-manifests.md#rename-a-cluster";
 
     /// <summary>Returns the warning for the author of the change.</summary>
     public static Finding Warn(ClusterDocument added, ClusterKey former) =>

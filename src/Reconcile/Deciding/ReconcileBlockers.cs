@@ -2,11 +2,13 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Deciding;
 
-/// <summary>The rules that can block changes to any kind of cluster.</summary>
+/// <summary>Rules that block changes to any kind of cluster.</summary>
 public static class ReconcileBlockers
 {
     /// <summary>The change would lose data, and the manifest does not contain an approval for this exact change.</summary>
-    /// <remarks>Add the annotation shown in the message (see <see href="approvals.md">approvals</see>), or revert the change.</remarks>
+    /// <remarks>
+    /// Add the annotation shown in the message (see <see href="../git/approvals.md">approvals</see>), or revert the change.
+    /// </remarks>
     public static readonly BlockerRule NeedsApproval = new("needs-approval");
 
     /// <summary>
@@ -63,8 +65,8 @@ public static class ReconcileBlockers
 
     /// <summary>Another operator still manages StatefulSets with this cluster's name.</summary>
     /// <remarks>
-    /// To <see href="migrating.md#prometheus">migrate the cluster</see>, pause the other operator's custom resource with the command shown
-    /// in the message. Do not delete the custom resource before the migration.
+    /// To <see href="../monitoring/migration.md">migrate the cluster</see>, pause the other operator's custom resource with the command
+    /// shown in the message. Do not delete the custom resource before the migration.
     /// </remarks>
     public static readonly BlockerRule OtherOperatorActive = new("other-operator-active");
 

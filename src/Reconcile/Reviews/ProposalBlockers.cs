@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>The rules that prevent the operator from comparing a pull request with its target branch.</summary>
+/// <summary>Rules that prevent the operator from comparing a pull request with its target branch.</summary>
 public static class ProposalBlockers
 {
     /// <summary>The pull request conflicts with its target branch.</summary>

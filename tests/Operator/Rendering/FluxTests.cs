@@ -212,7 +212,7 @@ public sealed class FluxTests : IDisposable
         var finding = Assert.Single(_folder.Read("").Findings);
 
         Assert.Equal("helm-migration", finding.Rule);
-        Assert.Contains("docs/migrating.md", finding.Message, StringComparison.Ordinal);
+        Assert.Contains("docs/monitoring/migration.md", finding.Message, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -19,7 +19,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _clusters.DisposeAsync();
 
-    /// <summary>The sizes are those of docs/install.md. All other repositories are empty.</summary>
+    /// <summary>The sizes are those of docs/sizing.md. All other repositories are empty.</summary>
     [Theory]
     [Tier(Tier.Long)]
     [InlineData(512, 50, 1_500)]

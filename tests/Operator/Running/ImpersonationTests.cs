@@ -49,7 +49,7 @@ public sealed class ImpersonationTests
             OperatorWorld.State(host).Clusters.Find("platform", new ClusterKey("etcd", "kube-public", "elsewhere"));
     }
 
-    /// <summary>As docs/security.md has it.</summary>
+    /// <summary>As docs/multi-tenancy.md has it.</summary>
     private const string Team = """
         apiVersion: v1
         kind: ServiceAccount

@@ -24,7 +24,7 @@ using Microsoft.Extensions.Hosting;
 namespace GitOpsOperator.Operator.Tests.Tenants;
 
 /// <summary>
-/// One operator for two teams, as docs/security.md has it set up: each has a repository that is kept to its namespace, and a service
+/// One operator for two teams, as docs/multi-tenancy.md has it set up: each has a repository that is kept to its namespace, and a service
 /// account in whose name its clusters are managed. Both have reviews, a status branch and a token for the page.
 /// </summary>
 internal sealed partial class TenantWorld : IAsyncDisposable

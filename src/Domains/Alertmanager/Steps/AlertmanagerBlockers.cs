@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-/// <summary>The conditions that block changes to an Alertmanager.</summary>
+/// <summary>Rules that block changes to an Alertmanager.</summary>
 internal static class AlertmanagerBlockers
 {
     /// <summary>The Alertmanager manifest sets <c>spec.paused: true</c>.</summary>

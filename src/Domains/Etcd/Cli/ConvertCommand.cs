@@ -23,7 +23,7 @@ internal static class ConvertCommand
             """
             Convert another operator's etcd documents to this operator's format, and print them. Both mean the same: a cluster that
             this operator created from the originals is unchanged when you replace them. Neither form takes over a cluster that the other
-            operator still runs; docs/migrating.md describes how to migrate it.
+            operator still runs; docs/etcd/migration.md describes how to migrate it.
 
             Fields without a counterpart are reported as by validate. A document with an error is not printed.
             """,

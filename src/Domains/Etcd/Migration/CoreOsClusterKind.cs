@@ -49,7 +49,7 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
                 "static",
                 "these Secrets have other keys than those that are taken here; write the document anew for "
                     + $"{OwnApiVersion}, with spec.tls: {{}} for certificates that the operator makes, or spec.tls.certificates for yours "
-                    + "(docs/tls.md)"
+                    + "(docs/etcd/tls.md)"
             );
         }
 

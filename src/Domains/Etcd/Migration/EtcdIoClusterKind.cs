@@ -102,7 +102,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
                 tls,
                 "provider",
                 $"{Shown.Quoted(provider)} is not asked for certificates here; have it put them, or an authority, into Secrets, and write "
-                    + $"the document anew for {OwnApiVersion} with spec.tls.certificates or spec.tls.issuer (docs/tls.md)"
+                    + $"the document anew for {OwnApiVersion} with spec.tls.certificates or spec.tls.issuer (docs/etcd/tls.md)"
             );
             return;
         }
@@ -110,7 +110,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         spec.Warn(
             "tls",
             "clients need a certificate here, that of Secret NAME-client-tls, also where that operator still had etcd serve plain text "
-                + "(docs/tls.md)",
+                + "(docs/etcd/tls.md)",
             EtcdRules.Tls
         );
         if (tls.GetSection("providerCfg") is { } configuration)
@@ -130,7 +130,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         Refuse(
             auto,
             "caBundleSecret",
-            $"whom members trust is an authority of this operator's, or yours by spec.tls.issuer of {OwnApiVersion} (docs/tls.md)"
+            $"whom members trust is an authority of this operator's, or yours by spec.tls.issuer of {OwnApiVersion} " + "(docs/etcd/tls.md)"
         );
         if (auto.GetSection("altNames") is { } names)
         {

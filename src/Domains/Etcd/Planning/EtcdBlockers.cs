@@ -16,19 +16,20 @@ internal static class EtcdBlockers
     public static readonly BlockerRule ApprovalUnread = new("approval-unread");
 
     /// <summary>
-    /// The manifest uses another operator's kind, which this operator <see href="migrating.md">also reads</see>. The other operator already
-    /// runs a cluster with this name, so no second cluster is created.
+    /// The manifest uses another operator's kind, which this operator <see href="../etcd/migration.md#use-manifests-unchanged">also
+    /// reads</see>. The other operator already runs a cluster with this name, so no second cluster is created.
     /// </summary>
     /// <remarks>
-    /// Remove the manifest's API group from <c>repositories.alsoRead</c>, or <see href="migrating.md">migrate</see> the cluster.
+    /// Remove the manifest's API group from <c>repositories.alsoRead</c>, or <see href="../etcd/migration.md">migrate</see> the cluster.
     /// </remarks>
     public static readonly BlockerRule ClusterOfOtherOperator = new("cluster-of-other-operator");
 
     /// <summary>A majority of the members is unresponsive, so etcd cannot serve clients.</summary>
     /// <remarks>
     /// Recover the members. Their data is on their volumes, and the operator resumes automatically. If the manifest prevents them from
-    /// running, <see href="troubleshooting.md#a-commit-that-turns-out-wrong">correct the commit</see>. If they are permanently lost, add
-    /// one of the annotations from the message to <see href="#quorum-lost-for-good">recover</see> from a remaining member or a snapshot.
+    /// running, <see href="../troubleshooting.md#pods-do-not-start-after-a-commit">correct the commit</see>. If they are permanently lost,
+    /// add one of the annotations from the message to <see href="../etcd/disaster-recovery.md#quorum-is-lost">recover</see> from a
+    /// remaining member or a snapshot.
     /// </remarks>
     public static readonly BlockerRule QuorumLost = new("quorum-lost");
 
@@ -57,7 +58,7 @@ internal static class EtcdBlockers
     /// <remarks>
     /// Recover the node. If the pods cannot be scheduled, commit a <c>nodeSelector</c>, tolerations or resources that fit a node, and the
     /// operator restarts the members. If the node is permanently lost, add the annotation from the message. This
-    /// <see href="approvals.md">approval</see> replaces all members on that node, in all clusters, one at a time.
+    /// <see href="../git/approvals.md">approval</see> replaces all members on that node, in all clusters, one at a time.
     /// </remarks>
     public static readonly BlockerRule MemberWithoutNode = new("member-without-node");
 
@@ -69,7 +70,7 @@ internal static class EtcdBlockers
     /// </summary>
     /// <remarks>
     /// Fix the problem in the message, and the operator resumes automatically. If you correct the manifest instead, the operator restarts
-    /// the member. To replace the member anyway, add the <see href="approvals.md">approval</see> annotation from the message.
+    /// the member. To replace the member anyway, add the <see href="../git/approvals.md">approval</see> annotation from the message.
     /// </remarks>
     public static readonly BlockerRule MemberCannotStart = new("member-cannot-start");
 
@@ -92,8 +93,9 @@ internal static class EtcdBlockers
     /// copy of its volume. The operator makes no changes. The message shows each member's leader, term, index and member list.
     /// </summary>
     /// <remarks>
-    /// Decide which of the <see href="#two-histories">two histories</see> to keep, and save a snapshot of each side with <c>etcdctl
-    /// --endpoints=POD snapshot save</c>. Then add the annotation that the message shows for the side to keep.
+    /// Decide which of the <see href="../etcd/disaster-recovery.md#members-have-conflicting-histories">two histories</see> to keep, and
+    /// save a snapshot of each side with <c>etcdctl --endpoints=POD snapshot save</c>. Then add the annotation that the message shows for
+    /// the side to keep.
     /// </remarks>
     public static readonly BlockerRule TwoHistories = new("two-histories");
 
@@ -105,7 +107,7 @@ internal static class EtcdBlockers
     /// <remarks>
     /// Recover the other members. If the member was removed on purpose, add the annotation from the message to delete its objects, or
     /// delete its StatefulSet and PVC manually. If the responding members were forced to form their own cluster, approve their removal. See
-    /// <see href="#two-histories">two histories</see>.
+    /// <see href="../etcd/disaster-recovery.md#members-have-conflicting-histories">two histories</see>.
     /// </remarks>
     public static readonly BlockerRule DepartureUnconfirmed = new("departure-unconfirmed");
 
@@ -146,7 +148,7 @@ internal static class EtcdBlockers
     /// </summary>
     /// <remarks>
     /// First set <c>tls: {client: {mode: Allowed}}</c>, which accepts both plain text and TLS, and migrate the clients. For
-    /// <see href="tls.md#who-may-read-and-write-what">authentication</see>, first add a user named <c>client</c>.
+    /// <see href="../etcd/authentication.md">authentication</see>, first add a user named <c>client</c>.
     /// </remarks>
     public static readonly BlockerRule ClientsCutOff = new("clients-cut-off");
 
@@ -159,7 +161,7 @@ internal static class EtcdBlockers
     /// <summary>The manifest enables TLS, but the operator is not configured to manage Secrets.</summary>
     /// <remarks>
     /// Set <c>etcd.tls: true</c> in the operator's configuration, and grant the permissions in <c>deploy/etcd-tls/rbac.yaml</c>
-    /// (<see href="install.md">install</see>).
+    /// (see <see href="../install.md#other-installation-options">installation options</see>).
     /// </remarks>
     public static readonly BlockerRule SecretsNotManaged = new("secrets-not-managed");
 
@@ -227,7 +229,7 @@ internal static class EtcdBlockers
     /// </summary>
     /// <remarks>
     /// Allow the operator to reach each member at a client URL that <c>etcdctl member list</c> shows. For TLS, set
-    /// <c>importFrom.clientSecret</c>. See <see href="migrating.md#take-over-a-running-cluster">importing a cluster</see>.
+    /// <c>importFrom.clientSecret</c>. See <see href="../etcd/migration.md#migrate-a-live-cluster">importing a cluster</see>.
     /// </remarks>
     public static readonly BlockerRule ImportUnreachable = new("import-unreachable");
 
@@ -235,7 +237,9 @@ internal static class EtcdBlockers
     /// The cluster cannot be imported in its current state. It has a different version, an alarm, a joining member, authentication, TLS
     /// between members, or more data than the new members can store. The operator has not changed the cluster.
     /// </summary>
-    /// <remarks>Follow the instructions in the message, or <see href="migrating.md">copy</see> the cluster.</remarks>
+    /// <remarks>
+    /// Follow the instructions in the message, or <see href="../etcd/migration.md#copy-a-cluster">copy</see> the cluster.
+    /// </remarks>
     public static readonly BlockerRule ImportUnsuitable = new("import-unsuitable");
 
     /// <summary>
@@ -254,7 +258,10 @@ internal static class EtcdBlockers
     public static readonly BlockerRule MemberAddedByHand = new("member-added-by-hand");
 
     /// <summary>etcd authentication is enabled, and the operator has no etcd user. Clients are still served.</summary>
-    /// <remarks>Run <c>etcdctl auth disable</c> as the root user. See <see href="#authentication">authentication</see>.</remarks>
+    /// <remarks>
+    /// Run <c>etcdctl auth disable</c> as the root user. See
+    /// <see href="../etcd/authentication.md#recover-from-authentication-on-a-plaintext-cluster">authentication</see>.
+    /// </remarks>
     public static readonly BlockerRule AuthenticationEnabled = new("authentication-enabled");
 
     /// <summary>
@@ -319,7 +326,7 @@ internal static class EtcdBlockers
     /// An older minor version would not start on the members' data. Only etcd 3.6 and later can prepare a downgrade, and only if all
     /// members have volumes and are running.
     /// </summary>
-    /// <remarks>Follow the instructions in the message. See <see href="#another-version-of-etcd">version changes</see>.</remarks>
+    /// <remarks>Follow the instructions in the message. See <see href="../etcd/upgrades.md">version changes</see>.</remarks>
     public static readonly BlockerRule VersionDowngrade = new("version-downgrade");
 
     /// <summary>
@@ -355,7 +362,7 @@ internal static class EtcdBlockers
     /// </summary>
     /// <remarks>
     /// Raise <c>options.quotaBackendBytes</c> or delete keys. If the message reports a full volume, raise <c>storage.size</c>. The operator
-    /// then disarms the alarm. See <see href="#a-full-quota">a full quota</see>.
+    /// then disarms the alarm. See <see href="../troubleshooting.md#etcd-rejects-writes-with-database-space-exceeded">a full quota</see>.
     /// </remarks>
     public static readonly BlockerRule NoSpace = new("no-space");
 
@@ -387,7 +394,8 @@ internal static class EtcdBlockers
 
     /// <summary>A tombstone has no UID, or has the UID of another cluster with the same name.</summary>
     /// <remarks>
-    /// Use the UID from the message, or remove the tombstone. See <see href="#deleting-an-etcd-cluster">deleting a cluster</see>.
+    /// Use the UID from the message, or remove the tombstone. See <see href="../etcd/hibernation-and-deletion.md#delete-a-cluster">deleting
+    /// a cluster</see>.
     /// </remarks>
     public static readonly BlockerRule TombstoneOfAnotherUid = new("tombstone-of-another-uid");
 

@@ -51,7 +51,7 @@ internal static class ImportRules
             return new Blocked(
                 EtcdBlockers.ImportUnsuitable,
                 $"the etcd at {from.Endpoint} is not taken over as it is: {why}",
-                $"{remediation}; or copy it into a new cluster (docs/migrating.md)"
+                $"{remediation}; or copy it into a new cluster (docs/etcd/migration.md)"
             );
         }
 

@@ -34,7 +34,7 @@ internal static class SafetyRules
                 + "is not taken over, and none is made beside it",
             "To leave it to that operator, take the document's group out of repositories.alsoRead in this operator's configuration. To "
                 + "move it, have gitops-operator convert write the document anew, and give it another metadata.name and restore: "
-                + "{endpoint: URL} for a copy of the data (docs/migrating.md). If the data may go, delete the cluster in that "
+                + "{endpoint: URL} for a copy of the data (docs/etcd/migration.md). If the data may go, delete the cluster in that "
                 + "operator's way"
         );
     }
@@ -51,7 +51,7 @@ internal static class SafetyRules
             $"objects with this cluster's names belong to someone else: {string.Join(", ", context.Live.Foreign)}",
             $"{ReconcileBlockers.ForeignObjectsRemediation}. Where somebody has changed the labels of an object of this cluster, give "
                 + $"{ObjectLabels.Owner}: {context.Desired.Owner.Label} and {ObjectLabels.Cluster}: {context.Desired.Cluster.Name} back to "
-                + "it. A cluster made by other means is taken over by a new one, or copied (docs/migrating.md)"
+                + "it. A cluster made by other means is taken over by a new one, or copied (docs/etcd/migration.md)"
         );
     }
 

@@ -117,11 +117,16 @@ public sealed class EtcdClusterKind : DocumentKind
     }
 
     private static RelatedKind Other(string group, string project, params ImmutableArray<string> kinds) =>
-        new(group, kinds, project, "docs/migrating.md says how to come over");
+        new(group, kinds, project, "docs/etcd/migration.md says how to come over");
 
     /// <summary>Describes a third-party API group whose manifests the operator can read if the user passes <c>--also-read</c>.</summary>
     private static RelatedKind Readable(string group, string project, params ImmutableArray<string> kinds) =>
-        new(group, kinds, project, $"validate --also-read {group} says what it would make of it, and docs/migrating.md how to come over");
+        new(
+            group,
+            kinds,
+            project,
+            $"validate --also-read {group} says what it would make of it, and docs/etcd/migration.md how to come over"
+        );
 
     private static int? ReadSize(SpecSection spec)
     {

@@ -65,7 +65,7 @@ internal static class EtcdForeignFieldNames
         ["provider"] = Tls,
         ["issuerRef"] =
             "cert-manager puts certificates, or an authority, into Secrets, which certificates: {…} or issuer: {secret: …} names "
-            + "(docs/tls.md)",
+            + "(docs/etcd/tls.md)",
         ["certificates"] = "certificates from elsewhere are tls.certificates: {memberSecret: …, clientSecret: …}",
         ["peerSecret"] = "peers and clients of a member see one certificate, that of memberSecret",
         ["serverSecret"] = "peers and clients of a member see one certificate, that of memberSecret",

@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
-/// <summary>The conditions that block changes to a Prometheus.</summary>
+/// <summary>Rules that block changes to a Prometheus.</summary>
 internal static class PrometheusBlockers
 {
     /// <summary>The manifest sets <c>spec.paused: true</c>.</summary>

@@ -28,7 +28,7 @@ internal static class SuspendCommands
             Stop the running operator from changing anything until resume. It finishes the current step, and keeps
             observing, planning and reporting. It also works while the operator does not answer, and reaches all of its shards.
 
-            To suspend a single cluster, use its document (docs/operations.md).
+            To suspend a single cluster, use its document (docs/git/drift.md#suspend-one-cluster).
             """,
             reason,
             parsed => parsed.GetRequiredValue(reason)

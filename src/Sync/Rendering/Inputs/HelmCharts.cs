@@ -37,7 +37,8 @@ internal static class HelmCharts
             ? RenderRules.Warn(
                 RenderRules.HelmMigration,
                 location,
-                $"{found} is installed by Helm, which the operator does not run. To migrate the installation, see docs/migrating.md"
+                $"{found} is installed by Helm, which the operator does not run. To migrate the installation, see "
+                    + "docs/monitoring/migration.md"
             )
             : null;
 

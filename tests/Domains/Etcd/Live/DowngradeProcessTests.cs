@@ -38,7 +38,7 @@ public sealed class DowngradeProcessTests
         await endpoint.CancelDowngradeAsync(Token);
     }
 
-    /// <summary>What docs/operations.md warns of: nothing that a member of 3.5 says of itself tells it.</summary>
+    /// <summary>What docs/etcd/upgrades.md warns of: nothing that a member of 3.5 says of itself tells it.</summary>
     [Fact]
     public async Task A_member_of_3_5_does_not_start_again_once_somebody_has_enabled_a_downgrade()
     {
