@@ -15,7 +15,7 @@ internal static class DiffCommand
         var options = new PlanningOptions(modules);
         var output = new Option<string>("--output", "-o")
         {
-            Description = "text, markdown or json; json-list is the format up to 0.1, with only the clusters",
+            Description = "text, markdown or json; json-list prints only the list of clusters",
             DefaultValueFactory = _ => "text",
         };
         output.AcceptOnlyFromAmong("text", "markdown", "json", "json-list");

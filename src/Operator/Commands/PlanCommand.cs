@@ -27,7 +27,7 @@ internal static class PlanCommand
         };
         var output = new Option<string>("--output", "-o")
         {
-            Description = "text, markdown or json; json-list is the format up to 0.1, with only the plans",
+            Description = "text, markdown or json; json-list prints only the list of plans",
             DefaultValueFactory = _ => "text",
         };
         output.AcceptOnlyFromAmong("text", "markdown", "json", "json-list");

@@ -38,7 +38,7 @@ internal static class SnapshotCommand
             "snapshot",
             """
             Ask the running operator to take a snapshot of an etcd cluster now. It is taken from a healthy member, verified with etcd's
-            own tools, and stored on the claim NAME-snapshots, which keeps the last two. Nothing else is changed.
+            own tools, and stored on the PVC NAME-snapshots, which keeps backup.keep snapshots (default 2). Nothing else is changed.
 
             The command fails if the cluster does not exist, if no operator acts on the request in time, or if the snapshot fails;
             the message says which.

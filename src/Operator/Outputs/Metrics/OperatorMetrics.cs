@@ -68,12 +68,7 @@ internal sealed class OperatorMetrics : IDisposable
             "Time since the repository was last polled without an error"
         );
         _meter.CreateObservableGauge("gitops_operator.repository.error", Errors, null, "1 while the repository cannot be followed");
-        _meter.CreateObservableGauge(
-            "gitops_operator.repository.fault",
-            Errors,
-            null,
-            "The name until 0.1 of gitops_operator_repository_error"
-        );
+        _meter.CreateObservableGauge("gitops_operator.repository.fault", Errors, null, "Alias of gitops_operator_repository_error");
         _meter.CreateObservableGauge(
             "gitops_operator.repository.status.error",
             () =>
@@ -154,7 +149,7 @@ internal sealed class OperatorMetrics : IDisposable
             "gitops_operator.cluster.refusal.info",
             Blockers,
             null,
-            "The name until 0.1 of gitops_operator_cluster_blocked_info"
+            "Alias of gitops_operator_cluster_blocked_info"
         );
     }
 

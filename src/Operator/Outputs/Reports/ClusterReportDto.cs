@@ -10,8 +10,8 @@ namespace GitOpsOperator.Operator.Outputs.Reports;
 /// format, and so does the operator after a restart.
 /// </summary>
 /// <remarks>
-/// <c>headline</c> and <c>refusal</c> (with <c>wayOut</c>) are deprecated names from version 0.1 for <c>summary</c> and <c>blocked</c>.
-/// Both sets of names are written for one minor version.
+/// <c>headline</c> and <c>refusal</c> (with <c>wayOut</c>) are aliases of <c>summary</c> and <c>blocked</c>. Both sets of names are always
+/// written, because scripts may read either set.
 /// </remarks>
 internal sealed class ClusterReportDto
 {
