@@ -7,7 +7,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Documentation;
 
-/// <summary>The table of all that may keep a cluster from being changed, in docs/operations.md, is written from the code.</summary>
+/// <summary>Generates the tables in docs/reference/rules.md. Links in the rules' doc comments are relative to that page.</summary>
 public sealed class BlockerReferenceTests
 {
     private static readonly Assembly[] Assemblies =
@@ -19,7 +19,7 @@ public sealed class BlockerReferenceTests
 
     /// <summary>With UPDATE_DOCS=1 it writes the table instead.</summary>
     [Fact]
-    public void Whatever_blocks_a_cluster_is_documented() => GeneratedPage.PartMatches(Table(), "docs", "operations.md");
+    public void Whatever_blocks_a_cluster_is_documented() => GeneratedPage.PartMatches(Table(), "docs", "reference", "rules.md");
 
     [Fact]
     public void No_two_blockers_have_one_id() => Assert.Distinct(Rules().Select(field => ((BlockerRule)field.GetValue(null)!).Id));
@@ -30,7 +30,7 @@ public sealed class BlockerReferenceTests
         var text = new StringBuilder();
         foreach (var group in Rules().GroupBy(field => field.DeclaringType!).OrderBy(group => group.Key == typeof(ProposalBlockers)))
         {
-            text.Append($"\n### {comments.Summary(group.Key).TrimEnd('.')}\n\n| rule | what it means | remediation |\n|---|---|---|\n");
+            text.Append($"\n### {comments.Summary(group.Key).TrimEnd('.')}\n\n| Rule | Meaning | Remediation |\n|---|---|---|\n");
             foreach (var field in group)
             {
                 var meaning = comments.Summary(field);

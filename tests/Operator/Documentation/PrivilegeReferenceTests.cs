@@ -3,7 +3,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Documentation;
 
-/// <summary>The table of what pods are refused unless a repository may have it, in docs/security.md, is written from the code.</summary>
+/// <summary>Generates the table of pod privileges in docs/multi-tenancy.md.</summary>
 public sealed class PrivilegeReferenceTests
 {
     /// <summary>With UPDATE_DOCS=1 it writes the table instead.</summary>
@@ -11,6 +11,6 @@ public sealed class PrivilegeReferenceTests
     public void Every_privilege_is_documented()
     {
         var rows = PodPrivileges.Names.Select(privilege => $"| `{privilege.Key}` | {privilege.Value} |\n");
-        GeneratedPage.PartMatches($"\n| name | gives a pod |\n|---|---|\n{string.Concat(rows)}\n", "docs", "security.md");
+        GeneratedPage.PartMatches($"\n| name | gives a pod |\n|---|---|\n{string.Concat(rows)}\n", "docs", "multi-tenancy.md");
     }
 }

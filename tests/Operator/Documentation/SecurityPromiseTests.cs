@@ -3,7 +3,7 @@ using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Documentation;
 
-/// <summary>Each promise of docs/security.md names a test, so that nothing is promised that nothing holds the operator to.</summary>
+/// <summary>Checks that each promise in docs/development/security-tests.md names an existing test.</summary>
 public sealed partial class SecurityPromiseTests
 {
     [Fact]
@@ -12,7 +12,7 @@ public sealed partial class SecurityPromiseTests
         var sources = Directory
             .EnumerateFiles(Checkout.File("tests"), "*Tests.cs", SearchOption.AllDirectories)
             .ToLookup(path => Path.GetFileNameWithoutExtension(path)!, File.ReadAllText);
-        var page = File.ReadAllText(Checkout.File("docs", "security.md"));
+        var page = File.ReadAllText(Checkout.File("docs", "development", "security-tests.md"));
         var promises = Promises().Matches(page).SelectMany(table => table.Groups["row"].Captures).Select(row => row.Value).ToList();
 
         Assert.InRange(promises.Count, 30, 200);

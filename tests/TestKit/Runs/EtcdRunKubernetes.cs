@@ -92,7 +92,7 @@ internal static class EtcdRunKubernetes
             cancellationToken
         );
 
-    /// <summary>Runs commands from docs/operations.md and returns their output.</summary>
+    /// <summary>Runs commands from docs/etcd/authentication.md and returns their output.</summary>
     /// <param name="step">See <see cref="Runbook.Commands"/>.</param>
     /// <param name="variables">Environment variables, as <c>NAME=value</c>.</param>
     public static Task<string> FollowAsync(this EtcdRun run, string step, CancellationToken cancellationToken, params string[] variables)

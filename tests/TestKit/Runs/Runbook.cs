@@ -2,17 +2,17 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.TestKit.Runs;
 
-/// <summary>Commands that docs/operations.md tells people to type. Tests type them as they stand there.</summary>
+/// <summary>Commands that docs/etcd/authentication.md tells people to type. Tests type them as they stand there.</summary>
 internal static partial class Runbook
 {
     /// <param name="step">What the comment before the commands calls them.</param>
     public static string Commands(string step)
     {
-        var page = File.ReadAllText(Checkout.File("docs", "operations.md"));
+        var page = File.ReadAllText(Checkout.File("docs", "etcd", "authentication.md"));
         var block = Step().Matches(page).SingleOrDefault(match => match.Groups["step"].Value == step);
         if (block is null)
         {
-            throw new InvalidOperationException($"docs/operations.md has no commands for: {step}");
+            throw new InvalidOperationException($"docs/etcd/authentication.md has no commands for: {step}");
         }
 
         return string.Join(

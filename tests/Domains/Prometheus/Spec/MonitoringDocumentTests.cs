@@ -418,7 +418,7 @@ public sealed class MonitoringDocumentTests
     [Fact]
     public void The_reference_names_every_field_without_effect()
     {
-        var page = File.ReadAllText(GoldenFolder.At("../docs/reference/prometheus.md"));
+        var page = File.ReadAllText(GoldenFolder.At("../docs/monitoring/migration.md"));
         Assert.All(
             MonitoringKind.Prometheus.Unsupported,
             path => Assert.Contains($"`{path["spec.".Length..]}`", page, StringComparison.Ordinal)
