@@ -13,6 +13,10 @@ namespace GitOpsOperator.Bench;
 /// test verifies that an idle operator makes no comparisons. The baseline compares all clusters, as a periodic scan would. The text
 /// comparison represents a simpler tool. It reports every object as different, because the API server adds fields.
 /// </summary>
+/// <remarks>
+/// An object that matches its rendering is compared directly. If a field differs or has another manager, both objects are serialized to
+/// JSON and compared field by field, which takes about six times longer.
+/// </remarks>
 internal static class DriftBench
 {
     private const int Clusters = 1000;

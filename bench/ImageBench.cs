@@ -7,6 +7,10 @@ namespace GitOpsOperator.Bench;
 /// <summary>
 /// Measures the size of the image without the operator, using the files that <c>scripts/image-root.sh</c> copies from the host.
 /// </summary>
+/// <remarks>
+/// The .NET runtime in the image is not trimmed. Trimming removes code that is discovered only at run time, and a trimmed operator could
+/// not read the state of a Prometheus.
+/// </remarks>
 internal static class ImageBench
 {
     public static async Task RunAsync()

@@ -14,6 +14,11 @@ namespace GitOpsOperator.Bench;
 /// Measures an operator process with 1,000 manifests in one repository, against the sandbox's API server. There are no nodes, so each
 /// cluster waits for its first member indefinitely. The clusters are then suspended to measure the cost of an idle fleet.
 /// </summary>
+/// <remarks>
+/// The image is compiled ahead of time together with the runtime. Startup still takes about one second of CPU time for type loading and JIT
+/// compilation, with no single hot spot. The heap is compacted within a minute after a large commit, so only the last row shows the reduced
+/// memory usage.
+/// </remarks>
 internal static partial class LoadBench
 {
     private const int Usual = 1000;

@@ -9,6 +9,10 @@ namespace GitOpsOperator.Bench;
 /// Measures planning, and formatting the comment for a pull request that changes many clusters. The baseline is an empty plan. The planner
 /// has no cache, so planning one cluster repeatedly is equivalent to planning many clusters.
 /// </summary>
+/// <remarks>
+/// A plan renders each object once to compute its hash, regardless of the number of steps. That accounts for half the time of a plan that
+/// scales from three to five members.
+/// </remarks>
 internal static class PlanBench
 {
     private const int AtRest = 10_000;

@@ -6,6 +6,11 @@ using GitOpsOperator.Sandbox.Alerts;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Changes, typos, refusals, a killed operator and silent replicas at random, by a printed seed, while alerts fire.</summary>
+/// <remarks>
+/// The storm runs two Prometheus replicas, and three Alertmanager replicas without volumes. It performs two to seven random actions between
+/// checkpoints. At a checkpoint, the operator and all replicas are running, but invalid manifests remain in Git. Every replica must then
+/// run the last valid version of each file.
+/// </remarks>
 [Tier(Tier.Storm)]
 public sealed class MonitoringStormTests(ITestOutputHelper output)
 {

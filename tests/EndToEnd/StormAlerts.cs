@@ -18,6 +18,7 @@ internal sealed class StormAlerts(
     public const string Name = "Tick";
 
     /// <summary>An alert that takes longer is lost: a real one might have ended. Prometheus sends each again after a minute.</summary>
+    /// <remarks>The test cannot detect delivery gaps that are shorter than this limit.</remarks>
     public static readonly TimeSpan Delivery = TimeSpan.FromMinutes(3);
 
     /// <summary>How long a repetition may follow its cause: Prometheus sends again (60 s), the last replica waits for two (30 s).</summary>

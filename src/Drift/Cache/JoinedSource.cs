@@ -9,6 +9,10 @@ namespace GitOpsOperator.Drift.Cache;
 /// fetched in full when needed. The watches are not synchronized, so this class uses the newer state of an object, or keeps the previous
 /// state until the lagging watch catches up. An object that exists continuously never appears to be missing.
 /// </summary>
+/// <remarks>
+/// The watches are compared by resourceVersion. If a user removes the owner label from a managed object, the object leaves the
+/// label-selected watch and is read by name instead.
+/// </remarks>
 public sealed class JoinedSource<T> : IObjectSource
     where T : class, IKubernetesObject<V1ObjectMeta>, new()
 {

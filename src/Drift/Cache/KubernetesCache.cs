@@ -11,6 +11,7 @@ namespace GitOpsOperator.Drift.Cache;
 /// registered before the cache starts, and registrations for the same kind share their watches. The cache holds full objects only if this
 /// operator owns them or explicitly requested them. For other objects, it holds at most basic metadata.
 /// </summary>
+/// <remarks>The metadata of foreign objects is needed to detect an object that already has a name that the operator wants to use.</remarks>
 public sealed class KubernetesCache
 {
     private readonly Dictionary<string, CacheContent> _contents = [];

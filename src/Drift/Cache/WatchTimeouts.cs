@@ -7,8 +7,15 @@ namespace GitOpsOperator.Drift.Cache;
 /// </summary>
 public readonly record struct WatchTimeouts(TimeSpan MaxAge)
 {
+    /// <summary>An idle watch is reopened at this interval, so it costs six API calls per hour.</summary>
     private static readonly TimeSpan Pinged = TimeSpan.FromMinutes(10);
+
+    /// <summary>
+    /// Bounds how long a stalled watch can go unnoticed while the server still responds to other requests. In that case, the cache can be
+    /// 150 seconds old although it is reported as fresh.
+    /// </summary>
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(150);
+
     private static readonly TimeSpan MinLength = TimeSpan.FromSeconds(1);
 
     /// <summary>How long to wait for the response headers.</summary>

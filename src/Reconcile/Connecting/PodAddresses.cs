@@ -34,6 +34,10 @@ internal sealed class PodAddresses(IKubernetes client)
     /// Kubernetes cluster.
     /// </summary>
     /// <returns>Null if the check is inconclusive. For example, a pod that is not ready may have no DNS record.</returns>
+    /// <remarks>
+    /// The check resolves the pod's name because reaching its IP address would prove nothing. Many networks use the same private address
+    /// ranges.
+    /// </remarks>
     public async Task<bool?> IsKnownHereAsync(ObjectKey key, TimeSpan within, TimeProvider time, CancellationToken cancellationToken)
     {
         V1Pod pod;

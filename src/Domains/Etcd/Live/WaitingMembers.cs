@@ -6,6 +6,11 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// precede a restart.
 /// </summary>
 /// <param name="Run">The manifest that the waiting members run.</param>
+/// <remarks>
+/// Drift of a waiting member is measured against the manifest that the member still runs. If Kubernetes rejects a StatefulSet recreated
+/// from that manifest, the operator uses the accepted manifest with the member's previous version. A new version therefore never starts
+/// before its snapshot and trial.
+/// </remarks>
 public sealed record WaitingMembers(AcceptedSpec Run, IReadOnlyList<int> Indexes)
 {
     public bool Equals(WaitingMembers? other) => other is not null && Run == other.Run && Indexes.SequenceEqual(other.Indexes);

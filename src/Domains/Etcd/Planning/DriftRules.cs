@@ -9,6 +9,10 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>Reverts drift of the live cluster. In <c>report</c> mode, drift is only reported.</summary>
+/// <remarks>
+/// If an object has a pending update from Git, the operator reverts only the manually edited fields, and no fields of the pod template.
+/// Applying the whole object would roll out the pending update early.
+/// </remarks>
 internal static class DriftRules
 {
     /// <summary>

@@ -12,6 +12,10 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// Imports a running, externally managed cluster without downtime. The operator's members join the cluster one at a time. Once they all
 /// vote, the original members are removed one at a time. The cluster keeps its identity for etcd and for clients.
 /// </summary>
+/// <remarks>
+/// Before any change, the record lists the foreign members by their etcd IDs. The operator contacts them at the addresses in etcd's member
+/// list, and the quorum gate counts them as ordinary voters.
+/// </remarks>
 internal static class ImportRules
 {
     /// <summary>Checks the source cluster and records its members before making any change to it.</summary>

@@ -12,6 +12,11 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// updated member, and the previous leader restarts last. Each restart waits until the previous member is healthy, caught up and up to
 /// date.
 /// </summary>
+/// <remarks>
+/// The record names the member that is being restarted. If that member does not recover, the operator knows that its own change is the
+/// cause. It stops the rollout and reports the member's log line until a commit reverts or corrects the change. The settle time applies
+/// before and after the first restart. Later restarts wait only until every voter responds, is ready and has caught up with the leader.
+/// </remarks>
 internal static class RollingRestartRules
 {
     public static Decision<EtcdStep>? Roll(EtcdPlanningContext context)

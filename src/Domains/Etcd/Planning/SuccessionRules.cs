@@ -13,6 +13,10 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// This always requires a user's approval. The new incarnation has its own etcd IDs and volumes. The operator restores the data, stops all
 /// old members, and only then starts the new seed, so two incarnations never serve clients at the same time.
 /// </summary>
+/// <remarks>
+/// The new incarnation also has its own member indexes, so an old member can neither join it nor be mistaken for a new member. The old
+/// volumes are kept until a user deletes them.
+/// </remarks>
 internal static class SuccessionRules
 {
     /// <summary>Continues the restore in the record, or records a new restore once the manifest requests and approves it.</summary>

@@ -8,6 +8,7 @@ public abstract partial record EtcdStep
     /// <summary>
     /// Adds the voter label to the pod and its template, so that the client Service and the PodDisruptionBudget select the pod.
     /// </summary>
+    /// <remarks>A pod gets the label only after its member is promoted, so that clients never connect to a learner.</remarks>
     public sealed record AddToClientService(int Index) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

@@ -7,6 +7,10 @@ using GitOpsOperator.Reconcile.Serving;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>Finds the monitors whose certificates do not fit into the Secret of a configuration.</summary>
+/// <remarks>
+/// If the Secret is full, the operator skips the monitors that grew most since the last known good configuration. All other monitors still
+/// follow Git.
+/// </remarks>
 internal static class LargeMonitors
 {
     /// <summary>

@@ -82,6 +82,7 @@ public static class JobFiles
     /// Builds a job file that starts with a marker job without targets. Prometheus lists the marker with its other jobs, which shows which
     /// version of the file is loaded.
     /// </summary>
+    /// <remarks>Prometheus does not expose the contents of job files, and it reports no error if a listed file is missing.</remarks>
     private static MarkedJobs Mark(int index, JobText[] jobs)
     {
         var text = string.Concat(jobs.Select(job => job.Text));

@@ -9,6 +9,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// The resources that a Prometheus can select, with the origin of each. They come from its Git repository and, if enabled, from the
 /// Kubernetes cluster. Git takes precedence, so a cluster object with the same kind, namespace and name is ignored.
 /// </summary>
+/// <remarks>Resources from Kubernetes are added during each observation. They are not part of the desired state from Git.</remarks>
 internal sealed class SelectionCandidates
 {
     private readonly MonitoringDocument _prometheus;

@@ -8,6 +8,9 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 /// Determines how many rule ConfigMaps and job Secrets the pods of a Prometheus mount. Every change restarts the pods, so the numbers grow
 /// in large steps and never shrink.
 /// </summary>
+/// <remarks>
+/// Pods mount more ConfigMaps and Secrets than currently exist, so that adding rules or monitors normally needs no restart.
+/// </remarks>
 public static class PrometheusLayout
 {
     public const int Leap = 4;

@@ -8,6 +8,10 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>Operators that are wrong in one way each, by the name of what they do.</summary>
+/// <remarks>
+/// The storm tier runs each flawed operator and fails if the simulation does not detect the flaw. This shows that the simulation's
+/// assertions work.
+/// </remarks>
 internal static class Flaws
 {
     public static readonly IReadOnlyDictionary<string, Flaw> ByName = new Dictionary<string, Flaw>

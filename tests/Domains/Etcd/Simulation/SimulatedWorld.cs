@@ -10,6 +10,10 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// A cluster, its clients and Kubernetes, all in this process, on one thread and by one seed. Between any two calls of an operator the
 /// world goes on. What is true is known here, so each call is judged by it.
 /// </summary>
+/// <remarks>
+/// The model checks use the planner's own model, so they cannot find errors in that model. This simulation is independent of the model, and
+/// its assertions use the true state instead of the operator's observations.
+/// </remarks>
 internal abstract partial class SimulatedWorld : IDisposable
 {
     private const int Remembered = 80;

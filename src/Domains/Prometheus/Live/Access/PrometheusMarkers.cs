@@ -7,6 +7,9 @@ namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 /// A manual edit leaves the digest marker unchanged, so a rewritten file also contains a generation. Each rewrite uses a new generation. A
 /// process that reports the new generation has therefore loaded the rewritten file.
 /// </summary>
+/// <remarks>
+/// A reload can return HTTP 200 before the kubelet has delivered the new files, so only the markers prove which files were loaded.
+/// </remarks>
 public static class PrometheusMarkers
 {
     /// <summary>The prefix of the digest in a folder name under <c>rule_files</c>.</summary>

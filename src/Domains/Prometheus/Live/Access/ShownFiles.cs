@@ -10,6 +10,12 @@ namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 /// reformatting expressions and masking secrets, and the result differs between releases. The digest is therefore comparable only between
 /// processes that were started in the same way.
 /// </summary>
+/// <remarks>
+/// A replica can load a manual edit that is undone before the operator observes it, so no Kubernetes object shows the edit. To detect this,
+/// the operator stores each replica's digest once all replicas run the published files, together with the files, pod template and version.
+/// If the digest later differs for the same inputs, the operator publishes the files in a new generation. It accepts whatever the replica
+/// reports after that reload, so version-specific formatting cannot prevent convergence.
+/// </remarks>
 internal static class ShownFiles
 {
     private static readonly string[] GroupFields = ["file", "name", "interval", "limit"];
