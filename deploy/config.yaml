@@ -1,4 +1,4 @@
-# The operator's configuration; see docs/install.md.
+# The operator's configuration. See docs/install.md for the setup, and docs/configuration.md for all options.
 operatorId: default
 
 repositories:
@@ -7,29 +7,32 @@ repositories:
     ref: refs/heads/main
     path: clusters
     interval: 30s
-    # For a private repository: the key "token" of the Secret gitops-operator-git, read again at each use.
+    # For a private repository, store a token under the key "token" in the Secret gitops-operator-git. The operator rereads the file each
+    # time it uses the token.
     # tokenFile: /var/run/secrets/gitops-operator/git/token
-    # Over ssh (url: ssh://git@git.example.com/platform/desired-state.git): its keys "ssh-privatekey" and "known_hosts". Port 22 has to be
-    # opened in the network policy.
+    # For SSH, use a URL such as ssh://git@git.example.com/platform/desired-state.git, and add the keys "ssh-privatekey" and "known_hosts"
+    # to the same Secret. You must also open port 22 in the network policy.
     # sshKeyFile: /var/run/secrets/gitops-operator/git/ssh-privatekey
     # knownHostsFile: /var/run/secrets/gitops-operator/git/known_hosts
-    # Namespaces, kinds and images that the repository may name; left out: all.
+    # Restricts the namespaces, kinds and images that this repository can use. By default, all are allowed. See docs/multi-tenancy.md.
     # allow: {namespaces: ["team-a-*"], kinds: [EtcdCluster], images: [gcr.io/etcd-development]}
 
-# Left out: all. Kept to some, it needs no rights elsewhere: the component namespaced, which the chart has by itself.
+# The namespaces to manage. The default is all namespaces. If you set a list, the operator needs permissions only in those namespaces.
+# With Kustomize, also add the "namespaced" component. The chart adjusts the permissions automatically.
 # namespaces: [team-a, team-b]
 
 etcd:
-  # Members' ports for peers are closed to everybody else.
+  # Creates network policies that allow only members to connect to the peer port.
   networkPolicies: true
-  # The image of the pods that bring backups to an object store and back. Left out: that of this operator's own pod.
+  # The image for pods that upload and download backups. It defaults to the operator's own image.
   # image: registry.example/gitops-operator:1.0
-  # Documents may have spec.tls: docs/tls.md. It needs the right to Secrets: etcd-tls/rbac.yaml, which the chart has by itself.
+  # Allows manifests to use spec.tls (see docs/etcd/tls.md). This requires access to Secrets. With Kustomize, etcd-tls/rbac.yaml grants
+  # that access. The chart grants it automatically.
   tls: true
 
 http:
   listen: "*:8080"
-  # Probes: the next port, 8081, as deployment.yaml has it.
+  # The health probes use the next port, 8081, which must match the port in deployment.yaml.
 
 leaderElection:
   leaseDuration: 15s

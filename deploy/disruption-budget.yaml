@@ -1,4 +1,4 @@
-# A drain takes one replica at a time.
+# Allows a node drain to evict only one replica at a time.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,5 +1,5 @@
-# The whole operator: kubectl apply -k deploy/
-# See docs/install.md for what to change first: config.yaml (which repository) and the image.
+# Installs the operator: kubectl apply -k deploy/
+# First set your repository in config.yaml, and set the image below. See docs/install.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: gitops-operator-system
@@ -18,21 +18,24 @@ resources:
   - service.yaml
   - network-policy.yaml
   - disruption-budget.yaml
-  # For etcd clusters with spec.tls: the right to Secrets. An operator without it has etcd.tls: false in config.yaml.
+  # Grants access to Secrets, which etcd clusters with spec.tls need. If you remove this file, set etcd.tls to false in config.yaml.
   - etcd-tls/rbac.yaml
 configMapGenerator:
-  # The name ends in a hash of the content, so that changed configuration rolls the pods.
+  # Kustomize appends a content hash to the name, so a configuration change restarts the pods.
   - name: gitops-operator-config
     files:
       - config.yaml
 images:
   - name: gitops-operator
     newName: gitops-operator
-    # The version that `make image` builds, or `digest: sha256:…` of an image in a registry. Never a tag that moves: nodes keep what they have pulled.
+    # The tag that `make image` builds. For a registry image, you can use `digest` instead. Avoid mutable tags, because nodes cache images.
     newTag: 0.1.0
-# monitoring: where Prometheus Operator's definitions are installed. prometheus, alertmanager: for an operator that manages those, too.
-# admission: policies that hold the operator's account to its own objects; Kubernetes 1.30.
-# namespaced: for one that is kept to some namespaces; the last, see namespaced/kustomization.yaml.
+# Optional components:
+#   monitoring    Adds alert rules, PodMonitors and a dashboard. Requires the prometheus-operator CRDs.
+#   prometheus    Lets the operator manage Prometheus.
+#   alertmanager  Lets the operator manage Alertmanager.
+#   admission     Restricts the operator to its own objects. Requires Kubernetes 1.30 or later.
+#   namespaced    Restricts the operator to selected namespaces. Must be listed last. See namespaced/kustomization.yaml.
 # components:
 #   - monitoring
 #   - prometheus

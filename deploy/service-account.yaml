@@ -2,5 +2,5 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: gitops-operator
-# Only the pod that asks for the token gets one.
+# A pod receives the token only if it mounts the token explicitly.
 automountServiceAccountToken: false

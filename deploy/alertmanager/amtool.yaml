@@ -1,5 +1,5 @@
-# amtool of the newest release, from Alertmanager's own image: it reads configurations before an Alertmanager gets them. Copied at each start, so
-# that the operator's image stays small.
+# Adds amtool, which the operator uses to validate configurations before Alertmanager loads them. To keep the operator's image small, an
+# init container copies amtool from the newest Alertmanager release when the pod starts.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -25,7 +25,7 @@ spec:
       containers:
         - name: operator
           env:
-            # Who gives the rights wants it to be managed; alertmanager.enabled of the configuration wins over this.
+            # Enables Alertmanager management. The alertmanager.enabled setting in the configuration overrides this variable.
             - name: GITOPS_OPERATOR_ALERTMANAGER
               value: "true"
           volumeMounts:

@@ -1,4 +1,4 @@
-# Beside deploy/network-policy.yaml: an Alertmanager is asked to reload, and what it runs.
+# Extends deploy/network-policy.yaml, so that the operator can reload Alertmanager and query its active configuration.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

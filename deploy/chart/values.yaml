@@ -1,65 +1,70 @@
-# What the operator manages is said by its own configuration, below: the chart gives the rights and tools that it needs.
-#   config.etcd.tls              the right to Secrets, where keys lie; false takes it away
-#   config.prometheus.enabled    rights, promtool, and the way to each Prometheus; config.alertmanager.enabled likewise
-#   config.namespaces            rights in these namespaces alone, which have to be there
+# The "config" section at the end of this file determines which permissions and tools the chart installs:
+#   config.etcd.tls              Grants access to Secrets, which store the TLS keys. Set it to false to remove this access.
+#   config.prometheus.enabled    Adds the permissions, promtool and the network policy for managing Prometheus.
+#   config.alertmanager.enabled  Adds the permissions, amtool and the network policy for managing Alertmanager.
+#   config.namespaces            Grants permissions only in the listed namespaces, which must already exist.
 
 image:
-  # As the nodes pull it. `make image` builds it, and `kind load docker-image` loads it into the nodes of kind.
+  # The image that the nodes pull. To use a local image with kind, run `make image` and then `kind load docker-image`.
   repository: gitops-operator
-  # Left out: the version of the chart.
+  # Defaults to the chart's appVersion.
   tag: ""
-  # sha256:…; wins over the tag.
+  # A digest in the form sha256:HASH. It overrides the tag.
   digest: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
-# Where promtool and amtool come from, of which an operator that manages Prometheus or Alertmanager has some: a registry with the images prometheus and alertmanager.
+# The registry that provides the prometheus and alertmanager images. If the operator manages Prometheus or Alertmanager, init containers
+# copy promtool and amtool from these images.
 toolRegistry: quay.io/prometheus
-# sha256:… of these images, by the init container that copies the program. They run beside the operator's token, so the chart of a release has all.
-# A digest wins over the version that the chart names: give new ones with a new chart.
+# The digests (sha256:HASH) of those images, keyed by init container. Released charts pin all digests, because the tools run in the
+# container that has the operator's token. A digest overrides the chart's image tag, so update your own digests when you upgrade the chart.
 toolDigests:
   promtool-2: ""
   promtool-3: ""
   amtool: ""
 
-# One is active, the others are on standby.
+# One replica is active, and the others are on standby.
 replicas: 2
-# Left out: what deploy/ gives.
+# Defaults to requests of 50m CPU and 192Mi memory. The default memory limit is 512Mi, or 1Gi if the operator manages Prometheus.
 resources: {}
 nodeSelector: {}
 tolerations: []
 affinity: {}
 priorityClassName: ""
 
-# The Secret with credentials of git servers, mounted at /var/run/secrets/gitops-operator/git. A public repository needs none.
+# The Secret that contains Git credentials. It is mounted at /var/run/secrets/gitops-operator/git, and is optional for public repositories.
 gitSecret: gitops-operator-git
 
-# Room for the mirrors of repositories. The operator shares it out among them. Left out: 2 GiB for each, or twice its limits.maxMirrorBytes.
+# The size of the volume for repository mirrors, which the operator divides among the repositories. By default, the chart allows twice
+# limits.maxMirrorBytes for each repository, which is 2 GiB unless you change that limit.
 stateSize: ""
 
 networkPolicy:
   enabled: true
-  # Further rules, such as for git over ssh: [{ports: [{protocol: TCP, port: 22}]}]
+  # Additional egress rules. For example, Git over SSH needs [{ports: [{protocol: TCP, port: 22}]}].
   egress: []
 
-# Definitions by which kubectl shows clusters. A second release in one Kubernetes cluster leaves them to the first.
+# Installs the CRDs that let kubectl show managed clusters. Disable this for a second release in the same Kubernetes cluster.
 crds:
   enabled: true
 
-# Alert rules, PodMonitors and a dashboard, where the definitions of prometheus-operator are installed.
+# Installs alert rules, PodMonitors and a Grafana dashboard. This requires the prometheus-operator CRDs.
 monitoring:
   enabled: false
-  # Where you read docs/alerts.md, such as https://git.example.com/gitops-operator/blob/v0.1.0/docs/alerts.md: each alert then links to its entry there (runbook_url).
+  # The URL of your copy of docs/alerts.md, such as https://git.example.com/gitops-operator/blob/v0.1.0/docs/alerts.md. If it is set, each
+  # alert has a runbook_url annotation that links to the alert's entry.
   runbookUrl: ""
 
-# Policies that hold the operator's account to its own objects, and its pods to what their namespace allows: docs/security.md. Kubernetes 1.30 and later.
+# Installs admission policies that restrict the operator to its own objects, and restrict its pods to the ServiceAccounts and Secrets that
+# their namespace allows. This requires Kubernetes 1.30 or later. See docs/security.md.
 admissionPolicy:
   enabled: false
 
-# Names all objects. A second release in one Kubernetes cluster needs another name, and a namespace of its own.
+# The base name of all objects. A second release in the same Kubernetes cluster needs a different name and its own namespace.
 fullnameOverride: gitops-operator
 
 config:
-  # The operator's configuration; see docs/install.md.
+  # The operator's configuration. See docs/install.md for the setup, and docs/configuration.md for all options.
   operatorId: default
 
   repositories:
@@ -68,29 +73,32 @@ config:
       ref: refs/heads/main
       path: clusters
       interval: 30s
-      # For a private repository: the key "token" of the Secret gitops-operator-git, read again at each use.
+      # For a private repository, store a token under the key "token" in the Secret gitops-operator-git. The operator rereads the file each
+      # time it uses the token.
       # tokenFile: /var/run/secrets/gitops-operator/git/token
-      # Over ssh (url: ssh://git@git.example.com/platform/desired-state.git): its keys "ssh-privatekey" and "known_hosts". Port 22 has to be
-      # opened in the network policy.
+      # For SSH, use a URL such as ssh://git@git.example.com/platform/desired-state.git, and add the keys "ssh-privatekey" and "known_hosts"
+      # to the same Secret. You must also open port 22 in the network policy.
       # sshKeyFile: /var/run/secrets/gitops-operator/git/ssh-privatekey
       # knownHostsFile: /var/run/secrets/gitops-operator/git/known_hosts
-      # Namespaces, kinds and images that the repository may name; left out: all.
+      # Restricts the namespaces, kinds and images that this repository can use. By default, all are allowed. See docs/multi-tenancy.md.
       # allow: {namespaces: ["team-a-*"], kinds: [EtcdCluster], images: [gcr.io/etcd-development]}
 
-  # Left out: all. Kept to some, it needs no rights elsewhere: the component namespaced, which the chart has by itself.
+  # The namespaces to manage. The default is all namespaces. If you set a list, the operator needs permissions only in those namespaces.
+  # With Kustomize, also add the "namespaced" component. The chart adjusts the permissions automatically.
   # namespaces: [team-a, team-b]
 
   etcd:
-    # Members' ports for peers are closed to everybody else.
+    # Creates network policies that allow only members to connect to the peer port.
     networkPolicies: true
-    # The image of the pods that bring backups to an object store and back. Left out: that of this operator's own pod.
+    # The image for pods that upload and download backups. It defaults to the operator's own image.
     # image: registry.example/gitops-operator:1.0
-    # Documents may have spec.tls: docs/tls.md. It needs the right to Secrets: etcd-tls/rbac.yaml, which the chart has by itself.
+    # Allows manifests to use spec.tls (see docs/etcd/tls.md). This requires access to Secrets. With Kustomize, etcd-tls/rbac.yaml grants
+    # that access. The chart grants it automatically.
     tls: true
 
   http:
     listen: "*:8080"
-    # Probes: the next port, 8081, as deployment.yaml has it.
+    # The health probes use the next port, 8081, which must match the port in deployment.yaml.
 
   leaderElection:
     leaseDuration: 15s

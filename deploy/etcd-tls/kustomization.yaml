@@ -1,4 +1,4 @@
-# rbac.yaml is part of deploy/kustomization.yaml. This component adds nothing to it, and keeps overlays working that name it.
+# deploy/kustomization.yaml already includes rbac.yaml. This component has no effect, and exists so that overlays can still refer to it.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

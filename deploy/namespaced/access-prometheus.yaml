@@ -1,4 +1,5 @@
-# The rules of deploy/prometheus/rbac.yaml in one namespace: kubectl -n NAMESPACE apply -f access-prometheus.yaml. Rules on what lies in no namespace grant nothing here.
+# Grants the permissions in deploy/prometheus/rbac.yaml in one namespace. Rules for cluster-scoped resources have no effect here.
+#   kubectl -n NAMESPACE apply -f access-prometheus.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:

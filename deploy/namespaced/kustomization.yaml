@@ -1,14 +1,14 @@
-# An operator that is kept to some namespaces (namespaces in config.yaml): it has no rights at the scope of the cluster, and asks for nothing
-# there. Name it under "components" in deploy/kustomization.yaml, as the last, and give access in each of the namespaces:
+# Restricts the operator to the namespaces that config.yaml lists under "namespaces". The operator then has no cluster-wide permissions. Add
+# this component as the last entry of "components" in deploy/kustomization.yaml, and grant access in each namespace:
 #   kubectl -n team-a apply -f deploy/namespaced/access.yaml -f deploy/namespaced/access-etcd-tls.yaml
-# The second is not for an operator without etcd.tls in config.yaml.
-# An operator that manages Prometheus or Alertmanagers needs access-prometheus.yaml or access-alertmanager.yaml, too.
+# Omit access-etcd-tls.yaml if etcd.tls is disabled in config.yaml.
+# If the operator manages Prometheus or Alertmanager, also apply access-prometheus.yaml or access-alertmanager.yaml.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
   - rbac.yaml
 patches:
-  # The rules stay, as what is granted in each namespace; a ClusterRole that nothing binds grants nothing.
+  # Deletes only the cluster-wide bindings. The ClusterRoles remain, because the RoleBindings in each namespace refer to them.
   - target:
       kind: ClusterRoleBinding
     patch: |-

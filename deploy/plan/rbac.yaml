@@ -1,5 +1,6 @@
-# The account of a CI job, or of a person, that runs plan, diff and explain: it reads what the commands look at, and asks members through the
-# API server. Nothing in Kubernetes can be changed with it. See docs/pull-requests.md. A test runs the commands under exactly these rules.
+# The ServiceAccount for a CI job or user that runs the plan, diff and explain commands (see docs/git/plans-in-ci.md). It can read
+# Kubernetes objects and query members through the API server, but it cannot modify Kubernetes objects. A test runs the commands with
+# exactly these permissions.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -24,7 +25,7 @@ rules:
     resources: [networkpolicies]
     verbs: [get, list, watch]
 
-  # Why a member has no pod, and whether the node of one that is silent is there.
+  # Events show why a member has no pod. The Node shows whether an unresponsive member's node still exists.
   - apiGroups: [""]
     resources: [events]
     verbs: [list]
@@ -32,13 +33,15 @@ rules:
     resources: [nodes]
     verbs: [get]
 
-  # Where the running operator is, which is asked first: what it manages nobody else knows, and what it has seen for hours, one look does not tell.
+  # The commands use the Lease to find the running operator, and query the operator first. Only the operator knows which clusters it manages
+  # and how their state has changed over time.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get]
 
-  # Asking members. It reaches every port of every pod that the account may name, and an etcd without users takes writes from whoever reaches it: to
-  # keep it to some namespaces, grant this rule there by a Role instead. Kubernetes 1.35 wants both verbs, older ones the first.
+  # The commands query members by port forwarding. This permission reaches every port of every pod, and allows writes to any etcd cluster
+  # that does not use authentication. To limit it to specific namespaces, grant this rule through a Role in each namespace instead.
+  # Kubernetes 1.35 requires both verbs. Older versions require only "get".
   - apiGroups: [""]
     resources: [pods/portforward]
     verbs: [get, create]

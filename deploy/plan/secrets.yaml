@@ -1,5 +1,5 @@
-# What the account of rbac.yaml needs beside it where etcd clusters have spec.tls, and where the operator manages Prometheus or Alertmanagers:
-# certificates and configurations lie in Secrets. Whoever has this right can read every Secret.
+# Additional permissions for the ServiceAccount in rbac.yaml. They are required for etcd clusters with spec.tls, Prometheus and
+# Alertmanager, because certificates and configurations are stored in Secrets. This role can read every Secret.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -9,8 +9,8 @@ rules:
     resources: [secrets]
     verbs: [get, list, watch]
 
-  # Prometheus and Alertmanager alone: agents on each node, what selectors go by, what charts have put into the cluster, and whether
-  # prometheus-operator looks after one.
+  # Only Prometheus and Alertmanager need the remaining rules. The commands read agent DaemonSets, namespace labels and selected resources,
+  # and check whether prometheus-operator still manages an instance.
   - apiGroups: [apps]
     resources: [daemonsets]
     verbs: [get, list, watch]

@@ -1,4 +1,4 @@
-# Where the operator manages Prometheus, too: name it under "components" in deploy/kustomization.yaml.
+# Lets the operator manage Prometheus. To enable it, add this component to "components" in deploy/kustomization.yaml.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -1,4 +1,4 @@
-# Beside deploy/network-policy.yaml: a Prometheus is asked to reload, and what it runs.
+# Extends deploy/network-policy.yaml, so that the operator can reload Prometheus and query its active configuration.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,5 +1,6 @@
-# promtool of the newest release of each major version, from Prometheus' own image: it reads rules and configurations before a Prometheus gets
-# them. A document is read by the one of its major version. Copied at each start, so that the operator's image stays small.
+# Adds promtool, which the operator uses to validate rules and configurations before Prometheus loads them. Each manifest is validated with
+# the newest promtool release of the same major version. To keep the operator's image small, init containers copy promtool from the
+# Prometheus images when the pod starts.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -31,12 +32,12 @@ spec:
       containers:
         - name: operator
           env:
-            # Who gives the rights wants it to be managed; prometheus.enabled of the configuration wins over this.
+            # Enables Prometheus management. The prometheus.enabled setting in the configuration overrides this variable.
             - name: GITOPS_OPERATOR_PROMETHEUS
               value: "true"
           resources:
             limits:
-              # Two promtools at a time, each of up to 200 MiB where there are thousands of rules.
+              # Two promtool processes can run concurrently, and each needs up to 200 MiB for thousands of rules.
               memory: 1Gi
           volumeMounts:
             - name: promtool

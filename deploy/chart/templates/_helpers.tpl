@@ -1,18 +1,18 @@
-{{/* The operator's image: by its digest where one is given, since a tag can be moved. */}}
+{{/* The operator's image. A digest takes precedence, because tags are mutable. */}}
 {{- define "gitops-operator.image" -}}
 {{- with .Values.image -}}
 {{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
 {{- end -}}
 {{- end -}}
 
-{{/* What follows is as the program computes it of its configuration. A test compares. */}}
+{{/* The following helpers must compute the same values as the operator does from its configuration. A test checks this. */}}
 
-{{/* The Lease of all shards, or of the only operator. */}}
+{{/* The Lease name without a shard suffix, which all shards have in common. */}}
 {{- define "gitops-operator.commonLease" -}}
 {{ (default dict .Values.config.leaderElection).name | default (printf "gitops-operator-%s" (.Values.config.operatorId | default "default")) }}
 {{- end -}}
 
-{{/* The Lease of this release's replicas. ConfigMaps are named after it, too. */}}
+{{/* The name of the Lease for this release's replicas. The operator also derives ConfigMap names from it. */}}
 {{- define "gitops-operator.lease" -}}
 {{- $shard := default dict .Values.config.shard -}}
 {{ include "gitops-operator.commonLease" . }}{{ if gt (int $shard.of) 1 }}-shard-{{ int $shard.index }}{{ end }}
@@ -26,12 +26,12 @@
 {{ (default dict .Values.config.leaderElection).namespace | default .Release.Namespace }}
 {{- end -}}
 
-{{/* Empty where config.leaderElection.enabled is false. */}}
+{{/* Renders "yes", or an empty string if config.leaderElection.enabled is false. */}}
 {{- define "gitops-operator.isElected" -}}
 {{- if ne "false" (toString (default dict .Values.config.leaderElection).enabled) }}yes{{ end -}}
 {{- end -}}
 
-{{/* What repositories may ask for their pods, as a list of CEL. */}}
+{{/* The pod privileges that the repositories allow, as a CEL list. */}}
 {{- define "gitops-operator.privileges" -}}
 {{- $names := list -}}
 {{- range .Values.config.repositories -}}
@@ -52,7 +52,7 @@
 {{ .Values.config.stateDirectory | default "/var/lib/gitops-operator" }}
 {{- end -}}
 
-{{/* Each mirror, and a second one while it is made anew. */}}
+{{/* The size of the state volume. Each mirror counts twice, because a second copy exists while the mirror is rebuilt. */}}
 {{- define "gitops-operator.stateSize" -}}
 {{- $gibibyte := 1073741824 -}}
 {{- $bytes := 0 -}}
@@ -62,7 +62,7 @@
 {{ .Values.stateSize | default (printf "%dGi" (max 2 (div (add $bytes (sub $gibibyte 1)) $gibibyte))) }}
 {{- end -}}
 
-{{/* Refuses what a pod would not start with, or what would have two operators act at once. */}}
+{{/* Rejects values that would prevent the pod from starting, or would make two replicas active at the same time. */}}
 {{- define "gitops-operator.check" -}}
 {{- $listen := (default dict .Values.config.http).listen | default "" -}}
 {{- if not (regexMatch "^([*]|0[.]0[.]0[.]0|\\[::\\])?:[1-9][0-9]*$" $listen) -}}

@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
-    # Grafana's sidecar takes up ConfigMaps with this label.
+    # Grafana's sidecar loads dashboards from ConfigMaps that have this label.
     grafana_dashboard: "1"
 data:
   gitops-operator.json: |
