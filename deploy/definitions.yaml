@@ -1,6 +1,6 @@
-# Shows each cluster that a repository defines as an object of Kubernetes: kubectl get etcdclusters. Git stays where clusters are defined: the operator
-# writes these objects and decides nothing from them, and changing one changes no cluster. Nothing that holds or serves data belongs to one, so deleting the
-# definition deletes these objects and nothing else. Without it, everything else works as ever.
+# This optional CRD lets you view etcd clusters with kubectl get etcdclusters. Clusters are defined only in Git. The operator writes these
+# objects but bases no decision on them, so editing an object does not change its cluster. They own no pods or volumes, so deleting the CRD
+# deletes only these objects.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -233,28 +233,28 @@ spec:
                 observedGeneration: {type: integer, format: int64}
                 phase:
                   type: string
-                  description: "Converged, Progressing, Blocked, Refused, Suspended or Orphaned; Unmanaged where somebody has made the object by hand, from which no cluster is made."
-                summary: {type: string, description: The state in a few words.}
-                headline: {type: string, description: The name of summary until 0.1.}
-                ready: {type: integer, description: Voting members that are healthy.}
-                version: {type: string, description: What the members run; several while an upgrade is under way.}
-                revision: {type: string, description: The last commit that changed the cluster's document.}
-                since: {type: string, format: date-time, description: Since when the phase is what it is.}
-                currentStep: {type: string, description: What is being done or waited for.}
-                progress: {type: string, description: "How far the change is that is under way, such as step 2 of 5."}
+                  description: "One of Converged, Progressing, Blocked, Refused, Suspended, Orphaned and Unmanaged. Unmanaged means that the object has no manifest in Git, so the operator creates no cluster for it."
+                summary: {type: string, description: Short description of the current state.}
+                headline: {type: string, description: Alias of summary.}
+                ready: {type: integer, description: Number of healthy voting members.}
+                version: {type: string, description: Version that the members run. Lists several versions during an upgrade.}
+                revision: {type: string, description: Most recent commit that changed the cluster's manifest.}
+                since: {type: string, format: date-time, description: Time at which the current phase began.}
+                currentStep: {type: string, description: Step that the operator is running or waiting for.}
+                progress: {type: string, description: "Progress of the current change, such as step 2 of 5."}
                 lastIncident:
                   type: object
-                  description: The last member that was lost, also after it has recovered.
+                  description: Most recent loss of a member. The field remains set after the member recovers.
                   properties:
                     member: {type: string}
                     lost: {type: string, format: date-time}
                     because: {type: string}
                     ended: {type: string, format: date-time}
                     outcome: {type: string}
-                lastBackup: {type: string, format: date-time, description: "When the newest snapshot was begun that a schedule asked for, and that is verified and kept."}
+                lastBackup: {type: string, format: date-time, description: "Start time of the most recent scheduled snapshot that was verified and stored."}
                 blocked:
                   type: object
-                  description: Why the desired state is not applied, and what to do.
+                  description: Rule that prevents the operator from applying the desired state, with the cause and the fix.
                   properties:
                     rule: {type: string}
                     reason: {type: string}
@@ -262,7 +262,7 @@ spec:
                     since: {type: string, format: date-time}
                 refusal:
                   type: object
-                  description: The name of blocked until 0.1.
+                  description: Alias of blocked. Its field wayOut contains the remediation.
                   properties:
                     rule: {type: string}
                     reason: {type: string}
@@ -280,7 +280,7 @@ spec:
                       version: {type: string}
                       healthy: {type: boolean}
                       detail: {type: string}
-                      since: {type: string, format: date-time, description: "Since when it is healthy, or is not."}
+                      since: {type: string, format: date-time, description: "Time at which the member's health last changed."}
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
