@@ -45,7 +45,7 @@ public sealed partial class EtcdDomain
         };
         if (source.IsProposal && before is not null)
         {
-            // Observe the cluster with the import settings of the merged manifest, because the proposed settings are not trusted yet.
+            // The import settings in a pull request are not trusted yet, so observe the cluster with the settings from the merged manifest.
             desired = desired with
             {
                 Import = before.Import,
@@ -71,7 +71,8 @@ public sealed partial class EtcdDomain
             return null;
         }
 
-        // If the status could not be read, assume that the cluster was suspended, so that it is not resumed by accident.
+        // If the cluster's status could not be read from Git, assume that the cluster was suspended. This prevents the operator from
+        // resuming the cluster by accident.
         var wasSuspended = source.StatusUnread is not null || source.Known is { IsSuspended: true };
         var desired = EtcdDesired.FromRecord(cluster, Services.Owner, source.Repository, record, wasSuspended, NewIncarnation());
         if (desired is null)

@@ -54,7 +54,7 @@ public sealed partial class EtcdDomain
         }
     }
 
-    /// <summary>Checks whether the namespace exists, but only if the cluster has yet to be created.</summary>
+    /// <summary>Sets <c>NamespaceMissing</c> if the cluster has not been created yet and its namespace does not exist.</summary>
     private async Task<EtcdLive> WithNamespaceAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken) =>
         live is { Record: null, RecordFault: null, Members.IsEmpty: true } && !desired.Spec.Suspend
             ? live with
@@ -64,8 +64,8 @@ public sealed partial class EtcdDomain
             : live;
 
     /// <summary>
-    /// Reuses the last observation of the cluster's reconcile loop if one exists. In that case, only a cluster that has yet to be created
-    /// requires an API call.
+    /// Observes the cluster for a plan. If the reconcile loop has already observed the cluster, this method reuses that observation and
+    /// calls the API server only for a cluster that has not been created yet.
     /// </summary>
     protected override async Task<EtcdLive> ObserveForPlanAsync(EtcdDesired desired, EtcdLive? seen, CancellationToken cancellationToken) =>
         seen is null

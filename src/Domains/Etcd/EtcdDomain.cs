@@ -19,7 +19,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd;
 
-/// <summary>The etcd domain. It combines the watches, the observer, the planner and the executor for etcd clusters.</summary>
+/// <summary>Manages etcd clusters by combining the Kubernetes watches, the observer, the planner and the executor.</summary>
 public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, EtcdStep>
 {
     private readonly EtcdEndpoints _endpoints;
@@ -118,7 +118,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
     }
 
     /// <summary>
-    /// Renews certificates according to the last accepted manifest. The cluster is treated as suspended, so no other change is made.
+    /// Renews the cluster's certificates according to the last accepted manifest. This method treats the cluster as suspended, so the
+    /// operator makes no other change.
     /// </summary>
     public override async Task<ImmutableArray<CertificateReport>> RenewAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
@@ -156,7 +157,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         Func<EtcdStep, bool> mayRun
     )
     {
-        // A tombstone that was restored from the record means that deletion has started, so no step may recreate the members.
+        // If the tombstone (deletion request) comes from the cluster record, deletion has already started. No step may then recreate the
+        // members.
         var isDeleted = desired is { IsFromGit: false, Tombstone: not null };
         return EtcdPlanner.DecideMeanwhile(desired, live, EtcdHashes.Rendered.Remembering(), step => !isDeleted && mayRun(step));
     }
@@ -179,8 +181,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         live.Voters.Any(member => !MemberHealth.IsHealthyVoter(member)) || live.ForeignVoters.Any(member => !member.IsHealthy);
 
     /// <summary>
-    /// Also treats a step as urgent during an alarm, because etcd then rejects writes. An alarm does not make a version change urgent,
-    /// since a new version cannot clear it. Stopping the whole cluster is never urgent.
+    /// Returns true if a voter is unhealthy or an etcd alarm is active, because etcd rejects writes during an alarm. An alarm does not make
+    /// a version change urgent, because a new version cannot clear the alarm. A step that stops the whole cluster is never urgent.
     /// </summary>
     protected override bool IsUrgent(EtcdLive live, EtcdStep step)
     {

@@ -10,7 +10,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd;
 
-/// <summary>Registers the etcd domain with its manifest kinds, options and commands.</summary>
+/// <summary>Registers the manifest kinds, options and commands for etcd clusters.</summary>
 public sealed class EtcdModule : IDomainModule
 {
     private readonly EtcdManagement _options = new();

@@ -9,7 +9,8 @@ namespace GitOpsOperator.Domains.Etcd.Certificates;
 internal static class CertificateAuthority
 {
     /// <summary>
-    /// The lifetime of a CA. It exceeds any reasonable rotation interval, and issued certificates are renewed much sooner.
+    /// The lifetime of a CA, which exceeds any reasonable rotation interval. The certificates that the CA issues are renewed long before
+    /// the CA expires.
     /// </summary>
     public static readonly TimeSpan Life = TimeSpan.FromDays(3650);
 
@@ -61,8 +62,8 @@ internal static class CertificateAuthority
             });
 
     /// <summary>
-    /// Issues a certificate. Server certificates also allow client authentication, because members connect to each other and each member's
-    /// gRPC gateway connects to that member (https://github.com/etcd-io/etcd/issues/9785).
+    /// Issues a certificate. A server certificate also allows client authentication, because each member is a client of its peers. Each
+    /// member's gRPC gateway also connects to the member as a client (https://github.com/etcd-io/etcd/issues/9785).
     /// </summary>
     /// <param name="life">The requested lifetime. The certificate never outlives the CA.</param>
     public static KeyPair Issue(KeyPair authority, LeafRequest wanted, TimeSpan life, DateTimeOffset now)
@@ -127,8 +128,8 @@ internal static class CertificateAuthority
     }
 
     /// <summary>
-    /// Returns whether the certificate is a self-signed CA. With an intermediate CA, members would accept every certificate that its parent
-    /// CA has signed.
+    /// Returns whether the certificate is a self-signed CA. Intermediate CAs are not allowed, because members would then accept every
+    /// certificate that the parent CA has signed.
     /// </summary>
     private static bool IsOne(X509Certificate2 certificate) =>
         certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData)
@@ -171,7 +172,7 @@ internal static class CertificateAuthority
             }
         }
 
-        // The extension must be critical if the subject is empty (RFC 5280, 4.2.1.6).
+        // The subject alternative name extension must be marked critical if the subject is empty (RFC 5280, 4.2.1.6).
         return names.Build(critical: wanted.CommonName.Length == 0);
     }
 

@@ -16,7 +16,9 @@ internal static class CertificateSecret
     public const string PrivateKey = "tls.key";
     public const string TrustKey = "ca.crt";
 
-    /// <summary>The Secret key for the previous CA's certificate, which is kept until all members trust the new CA.</summary>
+    /// <summary>
+    /// The name of the Secret entry that holds the previous CA's certificate. The entry is kept until all members trust the new CA.
+    /// </summary>
     private const string FormerCertificateKey = "former.crt";
     private const string FormerPrivateKey = "former.key";
 
@@ -50,7 +52,8 @@ internal static class CertificateSecret
         secret.Data?.TryGetValue(key, out var bytes) == true && bytes is { Length: > 0 } ? Encoding.UTF8.GetString(bytes) : null;
 
     /// <summary>
-    /// Loads the certificate with its private key. Returns an error message instead if they are missing or do not form a valid pair.
+    /// Loads the Secret's certificate and private key. Returns an error message instead if either is missing or the two do not form a valid
+    /// pair.
     /// </summary>
     public static (X509Certificate2? Certificate, string? Fault) Open(V1Secret secret)
     {

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Etcd.Certificates;
 /// </summary>
 public sealed class KeyPair(string certificate, string key)
 {
-    /// <summary>The single public certificate.</summary>
+    /// <summary>Exactly one public certificate, without its chain.</summary>
     public string Certificate => certificate;
 
     /// <summary>

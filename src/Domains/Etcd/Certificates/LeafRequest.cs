@@ -2,14 +2,14 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
-/// <summary>The subject and names of a certificate to issue.</summary>
-/// <param name="CommonName">The holder's etcd user name. Empty if the holder is not an etcd user.</param>
+/// <summary>The subject and subject alternative names for a new certificate.</summary>
+/// <param name="CommonName">The etcd user name of the certificate's holder. Empty if the holder is not an etcd user.</param>
 /// <param name="Names">The DNS names and IP addresses of the server. Empty for a client-only certificate.</param>
 internal sealed record LeafRequest(string CommonName, ImmutableArray<string> Names)
 {
     /// <summary>
-    /// Optional names that every newly issued certificate includes. A certificate from an earlier operator release may lack them and is
-    /// still kept until its regular renewal.
+    /// Additional names that every new certificate includes. If an earlier operator release issued a certificate without these names, that
+    /// certificate is kept until its regular renewal.
     /// </summary>
     public ImmutableArray<string> Further { get; init; } = [];
 

@@ -3,15 +3,15 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
-/// <summary>A CA that was loaded from a Secret that also holds its private key.</summary>
+/// <summary>A CA that was loaded from a Secret, together with the result of validating its certificate and private key.</summary>
 /// <param name="KeyId">The CA's key ID. Empty if the certificate is unreadable or is not a usable CA.</param>
 /// <param name="Pem">The CA's certificate. Empty if the certificate is unreadable or is not a usable CA.</param>
 /// <param name="Fault">The reason why the CA cannot sign, without a final period. Null if the CA can sign.</param>
 internal sealed record OpenedAuthority(string KeyId, string Pem, DateTimeOffset Begins, DateTimeOffset Expires, string? Fault)
 {
     /// <summary>
-    /// Caches parsed CAs, because parsing takes milliseconds and every reconcile pass reads the CA. A modified Secret is a new object, so
-    /// entries never become stale.
+    /// Caches parsed CAs, because parsing takes milliseconds and every reconcile pass reads the CA. Entries never become stale, because
+    /// each version of a Secret is a separate object in memory.
     /// </summary>
     private static readonly ConditionalWeakTable<V1Secret, OpenedAuthority> Parsed = [];
 

@@ -18,8 +18,8 @@ internal sealed record StoredCertificate(
 )
 {
     /// <summary>
-    /// Caches parsed certificates, because parsing takes milliseconds and every reconcile pass reads every certificate. A modified Secret
-    /// is a new object, so entries never become stale.
+    /// Caches parsed certificates, because parsing takes milliseconds and every reconcile pass reads every certificate. Entries never
+    /// become stale, because each version of a Secret is a separate object in memory.
     /// </summary>
     private static readonly ConditionalWeakTable<V1Secret, StrongBox<StoredCertificate?>> Parsed = [];
 

@@ -8,9 +8,9 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>
-/// The <c>check-snapshot</c> command, which the restore pod runs to check the snapshot's etcd version. For a snapshot from a bucket, an
-/// external etcd or a deleted cluster, only the file itself records that version. An older etcd might start on a newer snapshot, but the
-/// cluster could then never be upgraded.
+/// The <c>check-snapshot</c> command, which the restore pod runs to check the snapshot's etcd version. If the snapshot comes from a bucket,
+/// an external etcd or a deleted cluster, the version is recorded only in the snapshot file. An older etcd might start on a newer snapshot,
+/// but the cluster could then never be upgraded.
 /// </summary>
 internal static class CheckSnapshotCommand
 {
@@ -42,10 +42,11 @@ internal static class CheckSnapshotCommand
         return command;
     }
 
-    /// <exception cref="CommandException">The desired version cannot safely start from the snapshot.</exception>
+    /// <exception cref="CommandException">The desired etcd version cannot safely start from the snapshot.</exception>
     internal static void Check(string path, EtcdVersion desired)
     {
-        // Reject only newer snapshots, because a newly created cluster initially records an old cluster version.
+        // Reject the snapshot only if it is newer than the desired version. An older snapshot is allowed, because a newly created cluster
+        // initially records an old cluster version.
         if (VersionOf(path) is { } of && of.IsOfNewerMinorThan(desired) && EtcdVersionRules.CheckSnapshot(of, desired) is { } refused)
         {
             throw new CommandException(
@@ -69,7 +70,7 @@ internal static class CheckSnapshotCommand
         }
         catch (InvalidDataException)
         {
-            // etcd's own tool is responsible for reporting an invalid snapshot.
+            // Ignore the error here, because etcd's own snapshot tool reports an invalid snapshot.
             return null;
         }
     }

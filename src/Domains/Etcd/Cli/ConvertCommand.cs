@@ -11,7 +11,8 @@ namespace GitOpsOperator.Domains.Etcd.Cli;
 internal static class ConvertCommand
 {
     /// <summary>
-    /// The maximum file size. It exceeds the manifest reader's limit, so that the reader normally reports an oversized file.
+    /// The maximum input file size in bytes. This limit is higher than the manifest reader's limit, so the error for an oversized file
+    /// normally comes from the reader.
     /// </summary>
     private const int MaxFile = 16 * 1024 * 1024;
 

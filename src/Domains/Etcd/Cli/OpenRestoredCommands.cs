@@ -7,9 +7,9 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>
-/// The commands that the restore pod runs to disable authentication for a cluster that does not require client certificates. A snapshot may
-/// have authentication enabled, and a plaintext client cannot authenticate to disable it. The pod therefore starts a temporary etcd on
-/// loopback and connects as root with a single-use certificate.
+/// The commands that disable etcd authentication in restored data. The restore pod runs these commands if the cluster does not require
+/// client certificates. A snapshot may have authentication enabled, and a plaintext client cannot log in to disable it. The pod therefore
+/// starts a temporary etcd on loopback and connects as root with a single-use certificate.
 /// </summary>
 internal static class OpenRestoredCommands
 {

@@ -9,8 +9,8 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>
-/// The <c>prove-snapshot</c> command, which queries an etcd that runs on a copy of a snapshot. The command uploads the snapshot only if the
-/// query succeeds, because an upload causes older snapshots to be deleted.
+/// The <c>prove-snapshot</c> command, which verifies a snapshot by querying a temporary etcd that serves a copy of the snapshot. The
+/// command uploads the snapshot only if the query succeeds, because an upload causes older snapshots to be deleted.
 /// </summary>
 internal static class ProveSnapshotCommand
 {
@@ -20,8 +20,8 @@ internal static class ProveSnapshotCommand
     private const string LastWords = "/dev/termination-log";
 
     /// <summary>
-    /// The time limit for etcd's startup. etcd reads its whole database before it responds, which takes about a minute at the supported
-    /// maximum of 8 GiB.
+    /// The time limit for etcd's startup. etcd reads its whole database before it responds. This takes about a minute at the maximum
+    /// supported database size of 8 GiB.
     /// </summary>
     internal static readonly TimeSpan LongestStart = TimeSpan.FromMinutes(10);
 
@@ -99,7 +99,7 @@ internal static class ProveSnapshotCommand
         }
     }
 
-    /// <summary>Waits until etcd serves linearizable reads, and then returns a summary of its content.</summary>
+    /// <summary>Waits until etcd serves linearizable reads, and then returns a summary of etcd's data.</summary>
     /// <exception cref="CommandException">etcd did not serve a read in time. The message includes the last error.</exception>
     internal static async Task<ServedSnapshot> AskAsync(string url, TimeSpan within, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -151,7 +151,7 @@ internal static class ProveSnapshotCommand
         }
         catch (EtcdCallException e) when (e.Failure == EtcdFailure.NeedsUser)
         {
-            // etcd checks permissions after the quorum read, so an authentication error proves that it serves reads.
+            // etcd checks permissions after the quorum read, so an authentication error proves that etcd serves reads.
             return null;
         }
     }

@@ -112,7 +112,7 @@ internal static class SnapshotCommand
         );
     }
 
-    /// <summary>Submits the request and returns the operator's result, or null on timeout.</summary>
+    /// <summary>Submits the snapshot request and waits for the operator's result. Returns null on timeout.</summary>
     private static async Task<AnsweredSnapshot?> AskAndWaitAsync(
         ApiConnection connection,
         ClusterKey cluster,
@@ -176,7 +176,7 @@ internal static class SnapshotCommand
         }
     }
 
-    /// <summary>Applies the request ConfigMap, replacing any earlier request.</summary>
+    /// <summary>Applies the ConfigMap that requests a snapshot, replacing any earlier request.</summary>
     private static Task<V1ConfigMap> AskAsync(Kubernetes client, V1ConfigMap request, CancellationToken cancellationToken) =>
         client.CoreV1.PatchNamespacedConfigMapAsync(
             new V1Patch(request, V1Patch.PatchType.ApplyPatch),

@@ -7,8 +7,8 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
 /// <summary>
-/// The hidden commands that tool pods run to verify, upload and download snapshots. They are not intended for users and accept the store
-/// settings as JSON.
+/// The hidden commands that the snapshot and restore pods run to verify, upload and download snapshots. The commands are not intended for
+/// users. They accept the object store settings as JSON.
 /// </summary>
 internal static class SnapshotStoreCommands
 {

@@ -13,12 +13,12 @@ internal static class BackupSchedule
     private const string Format = "yyyyMMdd-HHmm";
 
     /// <summary>
-    /// Returns the file name of the snapshot that is due, or null if no snapshot is due. A single snapshot makes up for any number of
-    /// missed snapshots.
+    /// Returns the file name of the snapshot that is due, or null if no snapshot is due. If several scheduled times were missed, only one
+    /// snapshot is taken.
     /// </summary>
     /// <param name="underWay">The file name of the snapshot in progress, or null if no snapshot is in progress.</param>
     /// <param name="isClaimGone">
-    /// Whether the snapshot PVC is missing. A user may have deleted the PVC to fix a failure, so a failed snapshot is then retried
+    /// True if the snapshot PVC is missing. A user may have deleted the PVC to fix a failure, so a failed snapshot is then retried
     /// immediately.
     /// </param>
     public static string? Due(EtcdRecord? record, string? underWay, DateTimeOffset now, bool isClaimGone = false)
@@ -38,7 +38,7 @@ internal static class BackupSchedule
         {
             null => now,
 
-            // The clock was ahead when this time was recorded. Waiting for that time would suspend backups.
+            // The last attempt has a future timestamp, because the clock was ahead. Waiting for that time would suspend backups.
             { Tried: var tried } when tried > now => now,
             { Fault: not null } failed => isClaimGone ? now : failed.Tried + Retry,
             var kept => backup.Next(kept.Tried, record.Incarnation),

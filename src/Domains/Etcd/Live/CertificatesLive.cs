@@ -6,10 +6,13 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <summary>The certificates in a cluster's Secrets. This record never contains private keys.</summary>
 public sealed record CertificatesLive
 {
-    /// <summary>The cluster's CA, or null if there is no CA and no member trusts one.</summary>
+    /// <summary>The cluster's CA. Null if the cluster has no CA and no member trusts any CA.</summary>
     public AuthorityLive? Authority { get; init; }
 
-    /// <summary>The CA that the successor cluster's manifest specifies, or null if no successor with TLS is pending.</summary>
+    /// <summary>
+    /// The CA for the restored cluster that will replace this cluster. Null if no replacement is pending or the replacement does not use
+    /// TLS.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AuthorityLive? OfSuccessor { get; init; }
 
@@ -37,7 +40,7 @@ public sealed record CertificatesLive
     public CertificateLive? Operator { get; init; }
 
     /// <summary>
-    /// The externally provided certificate for members. Null if the operator issues the certificates or the provided certificate is
+    /// The externally provided certificate for members. Null if the operator issues the certificates, or if the provided certificate is
     /// unusable.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -63,8 +66,8 @@ public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
     internal const string NotNamed = "git names no authority any more";
 
     /// <summary>
-    /// The comma-separated key IDs of previous CAs whose overlap period has ended, or null if there are no such CAs. Each CA remains
-    /// trusted only while a certificate that it signed is in use.
+    /// The comma-separated key IDs of previous CAs whose overlap period (<c>spec.tls.overlap</c>) has ended. Null if there are no such CAs.
+    /// Each of these CAs remains trusted only while one of its certificates is in use.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Leaving { get; init; }
@@ -74,20 +77,22 @@ public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
         ImmutableSortedDictionary<string, DateTimeOffset>.Empty;
 
     /// <summary>
-    /// The comma-separated key IDs of retired CAs, or null if there are no such CAs. Some members still trust these CAs until they restart.
+    /// The comma-separated key IDs of CAs that were removed from the trust bundle, or null if there are no such CAs. Members that have not
+    /// restarted yet still trust these CAs.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Retired { get; init; }
 
     /// <summary>
-    /// The end of the next overlap period, or null if no overlap is in progress. Members are then restarted to stop trusting the previous
-    /// CA.
+    /// The earliest time at which the overlap period of a previous CA ends, or null if no overlap period is in progress. At that time, the
+    /// operator restarts the members so that they stop trusting that CA.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? OverlapEnds { get; init; }
 
     /// <summary>
-    /// The reason why the CA cannot sign certificates, or null if it can. Members keep their current certificates in the meantime.
+    /// The reason why the CA cannot sign certificates, or null if the CA can sign. Members keep their current certificates until the error
+    /// is fixed.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fault { get; init; }
@@ -101,17 +106,19 @@ public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Rotation { get; init; }
 
-    /// <summary>Whether the CA is due for renewal, because two thirds of its lifetime have passed or it is not valid yet.</summary>
+    /// <summary>
+    /// True if the CA is due for renewal, because two thirds of its lifetime have passed or its validity period has not started.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsDue { get; init; }
 
-    /// <summary>Whether the operator has yet to create its own CA, while members still trust other CAs.</summary>
+    /// <summary>True if the operator has not created its own CA yet, and members still trust other CAs.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAbsent { get; init; }
 
     /// <summary>
-    /// The key ID of another CA that can still sign, or null if there is no such CA. That CA signs for members that join before all
-    /// existing members trust the current CA.
+    /// The key ID of a previous CA that can still sign, or null if there is no such CA. Until all existing members trust the current CA,
+    /// the previous CA signs the certificates of new members.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Former { get; init; }
@@ -132,7 +139,7 @@ public sealed record AuthorityLive(string KeyId, string Trusted, string Bundle)
     }
 }
 
-/// <summary>The CA in the operator's own Secret, which is not necessarily the current signer.</summary>
+/// <summary>The CA that the operator generated and stores in a Secret. A different CA may be signing the cluster's certificates.</summary>
 /// <param name="Certificate">The CA certificate in PEM format.</param>
 /// <param name="Rotation">See <see cref="AuthorityLive.Rotation"/>.</param>
 public sealed record StoredAuthority(string KeyId, string Certificate, string? Rotation);
@@ -160,8 +167,8 @@ public sealed record CertificateLive(string Serial, string Issuer, string Names,
     public string? Rotation { get; init; }
 
     /// <summary>
-    /// Whether the certificate is in use. A member's certificate is in use once the member presents it. Other certificates are assumed to
-    /// be in use once kubelets have had time to update the mounted Secret.
+    /// True if the certificate is in use. A member's certificate is in use once the member presents it in a TLS handshake. Other
+    /// certificates are assumed to be in use once kubelets have had time to update the mounted Secret.
     /// </summary>
     public bool IsTakenUp { get; init; }
 }

@@ -13,8 +13,8 @@ public sealed record MemberAlarm(ulong MemberId, string Name)
     public const string Corrupt = "CORRUPT";
 
     /// <summary>
-    /// The alarm that etcd raises when the members' data differs but it cannot identify the corrupt member. etcd 3.4 and 3.5 never identify
-    /// the member. Later releases identify it only if a majority has matching data.
+    /// The alarm that etcd raises when the members' data differs but the corrupt member is unknown. etcd 3.4 and 3.5 never identify the
+    /// corrupt member. Later releases identify the member only if a majority of members have matching data.
     /// </summary>
     public static readonly MemberAlarm CorruptSomewhere = new(0, Corrupt);
 }
@@ -29,14 +29,15 @@ public sealed record DataHash(long Revision, long CompactRevision, uint Hash);
 public abstract record EndpointLive
 {
     /// <param name="BeyondGrace">
-    /// Whether the member has been unresponsive for longer than the grace period. Time counts only while the node is ready and the
-    /// container is running or has crashed. It is measured on the monotonic clock, starting at the first such observation.
+    /// True if the member has been unresponsive for longer than the grace period. The timer runs only while the node is ready and the
+    /// container is running or has crashed. The timer uses the monotonic clock and starts when the operator first observes these
+    /// conditions.
     /// </param>
     public sealed record Unreachable(bool BeyondGrace) : EndpointLive
     {
         /// <summary>
-        /// Whether the member has been unresponsive for longer than the grace period, but Kubernetes did not run it for all of that time.
-        /// The operator reports this state but does not consider the member lost.
+        /// True if the member has been unresponsive for longer than the grace period, but Kubernetes was not running the member for part of
+        /// that time. The operator reports this state but does not consider the member lost.
         /// </summary>
         public bool CannotStart { get; init; }
     }
@@ -46,7 +47,9 @@ public abstract record EndpointLive
     /// <summary>
     /// The member responds but refuses to report its status, because authentication is enabled and the operator has no etcd user.
     /// </summary>
-    /// <param name="HasQuorum">Whether a linearizable read reached the permission check, which etcd performs after the quorum read.</param>
+    /// <param name="HasQuorum">
+    /// True if a linearizable read reached etcd's permission check. etcd checks permissions after the quorum read, so this proves quorum.
+    /// </param>
     public sealed record Closed(bool HasQuorum) : EndpointLive;
 }
 
@@ -83,14 +86,14 @@ public sealed record EndpointStatus(
     public string? Certificate { get; init; }
 
     /// <summary>
-    /// Whether authentication is enabled and the operator has no etcd user. The operator can then observe the cluster but cannot change it.
+    /// True if authentication is enabled and the operator has no etcd user. The operator can then observe the cluster but cannot change it.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeedsUser { get; init; }
 
     /// <summary>
-    /// The minor release that the member's storage format requires. Older releases cannot start with this data. Null before etcd 3.6, or if
-    /// the data does not record a storage version yet.
+    /// The minor etcd release whose storage format the member uses. Older releases cannot start with this member's data. Null before etcd
+    /// 3.6, or if the data does not record a storage version yet.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdVersion? StorageVersion { get; init; }

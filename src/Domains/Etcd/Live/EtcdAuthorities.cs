@@ -36,12 +36,15 @@ internal sealed class EtcdAuthorities
     /// <summary>The CA that signs new certificates. Null if certificates are provided externally or the CA's Secret is missing.</summary>
     public OpenedAuthority? Signer { get; }
 
-    /// <summary>The operator's own CA, which is not necessarily the current signer. Null if that CA is missing or unusable.</summary>
+    /// <summary>
+    /// The CA that the operator generated, or null if that CA is missing or unusable. A different CA may be signing the cluster's
+    /// certificates.
+    /// </summary>
     public StoredAuthority? Stored =>
         _stored is { Fault: null, KeyId: var key, Pem: var pem } ? new(key, pem, _own!.GetAnnotation(EtcdNames.RotationAnnotation)) : null;
 
     /// <param name="use">The CAs that members and clients currently use.</param>
-    /// <returns>The cluster's CA, or null if there is no CA and no member or client trusts one.</returns>
+    /// <returns>The cluster's CA. Null if the cluster has no CA and no member or client trusts any CA.</returns>
     public AuthorityLive? Read(TrustInUse use)
     {
         if (_outside is { Issuer: { } issuer })
@@ -74,8 +77,8 @@ internal sealed class EtcdAuthorities
         outside.Issuer?.Secret is { } issuer ? OpenedAuthority.Open(issuer, now) : null;
 
     /// <summary>
-    /// Returns the CA state while TLS is being disabled. Members need certificates until the last peer URL uses plain text. Until then, the
-    /// trust bundle is kept unchanged to avoid additional restarts.
+    /// Returns the CA state while TLS is being disabled. Members need certificates until all peer URLs use plain text. Until then, the
+    /// operator does not change the trust bundle, because a change would require additional restarts.
     /// </summary>
     private AuthorityLive? OnTheWayToPlainText(TrustInUse use)
     {
@@ -91,7 +94,8 @@ internal sealed class EtcdAuthorities
     }
 
     /// <summary>
-    /// Returns the CA state when the operator's CA Secret is missing. The CA is considered lost if it signed certificates that are in use.
+    /// Returns the CA state when the Secret with the operator's CA is missing. The CA is considered lost if any of its certificates are in
+    /// use.
     /// </summary>
     private AuthorityLive? Missing(TrustInUse use)
     {
@@ -177,8 +181,8 @@ internal sealed class EtcdAuthorities
     private static bool IsRetired(TrustInUse use, string key) => use.History?.Retired?.Contains(key) == true && !use.Issuers.Contains(key);
 
     /// <summary>
-    /// Returns whether a previous CA is still trusted. Secrets from the operator's first release have no trust history. In that case, a CA
-    /// is trusted if the signer's Secret lists it or if its certificates may still be in use.
+    /// Returns whether a previous CA is still trusted. Secrets from the operator's first release have no trust history annotation. Without
+    /// that annotation, a previous CA is trusted in two cases: the signing CA's Secret lists it, or its certificates may still be in use.
     /// </summary>
     private bool IsTrusted(TrustInUse use, string key) =>
         use.History is not null
@@ -191,8 +195,8 @@ internal sealed class EtcdAuthorities
         secret is not null && TrustBundle.Read(CertificateSecret.TextOf(secret, CertificateSecret.TrustKey)).Any(one => one.KeyId == key);
 
     /// <summary>
-    /// Returns the time at which a CA was replaced. Without a trust history, this is the creation time of the operator's current CA or,
-    /// failing that, the current time.
+    /// Returns the time at which a CA was replaced. If the trust history has no entry for the CA, the creation time of the operator's
+    /// current CA is used. If that time does not apply either, the current time is used.
     /// </summary>
     private DateTimeOffset ReplacedAt(TrustInUse use, string key)
     {
@@ -215,10 +219,12 @@ internal sealed class EtcdAuthorities
 }
 
 /// <summary>The CAs that the members and clients of a cluster currently use.</summary>
-/// <param name="Known">The CAs that members were started with. If no member is running, the CAs that clients trust.</param>
+/// <param name="Known">
+/// The CAs that members trusted at startup. If no member is running, this is the list of CAs that clients trust.
+/// </param>
 /// <param name="Issuers">The key IDs of the CAs that signed the current certificates.</param>
-/// <param name="AreTakenUp">Whether all members and clients have switched to their current certificates.</param>
-/// <param name="History">The recorded trust history, or null if no Secret contains one.</param>
+/// <param name="AreTakenUp">True if all members and clients have switched to their current certificates.</param>
+/// <param name="History">The history of the cluster's CAs, or null if no Secret has the trust history annotation.</param>
 internal sealed record TrustInUse(
     IReadOnlyList<(string KeyId, string Pem)> Known,
     ImmutableHashSet<string> Issuers,

@@ -17,13 +17,15 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     /// </summary>
     private static readonly TimeSpan Projection = TimeSpan.FromMinutes(2);
 
-    /// <param name="trusted">The distinct PEM trust bundles that members were started with. Empty if no member uses TLS.</param>
+    /// <param name="trusted">The distinct PEM trust bundles that members loaded at startup. Empty if no member uses TLS.</param>
     /// <param name="tls">The TLS settings of the accepted manifest, or null for plain text.</param>
     /// <param name="outside">The Secrets that the manifest references, or null if the operator issues all certificates.</param>
     /// <param name="shown">
-    /// Returns the serial number of the certificate that a member presents to clients, or null if it presents no certificate.
+    /// Returns the serial number of the certificate that a member presents to clients, or null if the member presents no certificate.
     /// </param>
-    /// <param name="successor">The TLS settings and Secrets of the successor cluster, or null if no successor is pending.</param>
+    /// <param name="successor">
+    /// The TLS settings and Secrets of the restored cluster that will replace this cluster. Null if no replacement is pending.
+    /// </param>
     public CertificatesLive Read(
         IReadOnlyCollection<string> trusted,
         EtcdTls? tls,
@@ -82,7 +84,9 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         };
     }
 
-    /// <summary>Returns the TLS credentials with which the operator connects to members, or null if it has no credentials.</summary>
+    /// <summary>
+    /// Returns the TLS credentials with which the operator connects to members, or null if the operator has no credentials.
+    /// </summary>
     public EtcdIdentity? Identity() =>
         Find(names.OperatorCertificate) is { } secret
         && CertificateSecret.PairIn(secret) is { } pair
@@ -103,8 +107,8 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             .OfType<V1Secret>();
 
     /// <summary>
-    /// Returns the CAs that members trust. The longest bundle comes first, because it is the newest bundle during a rolling restart. If no
-    /// member is running, the operator's own trust bundle is used.
+    /// Returns the CAs that members trust. The CAs from the longest trust bundle come first, because the longest bundle is the newest
+    /// during a rolling restart. If no member is running, this method uses the operator's own trust bundle.
     /// </summary>
     private (string KeyId, string Pem)[] Known(IReadOnlyCollection<string> trusted)
     {
@@ -135,7 +139,9 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         };
     }
 
-    /// <summary>Returns whether a certificate is due for renewal and a new certificate would have a better validity period.</summary>
+    /// <summary>
+    /// Returns true if the certificate is due for renewal and a new certificate would become valid sooner or expire later.
+    /// </summary>
     private bool IsDue(StoredCertificate certificate, OpenedAuthority? signer)
     {
         if (now >= certificate.Expires)
@@ -145,7 +151,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
 
         if (now < certificate.Begins)
         {
-            // The certificate was issued while the operator's clock was ahead.
+            // The certificate is not valid yet, because the operator's clock was ahead when the certificate was issued.
             return signer is null || signer.Begins < certificate.Begins;
         }
 
@@ -164,7 +170,10 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
                 ?? secret.Metadata.CreationTimestamp
                 ?? DateTimeOffset.MinValue;
 
-    /// <summary>Returns a Secret only if it belongs to this cluster. A Prometheus cluster may own a Secret with a matching name.</summary>
+    /// <summary>
+    /// Returns the named Secret, or null if it does not belong to this etcd cluster. A Prometheus cluster may own a Secret with the same
+    /// name.
+    /// </summary>
     private V1Secret? Find(string name) =>
         secrets.TryGetValue(new(names.Cluster.Namespace, name), out var secret)
         && Ownership.IsOurs(secret.Metadata, owner)

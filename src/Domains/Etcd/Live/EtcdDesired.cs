@@ -11,7 +11,8 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>The desired state of one cluster and the location of its manifest in Git.</summary>
 /// <param name="NewIncarnation">
-/// The token to use if a record must be created. The caller generates it, because the planner is a pure function.
+/// The random ID to assign to the cluster if the operator must create a cluster record. The caller generates the ID, because the planner is
+/// a pure function.
 /// </param>
 public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repository, AcceptedSpec Source, string NewIncarnation)
     : IDesired
@@ -22,18 +23,18 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     /// <inheritdoc/>
     public string Commit => Source.Commit;
 
-    /// <summary>Whether the desired state was read from Git rather than from the cluster's record.</summary>
+    /// <summary>True if the desired state was read from Git. False if it was read from the cluster's record ConfigMap.</summary>
     public bool IsFromGit { get; init; } = true;
 
     /// <summary>
-    /// Creates the desired state from the record, for a cluster that has had no usable manifest since the operator started. The result uses
-    /// the last accepted spec and preserves any suspension, hibernation, deletion or approval. Returns null if the record has no accepted
-    /// spec.
+    /// Creates the desired state from the cluster record. The operator needs this fallback if it has not read a usable manifest for the
+    /// cluster since startup. The result uses the last accepted spec and preserves any suspension, hibernation, deletion or approval.
+    /// Returns null if the cluster record has no accepted spec.
     /// </summary>
     /// <param name="wasSuspended">
-    /// Whether the cluster was suspended. Used if an older operator wrote the record without this information.
+    /// True if the cluster was suspended. Used only if an older operator wrote the cluster record without this information.
     /// </param>
-    /// <param name="newIncarnation">The token to use if a record must be created.</param>
+    /// <param name="newIncarnation">The random ID to assign to the cluster if the operator must create a cluster record.</param>
     public static EtcdDesired? FromRecord(
         ClusterKey cluster,
         OwnerId owner,
@@ -67,7 +68,9 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     /// <summary>The earlier versions of the manifest that this operator process has read from Git, newest first.</summary>
     public ImmutableArray<AcceptedSpec> Earlier { get; init; } = [];
 
-    /// <summary>The name of the third-party operator for which the manifest was written, or null for a native manifest.</summary>
+    /// <summary>
+    /// The name of the third-party operator for which the manifest was written. Null if the manifest uses this operator's own format.
+    /// </summary>
     public string? WrittenFor { get; init; }
 
     /// <summary>Returns a copy whose <c>Earlier</c> list includes the previous desired state.</summary>
@@ -92,7 +95,10 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
 
     public EtcdSpec Spec => Source.Spec;
 
-    /// <summary>The TLS configuration that members use at the current stage of the migration to the manifest's settings.</summary>
+    /// <summary>
+    /// The TLS configuration that members should use now. During a TLS migration, this is an intermediate stage on the way to the
+    /// manifest's settings.
+    /// </summary>
     public EtcdTransport Transport { get; init; } = EtcdTransport.Plain;
 
     /// <summary>The running etcd cluster to import, or null if the manifest does not request an import.</summary>
@@ -100,14 +106,14 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public AskedImport? Import { get; init; }
 
     /// <summary>
-    /// Returns whether the manifest in Git requests the import that the record describes. The record is not sufficient evidence, because
-    /// any user who can edit ConfigMaps can change it.
+    /// Returns true if the manifest in Git requests the given import from the cluster record. The cluster record is not trusted by itself,
+    /// because any user who can edit ConfigMaps can change it.
     /// </summary>
     public bool AsksFor(ImportedCluster import) => IsFromGit && Spec.ImportFrom?.Endpoint == import.From.Endpoint;
 
     /// <summary>
-    /// The namespace of the operator's pods. An empty string matches any namespace. Null means that the namespace is unknown, in which case
-    /// a NetworkPolicy keeps its current namespace, if it has one.
+    /// The namespace of the operator's pods. An empty string matches any namespace. Null means that the namespace is unknown. An existing
+    /// NetworkPolicy then continues to allow operator traffic from the namespace that it already specifies.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? OperatorNamespace { get; init; }
@@ -124,7 +130,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public DateTimeOffset? RestartBefore { get; init; }
 
     /// <summary>
-    /// Returns the desired state based on the last accepted manifest. A newer commit takes effect only after a separate step accepts it.
+    /// Returns the desired state based on the last accepted manifest. A newer commit takes effect only after the operator accepts that
+    /// commit in a separate step.
     /// </summary>
     public EtcdDesired InForce(EtcdLive live) =>
         Under(live.Record?.Accepted ?? Source, live) with
@@ -134,9 +141,9 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
         };
 
     /// <summary>
-    /// Returns the desired state from which a member's missing StatefulSet is created. A member that is waiting for its rolling restart
-    /// keeps its previous manifest. A new member uses the accepted manifest, but runs the same etcd release as the other members until the
-    /// accepted release has been tested.
+    /// Returns the desired state from which the operator creates a member's missing StatefulSet. A member that is waiting for its rolling
+    /// restart keeps the previous manifest. A new member uses the accepted manifest. Until the new etcd release has been tested, however,
+    /// the new member runs the same release as the other members.
     /// </summary>
     public EtcdDesired Starting(EtcdLive live, int index)
     {
@@ -155,7 +162,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             return WithoutDowngrade(live);
         }
 
-        // If Kubernetes rejected the previous StatefulSet, only a newer commit can fix the error.
+        // If Kubernetes rejected the StatefulSet from the previous manifest, use the accepted manifest, because only a newer commit can fix
+        // the error.
         var former = BeforeItsTurn(live, waiting, index);
         var isRefused = live.Members.Any(member => member.Index == index && member.IsSetRefused);
         return (isRefused ? WithReleaseOf(waiting).WithStorage(former.Spec.Storage) : former).WithoutDowngrade(live);
@@ -173,15 +181,18 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
         return Under(waiting.Run with { Spec = spec with { Storage = storage } }, live);
     }
 
-    /// <summary>Returns the spec that waiting members run. Prefers the version from Git over the copy in the record.</summary>
+    /// <summary>
+    /// Returns the spec of the members that are waiting for their rolling restart. Prefers the spec in Git over the copy in the cluster
+    /// record.
+    /// </summary>
     public EtcdSpec Ran(WaitingMembers waiting) =>
-        // A user who can edit ConfigMaps could change the record to inject an image or flags that no policy has checked.
+        // A user who can edit ConfigMaps could change the cluster record to inject an image or flags that no policy has checked.
         SpecOf(waiting.Run.BlobId) ?? waiting.Run.Spec;
 
     /// <summary>
-    /// Returns whether the rollout of the accepted release has yet to begin, because the release is untested or restarts are postponed.
-    /// This prevents a growing cluster from running two releases in the meantime. Members without volumes are upgraded by replacement, so
-    /// their replacements use the new release.
+    /// Returns true if the rollout of the new etcd release has not started, because the release is untested or restarts are postponed. New
+    /// members then use the previous release, so that a growing cluster does not run two releases. Members with ephemeral storage are
+    /// upgraded by replacing them, so their replacements use the new release.
     /// </summary>
     private bool IsReleaseToCome(EtcdLive live, EtcdRecord record) =>
         record.SnapshotDue
@@ -195,7 +206,7 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     private static bool IsNew(EtcdRecord record, WaitingMembers waiting, int index) =>
         (record.Intent is EtcdIntent.Add { Index: var joining } && joining == index) || !waiting.Indexes.Contains(index);
 
-    /// <summary>Returns a copy that uses the etcd release of the waiting members.</summary>
+    /// <summary>Returns a copy with the etcd release of the members that are waiting for their rolling restart.</summary>
     public EtcdDesired WithReleaseOf(WaitingMembers waiting)
     {
         var ran = Ran(waiting);
@@ -203,8 +214,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     }
 
     /// <summary>
-    /// Returns whether a voter already runs a newer minor release than the waiting members. A member with the older release may then be
-    /// unable to join.
+    /// Returns true if a voter already runs a newer minor release than the members that are waiting for their rolling restart. A member
+    /// with the older release may then be unable to join.
     /// </summary>
     private bool IsLeft(EtcdLive live, WaitingMembers waiting)
     {
@@ -213,8 +224,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     }
 
     /// <summary>
-    /// Keeps the newer release during a downgrade, until at least one voter runs the older release. Before that point, the older release
-    /// could neither open the member's data nor join the cluster. The member is downgraded later in the rollout.
+    /// During a downgrade, returns a copy with the newer etcd release until at least one voter runs the older release. Before that point,
+    /// the older release could neither open the member's data nor join the cluster. The member is downgraded later in the rollout.
     /// </summary>
     private EtcdDesired WithoutDowngrade(EtcdLive live) =>
         live.Record?.DowngradedFrom is { } former
@@ -234,7 +245,9 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     private EtcdDesired WithStorage(EtcdStorage storage) =>
         Spec.Storage == storage ? this : this with { Source = Source with { Spec = Spec with { Storage = storage } } };
 
-    /// <summary>Returns the desired state after a member has restarted with its final peer URL.</summary>
+    /// <summary>
+    /// Returns the desired state as it will be after the member has restarted with its target peer URL (TLS or plain text).
+    /// </summary>
     public EtcdDesired Moved(int index) =>
         ReferenceEquals(Transport.Moved(index), Transport) ? this : this with { Transport = Transport.Moved(index) };
 
@@ -252,7 +265,9 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
         };
     }
 
-    /// <summary>Returns the desired state that members would need now if the specified manifest applied.</summary>
+    /// <summary>
+    /// Returns the desired state for the specified manifest, including the TLS configuration that members would need now.
+    /// </summary>
     public EtcdDesired Under(AcceptedSpec source, EtcdLive live) =>
         this with
         {
@@ -266,14 +281,19 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     /// <summary>The plan that reviewers saw before the change was merged, or null if the change was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
 
-    /// <summary>The incarnation that the manifest marks for deletion, or null if deletion is not requested.</summary>
+    /// <summary>
+    /// The incarnation (unique ID) of the cluster that the manifest's tombstone annotation marks for deletion. Null if deletion is not
+    /// requested.
+    /// </summary>
     public string? Tombstone { get; init; }
 
-    /// <summary>The incarnation that the status branch last reported, or null if it has not reported this cluster.</summary>
+    /// <summary>
+    /// The cluster's incarnation (unique ID) as last reported on the Git status branch. Null if the branch has no status for this cluster.
+    /// </summary>
     public string? KnownUid { get; init; }
 
     /// <summary>
-    /// The next free member index that the status branch last reported for that incarnation, or null if it reported no index.
+    /// The next free member index that the Git status branch last reported for <c>KnownUid</c>. Null if the branch reported no index.
     /// </summary>
     public int? KnownNextIndex { get; init; }
 
@@ -292,7 +312,8 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     public DriftMode Mode => Spec.Mode ?? RepositoryMode;
 
     /// <summary>
-    /// Returns whether the manifest is fully applied in <c>report</c> mode, so that later drift is reported but not corrected.
+    /// Returns true if the cluster is in <c>report</c> mode and its manifest is fully applied. The operator then reports drift but does not
+    /// correct it.
     /// </summary>
     public bool KeepsChanges(EtcdLive live) => Mode == DriftMode.Report && live.Record is { ClusterId: not null, Unreached: false };
 }

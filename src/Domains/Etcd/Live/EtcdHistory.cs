@@ -20,7 +20,7 @@ internal sealed class EtcdHistory
     private (int Failed, long Since) _joins;
     private (int Index, long Since)? _addition;
 
-    /// <summary>The tracker that detects other operators writing the record.</summary>
+    /// <summary>Detects other operators that write the cluster's record ConfigMap.</summary>
     public required RecordWriters Writers { get; init; }
 
     /// <summary>The operations that Kubernetes or etcd recently rejected for this cluster.</summary>
@@ -43,20 +43,20 @@ internal sealed class EtcdHistory
     public AuthLive? Auth { get; set; }
 
     /// <summary>
-    /// The ID of the etcd cluster that reported <c>Auth</c>. A different cluster, such as a restored one, can have the same authentication
-    /// revision.
+    /// The ID of the etcd cluster that reported <c>Auth</c>. The ID is needed because a different cluster, such as a restored one, can have
+    /// the same authentication revision.
     /// </summary>
     public ulong? AuthOf { get; set; }
 
-    /// <summary>The external Secrets from the last observation, or null if the manifest does not reference any.</summary>
+    /// <summary>The user-provided Secrets from the last observation, or null if the manifest references no Secrets.</summary>
     public OutsideSecrets? Outside { get; set; }
 
     /// <summary>The URLs of the members that were queried in the last observation.</summary>
     public HashSet<string> Urls { get; set; } = [];
 
     /// <summary>
-    /// Runs observations of a cluster one at a time. This prevents a concurrent plan from mixing its results with those of the reconcile
-    /// loop.
+    /// Runs observations of a cluster one at a time. Otherwise, an observation for a plan could interfere with a concurrent observation by
+    /// the reconcile loop.
     /// </summary>
     public async Task<T> InTurnAsync<T>(Func<Task<T>> look, CancellationToken cancellationToken)
     {
@@ -72,8 +72,8 @@ internal sealed class EtcdHistory
     }
 
     /// <summary>
-    /// Calls <see cref="EtcdRecordJson.Read"/> and caches the result. Objects in the watch cache are immutable, so each version is parsed
-    /// only once.
+    /// Calls <see cref="EtcdRecordJson.Read"/> and caches the result. Objects in the watch cache are immutable, so each version of the
+    /// ConfigMap is parsed only once.
     /// </summary>
     public (EtcdRecord? Record, string? Fault) Read(V1ConfigMap configMap)
     {
@@ -86,7 +86,7 @@ internal sealed class EtcdHistory
         return (record, fault);
     }
 
-    /// <returns>The last known details of a deleted record. Null if the record exists or was never observed.</returns>
+    /// <returns>The last known details of a deleted cluster record. Null if the record exists or was never observed.</returns>
     public GoneRecord? RecordGone(EtcdRecord? record)
     {
         if (record is null)
@@ -124,8 +124,8 @@ internal sealed class EtcdHistory
     }
 
     /// <summary>
-    /// Resets a member's unresponsiveness timer if its StatefulSet has changed since the last observation. A recreated member gets the full
-    /// grace period.
+    /// Resets the timer for an unresponsive member if the member's StatefulSet has changed since the last observation. A recreated member
+    /// therefore gets the full grace period.
     /// </summary>
     public void NoteTemplate(int index, StatefulSetLive? set)
     {
@@ -138,7 +138,8 @@ internal sealed class EtcdHistory
     }
 
     /// <summary>
-    /// Applies the grace period to the members of an imported cluster. Only their responses are considered, because their pods are unknown.
+    /// Applies the grace period to the original members of an imported cluster. The operator cannot see their pods, so it considers only
+    /// whether the members respond.
     /// </summary>
     public ImportLive Evaluate(ImportLive import, TimeSpan grace, TimeProvider time) =>
         import with
@@ -194,8 +195,8 @@ internal sealed class EtcdHistory
     }
 
     /// <returns>
-    /// The time for which a planned new member has been missing from etcd's member list while the cluster is stable and all voters are
-    /// healthy. Null if the cluster is not in this state.
+    /// How long a planned new member has been missing from the etcd member list. The time counts only while the cluster is stable and all
+    /// voters are healthy. Null if no new member is pending or these conditions are not met.
     /// </returns>
     public TimeSpan? AdditionPendingFor(EtcdLive live, TimeProvider time)
     {

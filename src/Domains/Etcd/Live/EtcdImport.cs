@@ -15,7 +15,10 @@ public sealed record ImportedCluster(OtherEtcd From, IReadOnlyList<ForeignMember
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ulong? Leaving { get; init; }
 
-    /// <summary>Whether a tombstone has reversed the import. The operator's members then leave, and the original members remain.</summary>
+    /// <summary>
+    /// True if a tombstone annotation has canceled the import. The operator's members then leave the cluster, and the original members
+    /// remain.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsGivenBack { get; init; }
 
@@ -46,8 +49,8 @@ public sealed record ImportLive(ImmutableArray<ForeignMemberLive> Members)
     public string? Fault { get; init; }
 
     /// <summary>
-    /// Whether queries are postponed until the manifest is merged. For a pull request, the operator connects only to addresses that its
-    /// configuration allows.
+    /// True if the operator will not query the imported cluster until the manifest is merged. For a pull request, the operator connects
+    /// only to addresses that the operator configuration allows.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAskedAfterMerge { get; init; }

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>A change to etcd that the operator writes to the record before performing it.</summary>
+/// <summary>A planned change to etcd. The operator writes the change to the cluster's record ConfigMap before performing it.</summary>
 [JsonDerivedType(typeof(Bootstrap), "bootstrap")]
 [JsonDerivedType(typeof(Add), "add")]
 [JsonDerivedType(typeof(Remove), "remove")]
@@ -11,37 +11,38 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 public abstract record EtcdIntent(int Index)
 {
     /// <summary>
-    /// Allows the seed member to start with an empty volume and the initial cluster state <c>new</c>. The intent is cleared once the
-    /// cluster ID is recorded.
+    /// Allows the cluster's first member to start with an empty volume and the initial cluster state <c>new</c>. The operator clears this
+    /// intent once it has recorded the etcd cluster ID.
     /// </summary>
     public sealed record Bootstrap(int Index) : EtcdIntent(Index)
     {
         /// <summary>
-        /// The PVC UID of a seed member that never started and is being recreated, or null if there is no such PVC. This must never
-        /// identify a PVC that has held other cluster data.
+        /// The UID of the first member's PVC, if that member never started and is being recreated. Null otherwise. This UID must never
+        /// identify a PVC that has held other etcd data.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string? EmptyClaim { get; init; }
 
-        /// <summary>The snapshot from which the seed member starts, or null if it starts empty.</summary>
+        /// <summary>The snapshot from which the first member starts, or null if the member starts empty.</summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public EtcdRestore? From { get; init; }
 
         /// <summary>
-        /// Whether the snapshot has been restored to the seed member's volume. The seed member never starts before the restore is complete.
+        /// True if the snapshot has been restored to the first member's volume. The member never starts before the restore is complete.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsRestored { get; init; }
 
         /// <summary>
-        /// Whether the seed member has run while the operator could not query it. Its volume may contain data and is therefore kept.
+        /// True if the first member ran at a time when the operator could not query it. The member's volume may contain data and is
+        /// therefore kept.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool HasRun { get; init; }
 
         /// <summary>
-        /// Whether the seed member starts a new incarnation of a cluster that had data. A user has approved its initial data, so later
-        /// manifests cannot change that data.
+        /// True if this is the first member of a cluster that replaces a cluster with data. A user has approved the source of the initial
+        /// data, so later manifests cannot change that source.
         /// </summary>
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsSuccessor { get; init; }
@@ -50,7 +51,10 @@ public abstract record EtcdIntent(int Index)
     /// <summary>The member joins as a learner and is promoted.</summary>
     public sealed record Add(int Index) : EtcdIntent(Index);
 
-    /// <summary>The member is removed. Its Kubernetes objects and volume are deleted after etcd no longer lists it.</summary>
+    /// <summary>
+    /// The member is removed. The operator deletes the member's Kubernetes objects and volume after the member has left the etcd member
+    /// list.
+    /// </summary>
     /// <param name="MemberId">The member's etcd ID, which prevents the removal of a different member with the same peer URL.</param>
     public sealed record Remove(int Index, ulong MemberId, RemovalReason Reason) : EtcdIntent(Index)
     {
@@ -63,12 +67,12 @@ public abstract record EtcdIntent(int Index)
     }
 
     /// <summary>
-    /// The member's pod is recreated with the desired spec and keeps its data. The intent records that the operator caused the downtime. If
-    /// the member does not return, the operator therefore stops the rollout instead of replacing the member as lost.
+    /// The member's pod is recreated with the desired spec and keeps its data. This intent records that the operator caused the downtime.
+    /// If the member does not return, the operator stops the rollout and does not replace the member.
     /// </summary>
     /// <param name="From">
-    /// The version that the member ran before, or null if it did not report one. The member's data is assumed to have this version until
-    /// the member responds again.
+    /// The etcd version that the member ran before the restart, or null if the member reported no version. The member's data is assumed to
+    /// have this version until the member responds again.
     /// </param>
     public sealed record Update(int Index, EtcdVersion? From = null) : EtcdIntent(Index)
     {
@@ -83,21 +87,23 @@ public abstract record EtcdIntent(int Index)
 
 public enum RemovalReason
 {
-    /// <summary>The desired size is smaller.</summary>
+    /// <summary>The cluster is being scaled down.</summary>
     Shrink,
 
     /// <summary>The member's data is gone.</summary>
     Wiped,
 
-    /// <summary>The member has been unreachable beyond the grace period, or never joined.</summary>
+    /// <summary>The member has been unreachable for longer than the grace period, or has never joined the cluster.</summary>
     Lost,
 
-    /// <summary>etcd no longer lists the member, although the operator did not remove it. Only its Kubernetes objects remain.</summary>
+    /// <summary>
+    /// The member has left the etcd member list, although the operator did not remove it. Only the member's Kubernetes objects remain.
+    /// </summary>
     Departed,
 
-    /// <summary>The member's history diverges from the history that a user has chosen to keep.</summary>
+    /// <summary>The cluster's data has diverged, and a user has chosen to discard this member's side.</summary>
     Discarded,
 
-    /// <summary>etcd has detected that the member's data differs from the matching data of the other members.</summary>
+    /// <summary>etcd has detected that the member's data differs from the data on which the other members agree.</summary>
     Corrupt,
 }

@@ -4,15 +4,16 @@ using System.Globalization;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Compares the member lists that individual members return. A linearizable read normally guarantees a correct list. However, a member that
-/// was forced into a single-member cluster also has a quorum.
+/// Compares the etcd member lists that individual members return. A linearizable read normally guarantees a correct list. However, a member
+/// that was forced into a single-member cluster has its own quorum and returns a different list.
 /// </summary>
 internal static class EtcdLists
 {
     /// <param name="given">
-    /// The lists from members that serve linearizable reads, most trusted first. A list is null if the member did not return it.
+    /// The member lists from the members that serve linearizable reads, most trusted first. A list is null if the member did not return
+    /// one.
     /// </param>
-    /// <returns>The first available list, and the members that did not return the same list.</returns>
+    /// <returns>The first available member list, and the members that did not return an identical list.</returns>
     public static (MembershipLive? List, ImmutableArray<OtherListLive> Others) Compare(
         IReadOnlyList<(int Index, MembershipLive? List)> given
     )
@@ -23,7 +24,8 @@ internal static class EtcdLists
     }
 
     /// <summary>
-    /// Returns the cluster state with the specified list as the authoritative member list. Entries are matched to members by peer URL.
+    /// Returns a copy of the cluster state that treats the specified etcd member list as authoritative. The list's entries are matched to
+    /// members by peer URL.
     /// </summary>
     public static EtcdLive Believe(EtcdLive live, MembershipLive? list)
     {
@@ -67,7 +69,10 @@ internal static class EtcdLists
         return string.Create(CultureInfo.InvariantCulture, $"{list.ClusterId:x}: ") + string.Join(' ', ids.Order(StringComparer.Ordinal));
     }
 
-    /// <summary>Compares two lists without member names, because a member's name appears only after its first start.</summary>
+    /// <summary>
+    /// Returns whether two etcd member lists match. Member names are ignored, because etcd lists a name only after the member's first
+    /// start.
+    /// </summary>
     private static bool IsSame(MembershipLive? one, MembershipLive? other) =>
         one is not null && other is not null && Key(one) == Key(other);
 }

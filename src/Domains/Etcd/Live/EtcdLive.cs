@@ -7,42 +7,45 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// One observation of a cluster. It contains only data, without clients or clocks. A value that could not be observed is null, which must
-/// not be interpreted as healthy or absent.
+/// One observation of a cluster. It contains only data, without clients or clocks. A value that could not be observed is null. Callers must
+/// not interpret such a null as healthy or absent.
 /// </summary>
 public sealed record EtcdLive
 {
     public required ClusterKey Cluster { get; init; }
 
-    /// <summary>The cluster's record, or null if it does not exist.</summary>
+    /// <summary>The content of the cluster's record ConfigMap, or null if the cluster has no record.</summary>
     public EtcdRecord? Record { get; init; }
 
     /// <summary>The resourceVersion of the record's ConfigMap, used for compare-and-swap.</summary>
     public string? RecordVersion { get; init; }
 
     /// <summary>
-    /// A record that this operator process observed earlier and that has since been deleted. Null if no record has disappeared.
+    /// The last known details of the cluster record, if the record was deleted after this operator process observed it. Null otherwise.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public GoneRecord? RecordGone { get; init; }
 
-    /// <summary>The reason why an existing record could not be read, or null if there was no error.</summary>
+    /// <summary>The reason why the cluster's record ConfigMap could not be parsed, or null if there was no error.</summary>
     public string? RecordFault { get; init; }
 
-    /// <summary>Another operator that also writes the record, or null if there is no conflict.</summary>
+    /// <summary>Another operator that also writes the cluster's record ConfigMap, or null if there is no conflict.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public OtherOperator? OtherWriter { get; init; }
 
-    /// <summary>Whether the cluster's namespace does not exist, so the cluster cannot be created.</summary>
+    /// <summary>True if the cluster cannot be created because its namespace does not exist.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NamespaceMissing { get; init; }
 
-    /// <summary>The objects that use this cluster's object names but lack the operator's owner label, as <c>Kind/name</c>.</summary>
+    /// <summary>
+    /// The Kubernetes objects that have a name that this cluster needs but lack the operator's owner label. Each entry has the format
+    /// <c>Kind/name</c>.
+    /// </summary>
     public ImmutableArray<string> Foreign { get; init; } = [];
 
     /// <summary>
-    /// An object with exactly the cluster's name, as <c>Kind/name</c>, or null if there is no such object. Other etcd operators always
-    /// create such an object, but this operator never does.
+    /// A Service or StatefulSet that has the same name as the cluster, in the format <c>Kind/name</c>. Null if there is no such object.
+    /// Other etcd operators always create such an object, but this operator never does.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Namesake { get; init; }
@@ -60,18 +63,19 @@ public sealed record EtcdLive
     public MembershipLive? Membership { get; init; }
 
     /// <summary>
-    /// One member's local copy of the member list. It is a source of peer URLs only and is not authoritative for membership. Null unless
-    /// quorum is lost and the cluster uses TLS or is migrating to or from TLS.
+    /// One member's local copy of the etcd member list. The operator uses this copy only to look up peer URLs, never to determine
+    /// membership. The value is set only after quorum loss in a cluster that uses TLS or is migrating to or from TLS.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MembershipLive? ListOfOne { get; init; }
 
     /// <summary>
-    /// The members that serve linearizable reads but did not confirm <see cref="Membership"/>. Each member is queried individually.
+    /// The members that serve linearizable reads but did not return the same member list as <see cref="Membership"/>. Each member is
+    /// queried individually.
     /// </summary>
     public ImmutableArray<OtherListLive> OtherLists { get; init; } = [];
 
-    /// <summary>Every member that Kubernetes or etcd knows, by index.</summary>
+    /// <summary>All members that have a Kubernetes object or an entry in the etcd member list, sorted by index.</summary>
     public ImmutableArray<MemberLive> Members { get; init; } = [];
 
     /// <summary>The running cluster that is being imported, or null if no import is in progress.</summary>
@@ -86,21 +90,23 @@ public sealed record EtcdLive
     [JsonIgnore]
     public IEnumerable<MemberLive> Voters => Members.Where(member => member.Entry is { IsLearner: false });
 
-    /// <summary>The volumes of replaced members that the record retains.</summary>
+    /// <summary>The volumes of replaced members. They are kept until the replacements become voters.</summary>
     public ImmutableArray<RetainedVolumeLive> RetainedVolumes { get; init; } = [];
 
-    /// <summary>The volumes of earlier incarnations of the cluster. The operator never deletes them.</summary>
+    /// <summary>
+    /// The volumes of earlier clusters with this name, such as a cluster that a restore replaced. The operator never deletes these volumes.
+    /// </summary>
     public ImmutableArray<RetainedVolumeLive> FormerVolumes { get; init; } = [];
 
     /// <summary>
-    /// The member list entries with a peer URL that the operator never assigned. This includes URLs that match the cluster's naming scheme
-    /// but have an unused index.
+    /// The entries in the etcd member list whose peer URL the operator never assigned. This includes URLs that match the cluster's naming
+    /// scheme but have an unused index.
     /// </summary>
     public ImmutableArray<MemberEntry> UnknownEntries { get; init; } = [];
 
     /// <summary>
-    /// The differences between the live objects and the objects rendered from Git. The observer does not render objects, so this property
-    /// is set later.
+    /// The differences between the live objects and the objects rendered from Git. The observer does not render objects, so
+    /// <c>EtcdDomain</c> sets this property after the observation.
     /// </summary>
     public ImmutableArray<DriftFact> Drifts { get; init; } = [];
 
@@ -124,8 +130,8 @@ public sealed record EtcdLive
     public CertificatesLive? Certificates { get; init; }
 
     /// <summary>
-    /// etcd's authentication state, or null if it was not queried or no member responded. The operator queries it if the record is missing,
-    /// or if the manifest or the record involves authentication.
+    /// etcd's authentication state, or null if the state was not queried or no member responded. The operator queries the state if the
+    /// cluster record is missing, if the manifest sets <c>spec.auth</c>, or if the operator has previously enabled authentication.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public AuthLive? Auth { get; init; }
@@ -135,8 +141,8 @@ public sealed record EtcdLive
     public ClaimLive? SnapshotClaim { get; init; }
 
     /// <summary>
-    /// The snapshot on another cluster's PVC that the manifest references, as listed in that cluster's record. Null if the manifest has no
-    /// such reference or the record does not list the snapshot.
+    /// The snapshot to restore, if the manifest references a file on another cluster's snapshot PVC. The details come from the other
+    /// cluster's record ConfigMap. Null if the manifest has no such reference or that record does not list the file.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public KeptSnapshot? KeptElsewhere { get; init; }
@@ -167,15 +173,15 @@ public sealed record EtcdLive
     public MemberHashes? Hashes { get; init; }
 
     /// <summary>
-    /// Whether etcd stores old revisions that compaction would discard. The operator queries this only during a <c>NOSPACE</c> alarm. False
-    /// at other times, or if no member responds.
+    /// True if etcd stores old revisions that compaction would discard. The operator checks this only during a <c>NOSPACE</c> alarm. The
+    /// value is false at other times, or if no member responds.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasHistory { get; init; }
 
     /// <summary>
-    /// A description of the prefixes with the most keys, or null if it is unavailable. The operator queries this only during a
-    /// <c>NOSPACE</c> alarm that compaction cannot resolve.
+    /// A description of the key prefixes that contain the most keys, or null if the description is unavailable. The operator queries the
+    /// prefixes only during a <c>NOSPACE</c> alarm that compaction cannot resolve.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MostKeys { get; init; }
@@ -197,11 +203,14 @@ public sealed record EtcdLive
             .OrderBy(alarm => alarm.MemberId)
             .ThenBy(alarm => alarm.Name, StringComparer.Ordinal);
 
-    /// <summary>Whether membership, leadership and health have been stable for the settle time.</summary>
+    /// <summary>
+    /// True if membership, leadership and health have not changed for the settle time, which is the required wait between changes.
+    /// </summary>
     public required bool Settled { get; init; }
 
     /// <summary>
-    /// The remaining settle time, or null if it has elapsed. This value only schedules the next observation and does not affect decisions.
+    /// The time until the cluster counts as stable, or null if the cluster is already stable. This value only schedules the next
+    /// observation and does not affect decisions.
     /// </summary>
     [JsonIgnore]
     public TimeSpan? SettlesIn { get; init; }
@@ -211,24 +220,26 @@ public sealed record EtcdLive
 /// <param name="Refusals">The etcd error messages from the voters that did not return a hash, by member index.</param>
 public sealed record MemberHashes(IReadOnlyDictionary<int, DataHash> ByIndex, IReadOnlyDictionary<int, string> Refusals);
 
-/// <summary>Another operator that has the same operator ID but uses a different lease.</summary>
-/// <param name="Name">The name of the other operator's process, as stored in the record.</param>
-/// <param name="IsTold">Whether the record flags the conflict, so that the other operator also stops.</param>
+/// <summary>Another operator that has the same operator ID but uses a different leader election lease.</summary>
+/// <param name="Name">The name of the other operator's process, as stored in the cluster's record ConfigMap.</param>
+/// <param name="IsTold">True if the conflict is flagged on the record ConfigMap, so that the other operator also stops.</param>
 public sealed record OtherOperator(string Name, bool IsTold);
 
-/// <summary>The last known details of a deleted record.</summary>
+/// <summary>The last known details of a deleted cluster record.</summary>
 /// <param name="NextIndex">The next free member index. All former members had a lower index, even if their objects no longer exist.</param>
 public sealed record GoneRecord(string Incarnation, int NextIndex)
 {
     /// <summary>
-    /// The complete record, if it cannot be rebuilt from running members. This applies if the cluster is hibernating, is deleted or has
-    /// multiple incarnations. Null otherwise.
+    /// The complete cluster record, or null if the record can be rebuilt from running members. A rebuild is impossible if the cluster is
+    /// hibernating or deleted. It is also impossible if the record describes an earlier cluster or a pending replacement.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRecord? Whole { get; init; }
 }
 
-/// <summary>The spec hashes of the objects that all members share. A hash is null if the object does not exist.</summary>
+/// <summary>
+/// The spec hashes of the Services and the PodDisruptionBudget, which all members share. A hash is null if the object does not exist.
+/// </summary>
 public sealed record SharedObjectsLive(string? PeerServiceHash, string? ClientServiceHash, string? DisruptionBudgetHash);
 
 /// <param name="Hash">The hash of the rendered NetworkPolicy, or null if the policy does not exist.</param>
@@ -252,7 +263,7 @@ public sealed record MissingConnection(int Index, int To);
 public sealed record RefusedService(string Hash, Blocker Why)
 {
     /// <summary>
-    /// Whether the repository's policy forbids the Service. In that case, the operator does not send it to the API server.
+    /// True if the repository's policy forbids the Service. In that case, the operator does not send the Service to the API server.
     /// </summary>
     internal bool IsForbidden => Why.Kind == ReconcileBlockers.AcceptedNotAllowed;
 }

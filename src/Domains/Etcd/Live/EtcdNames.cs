@@ -16,8 +16,8 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     public const string VoterRole = "voter";
 
     /// <summary>
-    /// The pod annotation that contains the PEM certificates of the trusted CAs. etcd reads these certificates only at startup, so they are
-    /// part of the pod template.
+    /// The pod annotation that contains the PEM certificates of the trusted CAs. etcd reads these certificates only at startup, so the
+    /// operator stores them in the pod template.
     /// </summary>
     public const string TrustAnnotation = "gitops-operator.dev/trusted-authorities";
 
@@ -28,7 +28,8 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     public const string RotationAnnotation = "gitops-operator.dev/rotation";
 
     /// <summary>
-    /// The annotation that records when each previous CA was replaced. It is set on every Secret that contains a trust bundle.
+    /// The annotation that records when each previous CA was replaced. The operator sets the annotation on every Secret that contains a
+    /// trust bundle.
     /// </summary>
     public const string TrustHistoryAnnotation = "gitops-operator.dev/trust-history";
 
@@ -52,7 +53,7 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// <summary>The NetworkPolicy that restricts connections to members.</summary>
     public string NetworkPolicy => $"{Cluster.Name}-members";
 
-    /// <summary>ConfigMap that holds <see cref="EtcdRecord"/>.</summary>
+    /// <summary>The cluster's record ConfigMap, which holds the <see cref="EtcdRecord"/>.</summary>
     public string Record => $"{Cluster.Name}-record";
 
     /// <summary>The pod that takes a snapshot and verifies it.</summary>
@@ -64,11 +65,12 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// <summary>The ConfigMap that a user creates to request a snapshot.</summary>
     public string SnapshotRequest => $"{Cluster.Name}-snapshot-request";
 
-    /// <summary>The PVC that stores snapshots. Deleting this PVC requires a dedicated approval.</summary>
+    /// <summary>The PVC that stores snapshots. The operator deletes this PVC only if a user specifically approves its deletion.</summary>
     public string SnapshotClaim => Cluster.Name + SnapshotsSuffix;
 
     /// <summary>
-    /// Returns the cluster whose snapshot PVC would have the specified name, or null if the name does not match the naming scheme.
+    /// Returns the cluster that a snapshot PVC belongs to, based on the PVC's name. Returns null if the name does not match the naming
+    /// scheme.
     /// </summary>
     public static ClusterKey? ClusterOfSnapshotClaim(string @namespace, string claim) =>
         claim.EndsWith(SnapshotsSuffix, StringComparison.Ordinal) && claim.Length > SnapshotsSuffix.Length
@@ -91,12 +93,15 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     public string Claim(int index) => $"data-{Member(index)}-0";
 
     /// <summary>
-    /// Returns whether a PVC may belong to a member. The <c>data-</c> prefix is common, so the cluster label is also required.
+    /// Returns whether a PVC may belong to a member. Many unrelated PVCs have the <c>data-</c> prefix, so the PVC must also have the
+    /// cluster label.
     /// </summary>
     public static bool MayBeClaim(V1ObjectMeta claim) =>
         claim.Name.StartsWith("data-", StringComparison.Ordinal) && claim.Labels?.ContainsKey(ObjectLabels.Cluster) == true;
 
-    /// <summary>ConfigMap with the member's ETCD_INITIAL_CLUSTER, …_STATE and …_TOKEN.</summary>
+    /// <summary>
+    /// Returns the name of the member's boot ConfigMap, which sets the <c>ETCD_INITIAL_CLUSTER*</c> environment variables.
+    /// </summary>
     public string Boot(int index) => $"{Member(index)}-boot";
 
     /// <summary>The Secret that contains the certificates and private key of the cluster's CA.</summary>

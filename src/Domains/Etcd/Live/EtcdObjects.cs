@@ -64,10 +64,12 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         ];
 
     /// <summary>
-    /// Returns the objects that the operator does not own but whose names the cluster uses or will need. The names of removed members are
-    /// never reused, so they cannot conflict.
+    /// Returns the objects that have a name that the cluster needs but that the operator does not own. The names of removed members are
+    /// ignored, because the operator never reuses them.
     /// </summary>
-    /// <param name="ownIndexes">The indexes of the members that etcd lists or that have an object owned by the operator.</param>
+    /// <param name="ownIndexes">
+    /// The indexes of the members that are in the etcd member list or have an object that the operator owns.
+    /// </param>
     public ImmutableArray<string> Foreign(int nextIndex, IReadOnlySet<int> ownIndexes)
     {
         var found = ImmutableArray.CreateBuilder<string>();
@@ -182,9 +184,9 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
     public PodLive? Pod(int index) => Owned(_pods, _names.Pod(index)) is { } pod ? EtcdPod.Read(pod, SealedAt(index)) : null;
 
     /// <summary>
-    /// Returns when the operator last wrote the member's sealed boot ConfigMap, according to the managed fields. Returns null if the
-    /// ConfigMap is not sealed or the managed fields were removed. In that case, it is unknown whether a container started before the
-    /// ConfigMap was sealed.
+    /// Returns the time at which the operator last wrote the member's sealed boot ConfigMap (see <c>BootLive.Sealed</c>). The time comes
+    /// from the ConfigMap's managed fields. Returns null if the ConfigMap is not sealed or the managed fields were removed. The operator
+    /// then cannot determine whether a container started before the ConfigMap was sealed.
     /// </summary>
     private DateTime? SealedAt(int index) =>
         Owned(_configMaps, _names.Boot(index)) is { } boot && EtcdBoot.Read(_names, index, boot.Data).Sealed

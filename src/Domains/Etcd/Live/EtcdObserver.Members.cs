@@ -21,8 +21,8 @@ public sealed partial class EtcdObserver
             : member;
 
     /// <summary>
-    /// Returns the state of an unresponsive member's node, which indicates whether the member could still be running. Returns null if the
-    /// member responds or is not scheduled.
+    /// Returns the state of an unresponsive member's node. The node's state indicates whether the member could still be running. Returns
+    /// null if the member responds or its pod is not scheduled.
     /// </summary>
     private async Task<NodeState?> NodeAsync(PodLive? pod, bool answers, CancellationToken cancellationToken) =>
         !answers && pod is { Node: { } node } ? await nodes.ReadAsync(node, cancellationToken) : null;

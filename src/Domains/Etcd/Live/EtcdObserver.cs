@@ -210,7 +210,8 @@ public sealed partial class EtcdObserver(
     private static string? Shown(EndpointLive? answer) => (answer as EndpointLive.Reachable)?.Status.Certificate;
 
     /// <summary>
-    /// Returns whether the snapshot PVC was deleted, as opposed to never being created because the snapshot was rejected.
+    /// Returns true if the snapshot PVC is missing and was presumably deleted. Returns false if the PVC was never created because the
+    /// snapshot could not be started.
     /// </summary>
     private static bool IsClaimGone(EtcdObjects objects, EtcdHistory history) =>
         objects.SnapshotClaim is null && !history.Refusals.IsSnapshotRefused;

@@ -6,13 +6,13 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 public sealed record EtcdObserverOptions
 {
     /// <summary>
-    /// The minimum settle time. etcd considers a peer connected only after 5 seconds and rejects membership changes before then.
+    /// The minimum value of <c>Settle</c>. etcd considers a peer connected only after 5 seconds and rejects membership changes before then.
     /// </summary>
     public static readonly TimeSpan ShortestSettle = TimeSpan.FromSeconds(5);
 
     private readonly TimeSpan _settle = TimeSpan.FromSeconds(10);
 
-    /// <summary>The name that identifies this operator process as the writer of a record.</summary>
+    /// <summary>The name that identifies this operator process as the writer of a cluster's record ConfigMap.</summary>
     public string Writer { get; init; } = RecordWriters.NewName();
 
     /// <summary>The time after which an unresponsive member may be considered lost. The default is 30 seconds.</summary>
@@ -25,8 +25,8 @@ public sealed record EtcdObserverOptions
     public Backoff JoinRetry { get; init; } = new(TimeSpan.FromMinutes(5), TimeSpan.FromHours(1));
 
     /// <summary>
-    /// The backoff before the operator restarts a voter because a missing peer connection blocks a new member. The default is 1 minute,
-    /// doubling after each restart.
+    /// The backoff before the operator restarts a voter to restore a missing peer connection that blocks a new member. The default is 1
+    /// minute, doubling after each restart.
     /// </summary>
     public Backoff Reconnect { get; init; } = new(TimeSpan.FromMinutes(1), TimeSpan.FromHours(1));
 

@@ -11,8 +11,8 @@ internal static class EtcdPod
     private const string ContainerName = "etcd";
 
     /// <summary>
-    /// The messages that etcd logs when it has no data and cannot reach a peer. A sealed member logs them if and only if its volume is
-    /// empty. etcd 3.4 and later log the first message, which wraps the second.
+    /// The messages that etcd logs when it has no data and cannot reach a peer. A member whose boot ConfigMap is sealed (lists no peers)
+    /// logs these messages if and only if its volume is empty. etcd 3.4 and later log the first message, which includes the second.
     /// </summary>
     private static readonly string[] WordsOfLoss =
     [
@@ -48,14 +48,14 @@ internal static class EtcdPod
     private static readonly TimeSpan ClockGrain = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// The time that a kubelet has to report a pod's termination after the pod's grace period. After this time, the kubelet is considered
-    /// unavailable.
+    /// The extra time that a kubelet gets to report a pod's termination after the pod's termination grace period has ended. After this
+    /// time, the kubelet is considered unavailable.
     /// </summary>
     private static readonly TimeSpan EndTimeout = TimeSpan.FromMinutes(1);
 
     /// <param name="sealedAt">
-    /// The time at which the member's boot ConfigMap was sealed, according to the API server's clock. Null if the ConfigMap is not sealed
-    /// or the time is unknown.
+    /// The time at which the member's boot ConfigMap was sealed (see <c>BootLive.Sealed</c>), according to the API server's clock. Null if
+    /// the ConfigMap is not sealed or the time is unknown.
     /// </param>
     public static PodLive Read(V1Pod pod, DateTime? sealedAt)
     {
@@ -148,7 +148,7 @@ internal static class EtcdPod
 
     /// <summary>
     /// Returns the kubelet's reason for a waiting container. The kubelet alternates between ErrImagePull and ImagePullBackOff while it
-    /// retries an image pull. Both reasons produce the same text, so that the status does not change with each attempt.
+    /// retries an image pull. This method returns the same text for both reasons, so that the status does not change with each attempt.
     /// </summary>
     private static string Words(V1ContainerStateWaiting waiting, string? image)
     {

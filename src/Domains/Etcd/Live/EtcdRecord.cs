@@ -5,8 +5,9 @@ using GitOpsOperator.Reconcile.Reviews;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The persistent state that the operator needs in addition to a cluster's live objects. The record is stored in one ConfigMap and is
-/// written with compare-and-swap before each change to etcd. It is a cache of intent, not a source of truth.
+/// The cluster record, which holds the persistent state that the operator cannot read from a cluster's live objects. The record is stored
+/// in one ConfigMap. The operator writes it with compare-and-swap before each change to etcd. The record only caches the operator's intent
+/// and is not a source of truth.
 /// </summary>
 public sealed record EtcdRecord
 {
@@ -17,21 +18,22 @@ public sealed record EtcdRecord
     internal const int MaxFailedJoins = 1_000;
 
     /// <summary>
-    /// The maximum number of consecutive voter restarts to restore peer connections. After that, the operator requires manual intervention.
+    /// The maximum number of consecutive times that the operator restarts a voter to restore peer connections. After that, a user must
+    /// intervene.
     /// </summary>
     internal const int MaxReconnects = 3;
 
     public required string OwnerId { get; init; }
 
     /// <summary>
-    /// The unique ID of this incarnation of the cluster. It is also etcd's initial-cluster-token, which keeps members of different
-    /// incarnations apart.
+    /// The unique ID of this cluster. A recreated or restored cluster with the same name gets a new ID. The ID is also etcd's
+    /// initial-cluster-token, which prevents members of the old and new clusters from mixing.
     /// </summary>
     public required string Incarnation { get; init; }
 
     /// <summary>
-    /// The etcd cluster ID, recorded when the seed member first responds. The operator stops changing the cluster if it later observes a
-    /// different ID.
+    /// The etcd cluster ID, recorded when the cluster's first member responds for the first time. If the operator later observes a
+    /// different ID, it stops changing the cluster.
     /// </summary>
     public ulong? ClusterId { get; init; }
 
@@ -39,7 +41,7 @@ public sealed record EtcdRecord
     public required int NextIndex { get; init; }
 
     /// <summary>
-    /// The number of voters after the last join or intentional scale-down. If the cluster has fewer voters, lost members have not been
+    /// The number of voters after the last join or intentional scale-down. A lower actual count means that lost members have not been
     /// replaced yet.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -53,24 +55,24 @@ public sealed record EtcdRecord
     public WaitingMembers? Waiting { get; init; }
 
     /// <summary>
-    /// Whether a manifest was accepted in <c>report</c> mode and is not fully applied yet. This flag distinguishes a change in Git, which
-    /// the operator applies, from drift, which it only reports.
+    /// True if a manifest was accepted in <c>report</c> mode and is not fully applied yet. The operator uses this flag to distinguish Git
+    /// changes from drift. In this mode, it applies Git changes but only reports drift.
     /// </summary>
     public bool Unreached { get; init; }
 
     /// <summary>
-    /// Whether the operator has started but not finished restarting or removing members for the accepted manifest. A started rollout
-    /// continues even after the maintenance window closes.
+    /// True if a rollout is in progress, in which the operator restarts or removes members to apply the accepted manifest. A rollout that
+    /// has started continues even after the maintenance window closes.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasBegun { get; init; }
 
-    /// <summary>Whether the operator has enabled etcd authentication or was about to enable it.</summary>
+    /// <summary>True if the operator has enabled etcd authentication, or was about to enable it when this record was written.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasAuth { get; init; }
 
     /// <summary>
-    /// A reviewed change that is on hold because its plan has become riskier since the review. Null if no change is on hold.
+    /// A reviewed change that is on hold because its plan is now riskier than the plan that reviewers saw. Null if no change is on hold.
     /// </summary>
     public HeldChange? Held { get; init; }
 
@@ -83,7 +85,7 @@ public sealed record EtcdRecord
     /// <summary>The most recently stored snapshot.</summary>
     public KeptSnapshot? Snapshot { get; init; }
 
-    /// <summary>The older snapshots that still exist, newest first. Null if there are no older snapshots.</summary>
+    /// <summary>The remaining snapshots that precede <c>Snapshot</c>, newest first. Null if there are no such snapshots.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EarlierSnapshots? Earlier { get; init; }
 
@@ -100,8 +102,8 @@ public sealed record EtcdRecord
     public bool? Suspended { get; init; }
 
     /// <summary>
-    /// The members whose peer URLs use TLS according to etcd's member list, or null if this was not recorded. The operator needs this
-    /// information for members that are stopped, hibernating, or deleted with their volumes retained.
+    /// The members whose peer URLs use TLS according to the etcd member list, or null if this was not recorded. The operator needs this
+    /// information when members are stopped or hibernating, or were deleted with their volumes retained.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberIndexes? Encrypted { get; init; }
@@ -122,33 +124,38 @@ public sealed record EtcdRecord
     public int? Defragmenting { get; init; }
 
     /// <summary>
-    /// The members on which defragmentation has been attempted since the last completed maintenance. Each member gets one attempt. Null if
+    /// The members that the operator has tried to defragment since the last completed maintenance. Each member gets one attempt. Null if
     /// there has been no attempt.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MemberIndexes? Defragmented { get; init; }
 
     /// <summary>
-    /// The members and volumes that a tombstone has deleted or is about to delete. Null if the cluster is not being deleted.
+    /// The members and volumes that the operator has deleted, or is about to delete, because of a tombstone annotation. Null if the cluster
+    /// is not being deleted.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DeletedCluster? Deleted { get; init; }
 
-    /// <summary>The history that a user has chosen to discard after the cluster diverged. Null if no history is being discarded.</summary>
+    /// <summary>
+    /// The side of a diverged (split-brain) cluster that a user has chosen to discard. Null if no data is being discarded.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DiscardedHistory? Discarded { get; init; }
 
     /// <summary>
-    /// The volumes of replaced members, which are kept until the replacements become voters. Null if no volumes are retained.
+    /// The volumes of replaced members. Each volume is kept until the replacement member becomes a voter. Null if no volumes are retained.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RetainedVolumes? Retained { get; init; }
 
-    /// <summary>The incarnation that will replace the current one, or null if no replacement is pending.</summary>
+    /// <summary>The restored cluster that will replace this cluster, or null if no replacement is pending.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SuccessorCluster? Successor { get; init; }
 
-    /// <summary>The volumes of earlier incarnations, or null if there are no such volumes. The operator never deletes them.</summary>
+    /// <summary>
+    /// The volumes of earlier clusters with this name, or null if there are no such volumes. The operator never deletes these volumes.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RetainedVolumes? Former { get; init; }
 
@@ -158,7 +165,7 @@ public sealed record EtcdRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FormerRelease? DowngradedFrom { get; init; }
 
-    /// <summary>The cluster that is being imported. Null if there is no import, or after the last original member has left.</summary>
+    /// <summary>The cluster that is being imported. Null if there is no import or all original members have left.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ImportedCluster? Import { get; init; }
 
@@ -168,20 +175,22 @@ public sealed record EtcdRecord
 
     /// <summary>
     /// The number of consecutive new members that failed to join and were removed. A successful join or a newly accepted manifest resets
-    /// it. The count drives a backoff, without which a broken image would be retried continuously with a new index each time.
+    /// the count. The count determines the backoff before the next attempt. Without a backoff, the operator would retry a broken image
+    /// continuously and use up a member index each time.
     /// </summary>
     public int FailedJoins { get; init; }
 
     /// <summary>
-    /// The number of consecutive voter restarts to restore a peer connection that was blocking a new member. A successful join or a newly
-    /// accepted manifest resets it. The count limits these restarts, because they cannot fix a network partition.
+    /// The number of consecutive times that the operator restarted a voter because a missing peer connection blocked a new member. A
+    /// successful join or a newly accepted manifest resets the count. The operator limits these restarts, because they cannot fix a network
+    /// partition.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Reconnects { get; init; }
 
     /// <summary>
-    /// Returns whether accepting a manifest would leave the cluster unchanged. This is true if the manifest equals the accepted spec,
-    /// suspends the cluster, or requests a hibernation or deletion that is already recorded.
+    /// Returns true if accepting the manifest would not change the cluster. That is the case if the manifest's spec equals the accepted
+    /// spec or suspends the cluster. It is also the case if the manifest requests a hibernation or deletion that is already recorded.
     /// </summary>
     internal bool IsCarriedOut(EtcdClusterDocument document) =>
         document.Spec.Suspend
@@ -191,18 +200,18 @@ public sealed record EtcdRecord
 }
 
 /// <summary>
-/// A new incarnation of a cluster that is restored from a snapshot while the previous incarnation still exists. The operator stops the
-/// previous members only after the restore is complete, and it keeps their volumes.
+/// A new cluster that is restored from a snapshot to replace an existing cluster. The operator stops the old members only after the restore
+/// is complete, and it keeps their volumes.
 /// </summary>
-/// <param name="Incarnation">The value of <see cref="EtcdRecord.Incarnation"/> after the switch to the successor.</param>
-/// <param name="Seed">The index of the successor's first member.</param>
+/// <param name="Incarnation">The value of <see cref="EtcdRecord.Incarnation"/> after the switch to the new cluster.</param>
+/// <param name="Seed">The index of the new cluster's first member.</param>
 /// <param name="Approval">
-/// The digest that a user approved. Withdrawing the approval before the data is restored cancels the restore.
+/// The digest of the change that a user approved. If the user withdraws the approval before the data is restored, the restore is canceled.
 /// </param>
-/// <param name="Accepted">The manifest from which the successor is created.</param>
+/// <param name="Accepted">The manifest from which the new cluster is created.</param>
 public sealed record SuccessorCluster(string Incarnation, int Seed, string Approval, AcceptedSpec Accepted)
 {
-    /// <summary>The snapshot from which the successor starts. Null until the snapshot of <see cref="Survivor"/> has been taken.</summary>
+    /// <summary>The snapshot from which the new cluster starts. Null until the snapshot of <see cref="Survivor"/> has been taken.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdRestore? From { get; init; }
 
@@ -210,25 +219,30 @@ public sealed record SuccessorCluster(string Incarnation, int Seed, string Appro
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? Survivor { get; init; }
 
-    /// <summary>Whether the successor is a recovery from quorum loss. Such a recovery is canceled if the quorum returns.</summary>
+    /// <summary>
+    /// True if the new cluster is created to recover from quorum loss. The recovery is canceled if the old cluster regains quorum.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyWithoutQuorum { get; init; }
 
-    /// <summary>Whether the successor's data has been restored, so that the previous incarnation can be stopped.</summary>
+    /// <summary>True if the new cluster's data has been restored, so that the old cluster can be stopped.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestored { get; init; }
 }
 
 /// <summary>
-/// The position up to which a leader's log is known to be replicated. Neither number ever decreases within one history of a cluster. A
-/// leader with a lower position is therefore running on an older copy of the data (https://raft.github.io/raft.pdf, section 5.4 and figure
-/// 2).
+/// The position up to which a leader's Raft log is known to be replicated. The term and the index never decrease during normal operation. A
+/// leader with a lower position than the recorded one is therefore running on an older copy of the data (https://raft.github.io/raft.pdf,
+/// section 5.4 and figure 2).
 /// </summary>
 /// <param name="Term">The Raft term.</param>
 /// <param name="Index">The Raft commit index.</param>
 public sealed record LogPosition(ulong Term, ulong Index)
 {
-    /// <summary>Returns the position of the leader whose member list is trusted. Null if no leader is seen.</summary>
+    /// <summary>
+    /// Returns the log position of the leader, or null if no leader is observed. A leader is ignored if its etcd member list differs from
+    /// the authoritative list.
+    /// </summary>
     public static LogPosition? FromCluster(EtcdLive live) =>
         live
             .Voters.Where(member => live.OtherLists.All(other => other.Index != member.Index))
@@ -257,11 +271,16 @@ public sealed record MemberIndexes(IReadOnlyList<int> Indexes)
 /// <summary>A change from Git that is on hold, together with the plan that reviewers saw.</summary>
 public sealed record HeldChange(EtcdSpec Spec, ReviewedPlan Reviewed)
 {
-    /// <summary>The last commit that had changed the manifest when the hold began. Null if an older operator wrote the record.</summary>
+    /// <summary>
+    /// The manifest's most recent commit at the time when the hold began. Null if an older operator wrote the cluster record.
+    /// </summary>
     public string? Commit { get; init; }
 }
 
-/// <summary>An accepted spec and its origin. <paramref name="Commit"/> is the last commit that changed the manifest.</summary>
+/// <summary>
+/// A spec that the operator has accepted for rollout, with its location in Git. <paramref name="Commit"/> is the last commit that changed
+/// the manifest.
+/// </summary>
 public sealed record AcceptedSpec(string Commit, string Path, int Line, string BlobId, EtcdSpec Spec)
 {
     /// <summary>

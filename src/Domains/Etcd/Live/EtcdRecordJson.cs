@@ -6,7 +6,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Serializes the record as versioned JSON under a single ConfigMap key.</summary>
+/// <summary>Serializes the cluster record as versioned JSON under a single ConfigMap key.</summary>
 public static class EtcdRecordJson
 {
     public const string Key = "record.json";
@@ -20,7 +20,7 @@ public static class EtcdRecordJson
     /// </summary>
     private const int SizeLimit = 1_000_000;
 
-    /// <summary>The maximum member index, which exceeds the number of members that any cluster creates in its lifetime.</summary>
+    /// <summary>The maximum member index. No cluster creates this many members in its lifetime.</summary>
     internal const int MaxIndex = 1_000_000;
 
     private const int MaxSize = 7;
@@ -40,7 +40,7 @@ public static class EtcdRecordJson
             : throw new InvalidOperationException($"The record would be {size} bytes, and a ConfigMap takes {SizeLimit}");
     }
 
-    /// <returns>The record, or the reason why it cannot be read.</returns>
+    /// <returns>The cluster record, or the reason why the record cannot be read.</returns>
     public static (EtcdRecord? Record, string? Fault) Read(V1ConfigMap configMap)
     {
         if (configMap.Data is null || !configMap.Data.TryGetValue(Key, out var json))
@@ -81,8 +81,8 @@ public static class EtcdRecordJson
     }
 
     /// <summary>
-    /// Returns a validation error for a record that the operator could not have written, or null for a valid record. This check is needed
-    /// because any user who can edit ConfigMaps can change the record.
+    /// Returns an error if the cluster record contains values that the operator never writes, or null if the record is valid. This check is
+    /// needed because any user who can edit ConfigMaps can change the record.
     /// </summary>
     private static string? Contradiction(EtcdRecord record)
     {
@@ -172,7 +172,7 @@ public static class EtcdRecordJson
     private static bool HasGaps<T>(IEnumerable<T>? some)
         where T : class => some?.Any(one => one is null) == true;
 
-    /// <summary>Returns all specs in the record from which members may be created.</summary>
+    /// <summary>Returns every spec in the cluster record that the operator may use to create members.</summary>
     private static IEnumerable<EtcdSpec> Specs(EtcdRecord record) =>
         new[] { record.Accepted?.Spec, record.Waiting?.Run.Spec, record.Held?.Spec, record.Successor?.Accepted.Spec }.OfType<EtcdSpec>();
 

@@ -8,14 +8,16 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Writes records with compare-and-swap, so that at most one of two competing operators can proceed.</summary>
-/// <param name="writer">The name of this operator process, which is stored in the record.</param>
+/// <summary>Writes cluster records with compare-and-swap, so that at most one of two competing operators can proceed.</summary>
+/// <param name="writer">The name of this operator process, which is stored in an annotation on the record ConfigMap.</param>
 public sealed class EtcdRecordStore(IKubernetes client, string writer)
 {
-    /// <summary>The record annotation that identifies the operator process that wrote the record.</summary>
+    /// <summary>The annotation that identifies the operator process that last wrote the record ConfigMap.</summary>
     public const string WriterAnnotation = "gitops-operator.dev/written-by";
 
-    /// <summary>The record annotation that identifies a second operator that also writes the record. The next write removes it.</summary>
+    /// <summary>
+    /// The annotation that identifies a second operator that also writes the record ConfigMap. The next write removes the annotation.
+    /// </summary>
     public const string ContenderAnnotation = "gitops-operator.dev/also-written-by";
 
     /// <param name="contender">The other operator to notify of a write conflict, or null if there is no conflict.</param>
@@ -62,7 +64,7 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
                 || (version is not null && e.Response.StatusCode is HttpStatusCode.NotFound)
             )
         {
-            // NotFound is a conflict only for an update. For a create request, it means that the namespace does not exist.
+            // NotFound indicates a conflict only for an update. For a create request, NotFound means that the namespace does not exist.
             return null;
         }
         catch (HttpOperationException e)
@@ -94,8 +96,8 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
         }
         catch (HttpOperationException e)
         {
-            // Other errors may be specific to the caller, such as a user with read-only access. The first real write reveals whether they
-            // also affect the operator.
+            // Ignore other errors, because they may apply only to the caller, such as a user with read-only access. If an error also
+            // affects the operator, the first real write reports it.
             return e.Response.StatusCode == HttpStatusCode.NotFound;
         }
     }

@@ -6,8 +6,8 @@ using GitOpsOperator.Reconcile.Approvals;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The TLS configuration for a cluster's peer and client connections. The manifest defines the target configuration. Each member's progress
-/// toward that target is derived from its pod and from etcd's member list, never from a step counter.
+/// The TLS configuration for a cluster's peer and client connections. The manifest defines the target configuration. The operator stores no
+/// migration progress. Instead, it derives each member's progress from the member's pod and the etcd member list.
 /// </summary>
 public sealed record EtcdTransport
 {
@@ -29,10 +29,12 @@ public sealed record EtcdTransport
 
     public TlsMode Clients { get; init; }
 
-    /// <summary>Whether each member's peer URL uses TLS according to etcd's member list, by member index.</summary>
+    /// <summary>Maps each member index to true if the member's peer URL uses TLS according to the etcd member list.</summary>
     public ImmutableDictionary<int, bool> Addresses { get; init; } = ImmutableDictionary<int, bool>.Empty;
 
-    /// <summary>The members whose peer URLs must change. They are changed one at a time, and each change requires a restart.</summary>
+    /// <summary>
+    /// The members whose peer URLs must switch between plain text and TLS. The operator changes one URL at a time and restarts that member.
+    /// </summary>
     public ImmutableHashSet<int> Moving { get; init; } = [];
 
     /// <summary>Whether the peer URLs of new members use TLS.</summary>
@@ -52,7 +54,9 @@ public sealed record EtcdTransport
             }
             : this;
 
-    /// <summary>Returns the configuration that members should use now in order to reach the TLS settings of a spec.</summary>
+    /// <summary>
+    /// Returns the configuration that members should use now, as the next stage of the migration to the spec's TLS settings.
+    /// </summary>
     public static EtcdTransport Choose(EtcdSpec spec, EtcdLive live)
     {
         var peers = spec.Tls?.Peers ?? TlsMode.Disabled;
@@ -90,7 +94,7 @@ public sealed record EtcdTransport
         member is { StatefulSet: null or { HasPeerCertificates: true }, Pod: null or { HasPeerCertificates: true } };
 
     /// <summary>
-    /// Returns the members whose peer URLs use TLS, for storage in the record. Returns null if the cluster does not use TLS at all.
+    /// Returns the members whose peer URLs use TLS, for storage in the cluster record. Returns null if the cluster does not use TLS at all.
     /// </summary>
     public static MemberIndexes? Note(EtcdLive live)
     {
@@ -107,8 +111,8 @@ public sealed record EtcdTransport
             .ToImmutableDictionary(address => address.Index, address => address.IsEncrypted!.Value);
 
     /// <summary>
-    /// Returns whether a member's peer URL uses TLS, or null if the URL is unknown. The preferred source is etcd's member list, including a
-    /// single member's local copy. The fallbacks are the boot ConfigMap and then the record.
+    /// Returns whether a member's peer URL uses TLS, or null if the URL is unknown. The sources, in order of preference, are the etcd
+    /// member list, one member's local copy of that list, the boot ConfigMap and the cluster record.
     /// </summary>
     private static bool? IsAddressEncrypted(EtcdLive live, MemberLive member)
     {

@@ -5,8 +5,11 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <summary>Determines whether a member can keep its volume when the storage settings change.</summary>
 public static class EtcdVolume
 {
-    /// <summary>Returns false if the member must be replaced, because a volume cannot shrink or change its storage class.</summary>
-    /// <param name="claim">The member's PVC, or null if it has no PVC.</param>
+    /// <summary>
+    /// Returns true if the member can keep its volume. Otherwise, the member must be replaced, because a volume cannot shrink or change its
+    /// storage class.
+    /// </summary>
+    /// <param name="claim">The member's PVC, or null if the member has no PVC.</param>
     /// <param name="asked">The storage settings with which the PVC was created.</param>
     public static bool Keeps(ClaimLive? claim, EtcdStorage asked, EtcdStorage wanted) =>
         (asked, wanted) switch
@@ -17,8 +20,8 @@ public static class EtcdVolume
         };
 
     /// <summary>
-    /// Returns whether a PVC has the desired storage class. A PVC that was created without a class name has the class that was the default
-    /// at that time.
+    /// Returns whether a PVC has the desired storage class. If a PVC was created without a class name, Kubernetes assigned the default
+    /// class at creation time.
     /// </summary>
     private static bool IsOfClass(ClaimLive? claim, EtcdStorage.Persistent before, EtcdStorage.Persistent now) =>
         now.StorageClassName is { } wanted && claim?.StorageClass is { } has

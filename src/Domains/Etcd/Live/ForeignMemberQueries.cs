@@ -7,12 +7,13 @@ using GitOpsOperator.Reconcile.References;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Queries the members of an imported cluster at the client URLs that etcd lists. Only the manifest in Git determines which cluster is
-/// queried. The record is not trusted for this purpose, because any user who can edit ConfigMaps could point it at another cluster.
+/// Queries the original members of an imported cluster at the client URLs in the etcd member list. Only the manifest in Git determines
+/// which cluster is queried. The cluster record is not trusted for this purpose, because any user who can edit ConfigMaps could point the
+/// record at another cluster.
 /// </summary>
 /// <param name="addresses">
-/// The client URLs by member ID, as listed by the manifest's import endpoint or by the operator's own members. The dictionary is kept
-/// between observations.
+/// The client URLs by member ID. The URLs come from the manifest's import endpoint or from the operator's own members. The dictionary is
+/// kept between observations.
 /// </param>
 internal sealed class ForeignMemberQueries(
     EtcdEndpoints endpoints,
@@ -22,11 +23,11 @@ internal sealed class ForeignMemberQueries(
     string @namespace
 )
 {
-    /// <param name="asked">The import that the manifest requests, or null if it does not request an import.</param>
-    /// <param name="isNew">Whether no object of the cluster exists yet.</param>
-    /// <param name="own">The member list from the operator's own members, or null if they have no quorum.</param>
+    /// <param name="asked">The import that the manifest requests, or null if the manifest requests no import.</param>
+    /// <param name="isNew">True if the cluster has no Kubernetes objects yet.</param>
+    /// <param name="own">The etcd member list from the operator's own members, or null if those members have no quorum.</param>
     /// <returns>
-    /// The state of the imported members, and the member list from each member that has a quorum. The state is null if no import is in
+    /// The state of the imported members, and the etcd member list from each member that has a quorum. The state is null if no import is in
     /// progress.
     /// </returns>
     public async Task<(ImportLive? Import, ImmutableArray<MembershipLive?> Lists)> AskAsync(
@@ -144,8 +145,8 @@ internal sealed class ForeignMemberQueries(
     }
 
     /// <summary>
-    /// Queries all member addresses and matches the responses by member ID. This is necessary because a member may also list a Service
-    /// address, at which any member can respond. Each address is queried once, in parallel, so that timeouts do not add up.
+    /// Queries all member addresses and matches the responses by member ID. Matching is necessary because a member may also advertise a
+    /// Service address, at which any member can respond. Each address is queried once, in parallel, so that timeouts do not add up.
     /// </summary>
     private async Task<ImmutableArray<ForeignMemberLive>> GetEndpointsAsync(
         AskedImport asked,
@@ -221,10 +222,10 @@ internal sealed class ForeignMemberQueries(
     }
 
     /// <summary>
-    /// Returns the member list on which all members with a quorum agree, or null if their lists differ. Lists can differ briefly during a
-    /// membership change, or because a member was forced into a single-member cluster.
+    /// Returns the etcd member list on which all members with a quorum agree, or null if their lists differ. Lists differ briefly during a
+    /// membership change. They also differ if a member was forced into a single-member cluster.
     /// </summary>
-    /// <param name="own">The member list from the operator's own members, or null if they have no quorum.</param>
+    /// <param name="own">The etcd member list from the operator's own members, or null if those members have no quorum.</param>
     public static MembershipLive? Agreed(MembershipLive? own, ImmutableArray<MembershipLive?> foreign)
     {
         MembershipLive[] all = [.. foreign.Prepend(own).OfType<MembershipLive>()];

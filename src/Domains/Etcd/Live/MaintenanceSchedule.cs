@@ -4,14 +4,15 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal static class MaintenanceSchedule
 {
     /// <summary>
-    /// The maximum delay between the scheduled time and the start of maintenance. Users schedule maintenance for quiet periods, so it must
-    /// not start much later.
+    /// The maximum delay between the scheduled time and the start of maintenance. The delay is limited because users schedule maintenance
+    /// for quiet periods.
     /// </summary>
     private static readonly TimeSpan Window = TimeSpan.FromHours(1);
 
     /// <summary>
-    /// Returns the latest scheduled time within the window, or null if no maintenance is due. A recorded maintenance time in the future is
-    /// ignored, because it came from a clock that was ahead.
+    /// Returns the scheduled time of the maintenance that is due, or null if no maintenance is due. If several scheduled times fall within
+    /// <c>Window</c>, the latest is returned. If the recorded time of the last maintenance is in the future, the clock was ahead and that
+    /// time is ignored.
     /// </summary>
     public static DateTimeOffset? Due(EtcdRecord? record, DateTimeOffset now)
     {

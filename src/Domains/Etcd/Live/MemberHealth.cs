@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 public static class MemberHealth
 {
     /// <summary>
-    /// Returns the version that the member reports, or null if the member is unresponsive or the version is not a valid release.
+    /// Returns the etcd version that the member reports. Returns null if the member is unresponsive or the version cannot be parsed.
     /// </summary>
     public static EtcdVersion? VersionOf(MemberLive member) =>
         Status(member) is { } status && EtcdVersion.TryParse(status.Version, out var version) ? version : null;
@@ -16,8 +16,8 @@ public static class MemberHealth
     public static EndpointStatus? Status(MemberLive member) => (member.Endpoint as EndpointLive.Reachable)?.Status;
 
     /// <summary>
-    /// Returns whether the member is a listed voter that responds with its expected ID and serves linearizable reads. A member with a
-    /// terminating pod is not healthy, because it is about to stop responding.
+    /// Returns true if the member is a voter in the etcd member list, responds with its expected ID and serves linearizable reads. A member
+    /// with a terminating pod is not healthy, because the member is about to stop responding.
     /// </summary>
     public static bool IsHealthyVoter(MemberLive member) =>
         member is { Entry: { IsLearner: false } entry, Pod: not { Terminating: true } }
@@ -30,18 +30,20 @@ public static class MemberHealth
     public static bool IsSilent(MemberLive member) => member.Endpoint is EndpointLive.Unreachable;
 
     /// <summary>
-    /// Returns whether a voter or learner responds and its pod is not terminating. A member with a terminating pod responds only briefly.
+    /// Returns true if the member (voter or learner) responds and its pod is not terminating. A member with a terminating pod is about to
+    /// stop responding.
     /// </summary>
     public static bool IsUp(MemberLive member) => !IsSilent(member) && member.Pod is not { Terminating: true };
 
     /// <summary>
-    /// Returns whether the member has been unresponsive for longer than the grace period while Kubernetes was running it.
+    /// Returns true if the member has been unresponsive for longer than the grace period, counting only the time during which Kubernetes
+    /// was running the member.
     /// </summary>
     public static bool IsSilentBeyondGrace(MemberLive member) => member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true };
 
     /// <summary>
-    /// Returns whether the member has been unresponsive for longer than the grace period, regardless of the cause. This justifies reporting
-    /// the member, but not replacing it.
+    /// Returns true if the member has been unresponsive for longer than the grace period, regardless of the cause. This is a reason to
+    /// report the member, but not a sufficient reason to replace it.
     /// </summary>
     public static bool IsSilentForLong(MemberLive member) =>
         member.Endpoint is EndpointLive.Unreachable { BeyondGrace: true } or EndpointLive.Unreachable { CannotStart: true };
@@ -50,8 +52,8 @@ public static class MemberHealth
     public static bool IsOutOfReach(MemberLive member) => IsSilent(member) && member.Pod is { Ready: true, Terminating: false };
 
     /// <summary>
-    /// Returns the node problem that affects a member that has been unresponsive for longer than the grace period. Either the pod is not
-    /// scheduled or its node is unavailable. Returns null if the member responds or the node is not the cause.
+    /// Returns the node problem that prevents a member from running. Either the member's pod is not scheduled or its node is unavailable.
+    /// Returns null if the node is not the cause, or if the member has not been unresponsive for longer than the grace period.
     /// </summary>
     public static string? NodeNotReadyReason(MemberLive member)
     {
@@ -69,8 +71,8 @@ public static class MemberHealth
     }
 
     /// <summary>
-    /// Returns the reason why Kubernetes is not running a member that has been unresponsive for longer than the grace period. This includes
-    /// node problems. Returns null if the member is running or responds.
+    /// Returns the reason why Kubernetes is not running the member, including node problems. Returns null if the member is running, or if
+    /// it has not been unresponsive for longer than the grace period.
     /// </summary>
     public static string? Hindrance(MemberLive member) =>
         NodeNotReadyReason(member)
@@ -90,9 +92,9 @@ public static class MemberHealth
         );
 
     /// <summary>
-    /// Returns whether Kubernetes confirms that the member's etcd process is not running. This is the case if the pod is missing or
-    /// unscheduled, or if its container is waiting or crashing. Returns false for a ready pod, and for a pod on an unresponsive node, where
-    /// the process may still be running.
+    /// Returns true if Kubernetes confirms that the member's etcd process is not running. This is the case if the pod is missing or
+    /// unscheduled, or if its container is waiting or crashing. Returns false for a ready pod. Also returns false for a pod on an
+    /// unresponsive node, because the process may still be running there.
     /// </summary>
     public static bool RunsNowhere(MemberLive member) =>
         IsSilent(member)
@@ -111,12 +113,13 @@ public static class MemberHealth
     public static bool HasObjects(MemberLive member) =>
         member.StatefulSet is not null || member.Boot is not null || member.Pod is not null || member.Claim is not null;
 
-    /// <summary>Returns whether the member has Kubernetes objects but is missing from the authoritative member list.</summary>
+    /// <summary>Returns true if the member has Kubernetes objects but is missing from the etcd member list.</summary>
     public static bool IsUnlisted(MemberLive member) => member.Entry is null && HasObjects(member);
 
     /// <summary>
-    /// Returns whether the member's data is certainly lost. Either a sealed member on a ready node has exited because its volume is empty,
-    /// or the member's StatefulSet, pod and PVC are all gone. Unresponsiveness is never sufficient evidence of data loss.
+    /// Returns true if the member's data is certainly lost, which is proven in two cases. In the first case, etcd has exited because its
+    /// volume is empty, while the node is ready and the boot ConfigMap is sealed (lists no peers). In the second case, the member's
+    /// StatefulSet, pod and PVC are all gone. Unresponsiveness is never sufficient evidence of data loss.
     /// </summary>
     public static bool IsWiped(MemberLive member) =>
         IsSilent(member)

@@ -34,10 +34,12 @@ public sealed record MemberLive(int Index)
 /// <param name="VoterRole">Whether the pod template has the voter label.</param>
 public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRole, bool Terminating)
 {
-    /// <summary>The hash of the desired state in Git when the StatefulSet was applied, or null if the annotation is missing.</summary>
+    /// <summary>
+    /// The hash of the manifest settings from which the StatefulSet was rendered, or null if the hash annotation is missing.
+    /// </summary>
     public string? DesiredHash { get; init; }
 
-    /// <summary>Image of etcd's container in the template, tag included.</summary>
+    /// <summary>The image of the etcd container in the pod template, including the tag.</summary>
     public string? Image { get; init; }
 
     /// <summary>Whether the pod template configures peer certificates.</summary>
@@ -55,7 +57,8 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
     public string? Trusted { get; init; }
 
     /// <summary>
-    /// The digest of the CA certificates for <see cref="Trusted"/>. It detects a CA certificate that was renewed with the same key.
+    /// The digest of the CA certificates for <see cref="Trusted"/>. Unlike the key IDs, the digest changes when a CA certificate is renewed
+    /// with the same key.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TrustDigest { get; init; }
@@ -70,7 +73,6 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? StorageClass { get; init; }
 
-    /// <summary>The storage settings of the StatefulSet.</summary>
     [JsonIgnore]
     public EtcdStorage Storage => ClaimSize is { } size ? new EtcdStorage.Persistent(size, StorageClass) : new EtcdStorage.Ephemeral();
 
@@ -80,27 +82,30 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
     public string? PodRefusal { get; init; }
 }
 
-/// <summary>The member's boot ConfigMap.</summary>
+/// <summary>The member's boot ConfigMap, which sets the <c>ETCD_INITIAL_CLUSTER*</c> environment variables.</summary>
 /// <param name="Sealed">
-/// Whether the initial cluster state is <c>existing</c> and the initial cluster lists only this member. A sealed member starts if it has
-/// data and exits otherwise.
+/// True if the initial cluster state is <c>existing</c> and the initial cluster lists only this member. With these settings, etcd starts if
+/// its volume has data and exits if the volume is empty.
 /// </param>
 /// <param name="InitialCluster">The value of ETCD_INITIAL_CLUSTER.</param>
 public sealed record BootLive(bool Sealed, string InitialCluster)
 {
-    /// <summary>The value of ETCD_INITIAL_CLUSTER_TOKEN, which is the record's incarnation. Null if the variable is not set.</summary>
+    /// <summary>
+    /// The value of ETCD_INITIAL_CLUSTER_TOKEN, which equals <c>EtcdRecord.Incarnation</c>. Null if the variable is not set.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Token { get; init; }
 }
 
 /// <param name="DataLost">
-/// Whether the crashing container started after its boot ConfigMap was sealed and reported that it cannot fetch the cluster information. A
-/// sealed member reports this error only if it has no data. The error is ignored if it came from an earlier container or the container is
-/// running again.
+/// True if etcd crashed with the error that it cannot fetch the cluster information, and the container started after the boot ConfigMap was
+/// sealed. A sealed ConfigMap lists no peers, so this error proves that the member has no data. The error is ignored if it came from an
+/// earlier container, or if the container is running again.
 /// </param>
-/// <param name="VoterRole">Whether the pod has the voter label, which lets it receive client traffic.</param>
+/// <param name="VoterRole">True if the pod has the voter label, which allows the pod to receive client traffic.</param>
 /// <param name="TerminationMessage">
-/// The container's last termination message, if any. It is shown to users and affects decisions only through <paramref name="DataLost"/>.
+/// The container's last termination message, if any. The message is shown to users and affects decisions only through
+/// <paramref name="DataLost"/>.
 /// </param>
 public sealed record PodLive(
     string Uid,
@@ -114,8 +119,8 @@ public sealed record PodLive(
 )
 {
     /// <summary>
-    /// The hash of the rendered spec from which the pod was created, or null if the annotation is missing. After an update, it differs from
-    /// the StatefulSet's hash until the pod is recreated.
+    /// The hash of the rendered spec from which the pod was created, or null if the hash annotation is missing. After a StatefulSet update,
+    /// this hash differs from the StatefulSet's hash until the pod is recreated.
     /// </summary>
     public string? SpecHash { get; init; }
 
@@ -123,14 +128,14 @@ public sealed record PodLive(
     [JsonIgnore]
     public DateTime? Made { get; init; }
 
-    /// <summary>Whether a user has requested a restart since the pod was created.</summary>
+    /// <summary>True if a user requested a restart after the pod was created.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestartDue { get; init; }
 
-    /// <summary>The hash of the desired state in Git when the pod was created, or null if the annotation is missing.</summary>
+    /// <summary>The hash of the manifest settings from which the pod was created, or null if the hash annotation is missing.</summary>
     public string? DesiredHash { get; init; }
 
-    /// <summary>Image of etcd's container, tag included.</summary>
+    /// <summary>The image of the etcd container, including the tag.</summary>
     public string? Image { get; init; }
 
     /// <summary>Whether the pod has peer certificates.</summary>
@@ -148,8 +153,8 @@ public sealed record PodLive(
     public bool ServesTls { get; init; }
 
     /// <summary>
-    /// The kubelet's reason why the etcd container could not be created or has exited. Null if the pod is ready or there is no known error,
-    /// for example during an image pull.
+    /// The reason why the etcd container could not be created or has exited, as reported by the kubelet. Null if the pod is ready. Also
+    /// null if no error is known, as during an image pull.
     /// </summary>
     public string? Fault { get; init; }
 
@@ -161,8 +166,8 @@ public sealed record PodLive(
     public string? StuckOn { get; init; }
 
     /// <summary>
-    /// The maximum time that a healthy node needs to terminate the pod, or null if the pod is not terminating. It is used only to compute
-    /// <see cref="StuckOn"/>.
+    /// The maximum time that a healthy node needs to terminate the pod, or null if the pod is not terminating. This value is used only to
+    /// compute <see cref="StuckOn"/>.
     /// </summary>
     [JsonIgnore]
     public TimeSpan? EndsWithin { get; init; }
@@ -213,7 +218,9 @@ public sealed record ClaimLive(string Uid, bool Terminating)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public GrowthFault? GrowthFault { get; init; }
 
-    /// <summary>Returns whether a recent expansion to this size or a smaller size failed.</summary>
+    /// <summary>
+    /// Returns true if a recent attempt to expand the volume failed, and that attempt requested no more than the wanted size.
+    /// </summary>
     public bool IsRefused(Quantity wanted) => GrowthFault is { } fault && !(wanted < fault.Size);
 }
 

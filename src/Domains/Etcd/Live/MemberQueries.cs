@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Etcd.Live.Access;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Queries a cluster's members, each at its own address. If a member does not respond, the result is unknown and the operator does not act
-/// on it.
+/// Queries a cluster's members, each at its own address. If a member does not respond, its state is unknown, and the operator does not act
+/// on that unknown state.
 /// </summary>
 internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
 {
@@ -97,8 +97,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     }
 
     /// <summary>
-    /// Returns the member list from a member with a quorum, preferably the leader, and the members whose lists differ. This query runs
-    /// after the status queries, so that the list can include every member that has responded.
+    /// Returns the etcd member list from a member with a quorum, preferably the leader. Also returns the members that report a different
+    /// list. This query runs after the status queries, so that the list can include every member that has responded.
     /// </summary>
     public async Task<(MembershipLive? List, ImmutableArray<OtherListLive> Others)> ListMembersAsync(
         ImmutableDictionary<int, EndpointLive> answers,
@@ -118,8 +118,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     }
 
     /// <summary>
-    /// Returns the local member list of the responding member with the highest applied index, or null if that list is unavailable. The
-    /// operator uses this list when quorum is lost.
+    /// Returns the local copy of the etcd member list from the most up-to-date member, which is the responding member with the highest
+    /// applied index. Returns null if that copy is unavailable. The operator uses the copy when quorum is lost.
     /// </summary>
     public async Task<MembershipLive?> GetNewestMembershipAsync(
         ImmutableDictionary<int, EndpointLive> answers,
@@ -143,7 +143,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     }
 
     /// <summary>
-    /// Returns one member's list, or null if the call fails. A member that returns no list does not confirm the list of any other member.
+    /// Returns the etcd member list as one member reports it, or null if the call fails. A null result never counts as agreement with
+    /// another member's list.
     /// </summary>
     public async Task<MembershipLive?> GetMembershipAtAsync(string url, CancellationToken cancellationToken)
     {

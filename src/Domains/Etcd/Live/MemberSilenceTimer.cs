@@ -1,14 +1,14 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Measures how long a member has been unresponsive, both in total and while Kubernetes was running it. The timer counts only observed time
-/// and uses the monotonic clock. An operator restart or a clock jump therefore never shortens a wait.
+/// Measures two durations for an unresponsive member: the total time, and the time during which Kubernetes was running the member. The
+/// timer counts only observed time and uses the monotonic clock. An operator restart or a clock jump therefore never shortens a wait.
 /// </summary>
 internal sealed class MemberSilenceTimer
 {
     /// <summary>
     /// The maximum number of consecutive container restarts that reset the grace period. Without this limit, a crash-looping member would
-    /// never exceed a grace period that is longer than the kubelet's restart backoff.
+    /// reset the timer forever if the kubelet's restart backoff is shorter than the grace period.
     /// </summary>
     private const int MaxFreshStarts = 3;
 
@@ -51,19 +51,20 @@ internal sealed class MemberSilenceTimer
 
 /// <summary>One run of a member's container on a ready node.</summary>
 /// <param name="NodeReadySince">
-/// The time at which the node became ready, as reported by the node. A changed value reveals an outage between observations.
+/// The time at which the node became ready, as reported by the node. If this value changes, the node had an outage between two
+/// observations.
 /// </param>
 internal readonly record struct EtcdRun(string PodUid, int Restarts, DateTime? NodeReadySince)
 {
     /// <summary>
-    /// Returns the observed run of a member, or null if Kubernetes is not running the member or its node is not ready. Also returns null
-    /// for a ready pod. Such a member still responds to the kubelet, so that time does not count toward the grace period.
+    /// Returns the current run of the member's container, or null if Kubernetes is not running the member or the node is not ready. Also
+    /// returns null for a ready pod. A member with a ready pod still responds to the kubelet, so its grace period timer must not run.
     /// </summary>
     public static EtcdRun? FromPod(PodLive? pod, DateTime? nodeReadySince) =>
         pod is { WaitingReason: null, NodeNotReadyReason: null, Ready: false } ? new(pod.Uid, pod.Restarts, nodeReadySince) : null;
 
     /// <summary>
-    /// Returns whether both runs belong to the same pod and the node stayed ready between them. The container may have restarted.
+    /// Returns true if both runs belong to the same pod and the node remained ready between them. The container may have restarted.
     /// </summary>
     public bool IsInPlaceOf(EtcdRun last) => PodUid == last.PodUid && NodeReadySince == last.NodeReadySince;
 }

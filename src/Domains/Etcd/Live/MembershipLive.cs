@@ -3,14 +3,14 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>etcd's own list of members.</summary>
+/// <summary>The etcd member list and the ID of the cluster that reported it.</summary>
 public sealed record MembershipLive(ulong ClusterId, ImmutableArray<MemberEntry> Entries)
 {
     public MembershipLive Without(ulong memberId) => this with { Entries = Entries.RemoveAll(entry => entry.Id == memberId) };
 }
 
-/// <summary>A member's own list that differs from the list of its peers.</summary>
-/// <param name="List">The list, or null if the member serves reads but did not return a list.</param>
+/// <summary>The etcd member list from a member that does not agree with its peers.</summary>
+/// <param name="List">The member list, or null if the member serves reads but did not return a list.</param>
 public sealed record OtherListLive(int Index, MembershipLive? List);
 
 /// <summary>An entry of etcd's member list. <paramref name="Name"/> is empty until the member has started once.</summary>

@@ -9,9 +9,9 @@ internal sealed class PodHistory
     private readonly Dictionary<string, (string PodUid, long Since)> _waiting = [];
 
     /// <summary>
-    /// Returns whether the member's container started after the operator observed the sealed boot ConfigMap. Node clocks are not reliable
-    /// enough to determine this order. The container that existed during that observation does not count, because it may have started
-    /// earlier.
+    /// Returns true if the member's container started after the operator observed the sealed boot ConfigMap (see <c>BootLive.Sealed</c>).
+    /// This method compares observations, because node clocks are not reliable enough to determine the order. A container that already
+    /// existed at that observation does not count, because it may have started before the ConfigMap was sealed.
     /// </summary>
     public bool IsStartedSealed(int index, BootLive? boot, PodLive? pod)
     {
@@ -69,7 +69,7 @@ internal sealed class PodHistory
     }
 
     /// <summary>
-    /// Sets <c>CannotStart</c> on a snapshot or restore pod that has been observed waiting or terminating for longer than the grace period.
+    /// Sets <c>CannotStart</c> on a snapshot or restore pod if the pod has been waiting or terminating for longer than the grace period.
     /// </summary>
     public SnapshotLive? WithPatience(string name, SnapshotLive? pod, TimeSpan grace, TimeProvider time)
     {

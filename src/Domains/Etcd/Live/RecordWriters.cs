@@ -3,24 +3,24 @@ using System.Security.Cryptography;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// Detects a second operator that writes a cluster's record. Operators that share a lease never write concurrently. If another writer
-/// alternates with the current leader, that writer must have the same operator ID but a different lease. Without this detection, the two
-/// operators would silently undo each other's changes.
+/// Detects a second operator that writes a cluster's record ConfigMap. Operators that share a leader election lease never write
+/// concurrently. Alternating writes therefore reveal an operator with the same operator ID but a different lease. Without this detection,
+/// the two operators would silently undo each other's changes.
 /// </summary>
 internal sealed class RecordWriters(string own)
 {
     /// <summary>
-    /// The number of alternating writes that indicates a conflict. One is not enough, because a fenced operator may still have one write in
-    /// flight.
+    /// The number of alternating writes that indicates a conflict. One write is not enough, because an operator that has just lost its
+    /// lease may still have one write in flight.
     /// </summary>
     private const int Limit = 2;
 
-    /// <summary>The time without a write after which the other operator is assumed to have stopped.</summary>
+    /// <summary>If the other operator has not written the cluster record for this long, it is assumed to have stopped.</summary>
     public static readonly TimeSpan Quiet = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// The interval at which a blocked operator flags the conflict again. It must be much shorter than <c>Quiet</c>. Otherwise, the other
-    /// operator would resume writing and the conflict would repeat.
+    /// The interval at which an operator that is blocked by a conflict flags the conflict again. The interval must be much shorter than
+    /// <c>Quiet</c>. Otherwise, the other operator would resume writing and the conflict would repeat.
     /// </summary>
     private static readonly TimeSpan Reminder = Quiet / 3;
 
@@ -35,9 +35,9 @@ internal sealed class RecordWriters(string own)
     /// <summary>Creates a unique name for this operator process. In Kubernetes, the host name is the pod name.</summary>
     public static string NewName() => $"{Environment.MachineName}_{RandomNumberGenerator.GetHexString(8, lowercase: true)}";
 
-    /// <param name="writer">The writer of the observed record, or null if the record does not name a writer.</param>
+    /// <param name="writer">The operator that last wrote the cluster record, or null if the record does not name a writer.</param>
     /// <param name="contender">The operator that the writer is notifying of a conflict, or null if the record flags no conflict.</param>
-    /// <param name="version">The resourceVersion of the observed record.</param>
+    /// <param name="version">The resourceVersion of the record ConfigMap.</param>
     /// <returns>The other operator that also writes the record, or null if there is no conflict.</returns>
     public OtherOperator? DetectRivalOperator(string? writer, string? contender, string? version, TimeProvider time)
     {

@@ -24,7 +24,8 @@ public sealed record KeptSnapshot(string File, EtcdVersion Of)
     public string? Object { get; init; }
 
     /// <summary>
-    /// The object store that contains the copy, without its trusted CAs. Null if it is the store that the manifest specifies.
+    /// The object store that contains the uploaded copy of the snapshot. The store's CA bundle is omitted. Null means the object store that
+    /// the manifest specifies.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }
@@ -43,13 +44,13 @@ public sealed record KeptSnapshot(string File, EtcdVersion Of)
     [JsonIgnore]
     public bool? HasAuth => Served is null ? null : Served.Content is null;
 
-    /// <summary>Returns the snapshots that a record lists, the newest first.</summary>
+    /// <summary>Returns the snapshots that a cluster record lists, newest first.</summary>
     public static IEnumerable<KeptSnapshot> AllOf(EtcdRecord record) =>
         (record.Snapshot is { } newest ? (KeptSnapshot[])[newest] : []).Concat(record.Earlier?.Files ?? []);
 
     /// <summary>
-    /// Returns whether the file is on the specified PVC. A different UID means that the original PVC was replaced by one with the same
-    /// name.
+    /// Returns whether the snapshot file is on the specified PVC. The UID is compared, because the original PVC may have been replaced by a
+    /// PVC with the same name.
     /// </summary>
     public bool IsOn(ClaimLive? claim) => claim is { Terminating: false, Uid: var uid } && (Claim is null || Claim == uid);
 

@@ -3,7 +3,8 @@ using System.Text.Json.Serialization;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The members and volumes that a tombstone deletes. They are recorded before deletion starts, because they cannot be listed afterward.
+/// The members and volumes that the operator deletes because of a tombstone annotation. The operator records them before deletion starts,
+/// because they cannot be listed afterward.
 /// </summary>
 /// <param name="Volumes">The members' PVCs. Empty if the PVCs are kept.</param>
 public sealed record DeletedCluster(IReadOnlyList<string> Members, IReadOnlyList<string> Volumes)
@@ -18,9 +19,12 @@ public sealed record DeletedCluster(IReadOnlyList<string> Members, IReadOnlyList
     public override int GetHashCode() => HashCode.Combine(Members.Count, Volumes.Count);
 }
 
-/// <summary>The discarded side of a cluster that has diverged into two histories. The data of its members is deleted.</summary>
+/// <summary>
+/// The side of a diverged (split-brain) cluster that a user has chosen to discard. The operator deletes the data of the members on this
+/// side.
+/// </summary>
 /// <param name="Kept">
-/// The etcd IDs of the members in the retained history, in ascending order. Empty if that member list could not be read.
+/// The etcd IDs of the members on the side that is kept, in ascending order. Empty if that side's member list could not be read.
 /// </param>
 public sealed record DiscardedHistory(IReadOnlyList<ulong> Kept, IReadOnlyList<MemberVolume> Members)
 {
@@ -43,8 +47,8 @@ public sealed record RetainedVolumes(IReadOnlyList<MemberVolume> Members)
 public sealed record MemberVolume(int Index, string? ClaimUid)
 {
     /// <summary>
-    /// Returns whether this volume belongs to a member. Indexes are never reused, but a user can create another PVC with the same name, so
-    /// the UID is also compared.
+    /// Returns whether this volume belongs to the specified member. The operator never reuses indexes, but a user can create another PVC
+    /// with the same name. This method therefore also compares the PVC's UID.
     /// </summary>
     public bool IsOf(MemberLive member) => member.Index == Index && (member.Claim is null || member.Claim.Uid == ClaimUid);
 }

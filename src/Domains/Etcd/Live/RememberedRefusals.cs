@@ -148,7 +148,7 @@ internal sealed class RememberedRefusals(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Discards the state of all members except the specified ones.</summary>
+    /// <summary>Discards the recorded errors of all members except the specified ones.</summary>
     public void ForgetAllBut(IReadOnlySet<int> indexes)
     {
         lock (_lock)

@@ -4,11 +4,14 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
 /// Identifies the volumes of removed members. A replaced member's volume is deleted only after the replacement becomes a voter, so a failed
-/// replacement loses no data. The operator never deletes the volumes of an earlier incarnation.
+/// replacement loses no data. The operator never deletes the volumes of an earlier cluster with the same name.
 /// </summary>
 internal static class RetainedClaims
 {
-    /// <summary>Moves members that consist only of a retained PVC from the member list to the volume lists.</summary>
+    /// <summary>
+    /// Finds the members of which only a retained PVC remains. Moves them from <c>Members</c> to <c>RetainedVolumes</c> or
+    /// <c>FormerVolumes</c>.
+    /// </summary>
     public static EtcdLive SetApart(EtcdLive live)
     {
         var (retained, left) = Find(live, live.Record?.Retained, live.RetainedVolumes);
@@ -23,7 +26,9 @@ internal static class RetainedClaims
             };
     }
 
-    /// <summary>Returns the recorded volumes that still exist, and the remaining members.</summary>
+    /// <summary>
+    /// Returns the volumes from the cluster record that still exist, and the members that are not represented by those volumes.
+    /// </summary>
     private static (ImmutableArray<RetainedVolumeLive> Volumes, ImmutableArray<MemberLive> Members) Find(
         EtcdLive live,
         RetainedVolumes? named,

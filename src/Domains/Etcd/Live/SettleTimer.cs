@@ -1,12 +1,12 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
-/// <summary>Measures how long a cluster's membership, leader and health have not changed.</summary>
+/// <summary>Measures the time since a cluster's membership, leader or health last changed.</summary>
 internal sealed class SettleTimer
 {
     private string? _fingerprint;
     private long _unchangedSince;
 
-    /// <returns>The remaining settle time, or null if it has elapsed.</returns>
+    /// <returns>The time until the cluster counts as stable, or null if the cluster is already stable.</returns>
     public TimeSpan? SettlesIn(EtcdLive live, TimeSpan settle, TimeProvider time)
     {
         var now = time.GetTimestamp();

@@ -3,7 +3,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <summary>Simulates the observed state of an unresponsive member.</summary>
 internal static class SilentMember
 {
-    /// <summary>Returns the member as unreachable, with its pod not ready.</summary>
+    /// <summary>Returns a copy of the member that is unreachable and whose pod is not ready.</summary>
     public static MemberLive Silence(MemberLive member) =>
         member with
         {
@@ -12,8 +12,8 @@ internal static class SilentMember
         };
 
     /// <summary>
-    /// Returns the member as unresponsive for longer than the grace period. If Kubernetes is not running the member, the result has
-    /// <c>CannotStart</c> set instead of <c>BeyondGrace</c>.
+    /// Returns a copy of the member that has been unresponsive for longer than the grace period. If Kubernetes is not running the member,
+    /// the copy has <c>CannotStart</c> set instead of <c>BeyondGrace</c>.
     /// </summary>
     public static MemberLive ForLong(MemberLive member) =>
         Silence(member) with

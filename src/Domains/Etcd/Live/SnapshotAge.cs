@@ -7,7 +7,8 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 internal sealed class SnapshotAge
 {
     /// <summary>
-    /// The maximum age of the snapshot that precedes a change. The operator takes a new snapshot if the existing one is older.
+    /// The maximum age of a snapshot that serves as the rollback point for a change. If the existing snapshot is older, the operator takes
+    /// a new one.
     /// </summary>
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(15);
 

@@ -26,11 +26,13 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     internal const string RestoringContainer = "restore";
 
     /// <summary>
-    /// The name of the container that runs a test etcd server on a copy of the snapshot. This container does not exit unless it fails.
+    /// The name of the container that runs a test etcd server on a copy of the snapshot. This container exits only if the server fails.
     /// </summary>
     internal const string ServingContainer = "serve";
 
-    /// <summary>The name of the container that queries the test server. Its successful exit verifies the snapshot.</summary>
+    /// <summary>
+    /// The name of the container that queries the test etcd server. If this container exits successfully, the snapshot is verified.
+    /// </summary>
     internal const string ProvingContainer = "prove";
 
     /// <summary>The name of the file on the PVC, or null if it equals <see cref="File"/>.</summary>
@@ -54,8 +56,8 @@ public sealed record SnapshotLive(string Uid, string? File, SnapshotState State,
     public bool IsNotServed { get; init; }
 
     /// <summary>
-    /// The image that restores the snapshot, as specified in the manifest. An admission webhook may have changed the image in the pod. Null
-    /// if the pod does not restore a snapshot.
+    /// The image that restores the snapshot, as specified in the manifest. The pod's actual image may differ, because an admission webhook
+    /// can change it. Null if the pod does not restore a snapshot.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RestoredBy { get; init; }

@@ -6,14 +6,17 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// A request for an immediate snapshot, stored as a ConfigMap that contains the file name. Using a Kubernetes object means that the user
-/// does not need network access to the operator. The request is separate from the record, which only the operator may write.
+/// A request for an immediate snapshot, stored as a ConfigMap that contains the file name. Because the request is a Kubernetes object, the
+/// user does not need network access to the operator. The request is not part of the cluster's record ConfigMap, because only the operator
+/// may write that ConfigMap.
 /// </summary>
 public static partial class SnapshotRequest
 {
     private const string FileKey = "file";
 
-    /// <param name="ownerLabel">The owner label of the cluster's record. The operator only accepts requests that have this label.</param>
+    /// <param name="ownerLabel">
+    /// The owner label of the cluster's record ConfigMap. The operator accepts only requests that have this label.
+    /// </param>
     public static V1ConfigMap Render(ClusterKey cluster, string? ownerLabel, string file) =>
         new()
         {

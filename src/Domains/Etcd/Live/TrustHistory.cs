@@ -6,8 +6,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The history of a cluster's CAs, stored in an annotation on each Secret that contains a trust bundle. The operator's own Secret is always
-/// written first. The other Secrets hold copies in case that Secret is lost.
+/// The history of a cluster's CAs, stored in an annotation on each Secret that contains a trust bundle. The Secret with the operator's
+/// client certificate is always written first. The other Secrets hold copies in case that Secret is lost.
 /// </summary>
 internal sealed record TrustHistory
 {
@@ -25,7 +25,9 @@ internal sealed record TrustHistory
     /// <summary>The time at which each previous CA was replaced, by key ID. Contains only CAs that are still trusted.</summary>
     public ImmutableSortedDictionary<string, DateTimeOffset>? Replaced { get; init; }
 
-    /// <summary>The key IDs of retired CAs. Members that have not restarted yet still trust these CAs.</summary>
+    /// <summary>
+    /// The key IDs of CAs that were removed from the trust bundle. Members that have not restarted yet still trust these CAs.
+    /// </summary>
     public string[]? Retired { get; init; }
 
     public static TrustHistory FromAuthority(AuthorityLive authority, DateTimeOffset now) =>

@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
-/// The members that still run the previous manifest. Each member receives the accepted manifest during its own rolling restart. A
-/// StatefulSet that is recreated earlier uses <paramref name="Run"/>, so that the change cannot bypass the snapshot and the test that
-/// precede a restart.
+/// The members that still run the previous manifest during a rollout. Each member switches to the accepted manifest when the rollout
+/// restarts that member. If a member's StatefulSet is recreated before that restart, the StatefulSet uses <paramref name="Run"/>. The
+/// change therefore cannot bypass the snapshot and the test that precede a restart.
 /// </summary>
 /// <param name="Run">The manifest that the waiting members run.</param>
 public sealed record WaitingMembers(AcceptedSpec Run, IReadOnlyList<int> Indexes)

@@ -9,8 +9,9 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// The base class for the backup and restore kinds of the CoreOS etcd-operator. This operator configures both in the cluster's manifest and
-/// uses a different credential format. Each such resource therefore produces a finding that describes the replacement.
+/// The base class for the backup and restore kinds of the CoreOS etcd-operator. This operator configures backups and restores in the
+/// cluster's manifest and uses a different credential format. Each CoreOS resource therefore produces an error or warning that describes
+/// the equivalent settings.
 /// </summary>
 internal abstract class CoreOsRequestKind : DocumentKind
 {
@@ -28,12 +29,15 @@ internal abstract class CoreOsRequestKind : DocumentKind
 
     public override bool IsRequest => true;
 
-    /// <summary>Returns the path in the bucket and the equivalent <c>s3</c> fields. Backups and restores use the same fields.</summary>
+    /// <summary>
+    /// Returns the snapshot's path in the bucket, and the <c>s3</c> fields that describe the same bucket in this operator's format. Backups
+    /// and restores use the same fields.
+    /// </summary>
     protected static (string Path, string Fields) ReadStore(Fields spec)
     {
         if (spec.Nested("s3", StoreAllowed) is not { } store)
         {
-            // The operator supports other stores only through their S3-compatible API.
+            // This operator supports other object stores only through their S3-compatible API.
             return ("FILE", "bucket: BUCKET, endpoint: URL, credentialsSecret: NAME");
         }
 
@@ -89,8 +93,8 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
     }
 
     /// <summary>
-    /// Returns the closest cron schedule that fires at least as often as the interval. Cron cannot express an interval that does not divide
-    /// an hour or a day evenly.
+    /// Returns the cron schedule that is closest to the interval without firing less often. Cron can express only intervals that divide an
+    /// hour or a day evenly.
     /// </summary>
     private static string Schedule(BigInteger seconds)
     {
@@ -106,12 +110,12 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
 }
 
 /// <summary>
-/// Reads <c>EtcdRestore</c>, which restores the cluster of the same name from a snapshot. The operator does not create that cluster until
-/// the restore is moved to the cluster's manifest, because the cluster would start empty.
+/// Reads <c>EtcdRestore</c>, which restores the cluster of the same name from a snapshot. This operator does not create that cluster until
+/// a user moves the restore settings to the cluster's manifest. Otherwise, the cluster would start empty.
 /// </summary>
 internal sealed class CoreOsRestoreKind : CoreOsRequestKind
 {
-    /// <summary>The etcd domain, so that a finding applies to the cluster with the same name.</summary>
+    /// <summary>Returns <c>etcd</c>, so that a validation error for this resource applies to the etcd cluster with the same name.</summary>
     public override string Domain => "etcd";
 
     public override string Name => "EtcdRestore";

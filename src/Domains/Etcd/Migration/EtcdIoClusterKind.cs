@@ -52,7 +52,7 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
     }
 
     /// <summary>
-    /// Translates <c>version</c>. The etcd-io operator uses this field as the image tag, so its format depends on the image.
+    /// Translates <c>version</c>. The etcd-io operator uses this field as the image tag, so the field's format depends on the image.
     /// </summary>
     private static void TranslateVersion(SpecSection spec, TranslatedSpec translated)
     {

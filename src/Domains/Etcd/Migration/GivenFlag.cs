@@ -3,7 +3,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
-/// <summary>An etcd flag from the manifest of another operator, which would pass it to etcd unchanged.</summary>
+/// <summary>
+/// An etcd flag from a manifest that was written for another operator. That operator would pass the flag to etcd unchanged.
+/// </summary>
 /// <param name="Name">The flag's name without leading dashes.</param>
 /// <param name="Origin">The path of the field that sets the flag.</param>
 internal sealed record GivenFlag(string Name, string Value, SourceLocation Location, string Origin)

@@ -3,10 +3,10 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// Rewrites affinity selectors that match members by another operator's pod labels. The original selectors would match no pods of this
-/// operator, so anti-affinity rules would have no effect.
+/// Rewrites affinity selectors that use another operator's pod labels. The original selectors would not match this operator's pods, so
+/// anti-affinity rules would have no effect.
 /// </summary>
-/// <param name="labels">The other operator's labels, each with the key that this operator uses for the same value.</param>
+/// <param name="labels">The other operator's labels. Each entry includes the label key that this operator uses for the same value.</param>
 internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, string Value, string Ours)> labels)
 {
     /// <summary>Returns the affinity with the pod labels replaced. Node labels are not changed.</summary>

@@ -20,7 +20,7 @@ internal abstract class OtherClusterKind : DocumentKind
 
     public override string Name => "EtcdCluster";
 
-    /// <summary>An empty list, because the native kind already declares the rules that apply.</summary>
+    /// <summary>An empty list, because <c>EtcdClusterKind</c> already declares the validation rules that apply.</summary>
     public override ImmutableArray<Rule> Rules => [];
 
     /// <summary>The display name of the other operator.</summary>
@@ -44,7 +44,10 @@ internal abstract class OtherClusterKind : DocumentKind
     /// <param name="cluster">The cluster's name, or an empty string if the manifest has no valid name.</param>
     protected abstract void Translate(SpecSection spec, TranslatedSpec translated, string cluster);
 
-    /// <summary>Reports an error if the manifest sets an unsupported field whose omission would change the cluster's behavior.</summary>
+    /// <summary>
+    /// Reports an error if the manifest sets the field. Use this method for an unsupported field that cannot be ignored without changing
+    /// the cluster's behavior.
+    /// </summary>
     /// <param name="instead">The suggested fix, as a clause that completes the message.</param>
     protected static void Refuse(Fields fields, string name, string instead) => Tell(FindingSeverity.Error, fields, name, instead);
 

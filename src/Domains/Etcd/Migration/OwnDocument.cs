@@ -4,7 +4,7 @@ using YamlDotNet.Serialization;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
-/// <summary>Writes a cluster as a native manifest of this operator.</summary>
+/// <summary>Writes a cluster's manifest in this operator's own format.</summary>
 internal static class OwnDocument
 {
     private static readonly ISerializer Yaml = new SerializerBuilder()

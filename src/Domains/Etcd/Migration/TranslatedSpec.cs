@@ -6,8 +6,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
 /// <summary>
-/// The spec of another operator's manifest, translated to this operator's fields. The native reader validates the result, so the same rules
-/// apply to both formats. Findings point to the fields of the original manifest.
+/// The spec of another operator's manifest, translated to this operator's fields. <c>EtcdClusterKind</c> validates the translated spec, so
+/// the same rules apply to both formats. Errors and warnings refer to the fields of the original manifest.
 /// </summary>
 internal sealed class TranslatedSpec(Fields theirs)
 {
@@ -52,7 +52,9 @@ internal sealed class TranslatedSpec(Fields theirs)
         SetOriginPath(FindingList.Below(below, path[^1]), origin);
     }
 
-    /// <summary>Maps a translated path to a path in the original manifest, so that findings are reported at the original path.</summary>
+    /// <summary>
+    /// Maps a translated field path to a path in the original manifest, so that errors and warnings refer to the original path.
+    /// </summary>
     public void SetOriginPath(string path, string origin) => _origins[path] = origin;
 
     public static YamlMapping Mapping(SourceLocation location, params IEnumerable<(string Key, YamlNode Value)> entries)

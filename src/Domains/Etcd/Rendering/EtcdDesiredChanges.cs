@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// <summary>Compares the latest manifest with the accepted manifest.</summary>
 internal static class EtcdDesiredChanges
 {
-    /// <summary>Returns the changes that were made in Git since the active manifest was accepted.</summary>
+    /// <summary>Returns the differences between the latest manifest in Git and the manifest that the operator last accepted.</summary>
     public static IEnumerable<DriftFact> Find(EtcdDesired desired, AcceptedSpec accepted)
     {
         var was = accepted.Spec;

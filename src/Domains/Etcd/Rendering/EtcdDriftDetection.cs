@@ -9,8 +9,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// Compares the rendered objects of an etcd cluster with the watch cache, and adds the differences from <see cref="EtcdStateDrift"/> and
-/// <see cref="EtcdDesiredChanges"/>. It makes no API calls.
+/// Compares the rendered objects of an etcd cluster with the live objects in the watch cache. The result also includes the differences from
+/// <see cref="EtcdStateDrift"/> and <see cref="EtcdDesiredChanges"/>. This class makes no API calls.
 /// </summary>
 internal sealed class EtcdDriftDetection(KubernetesView view)
 {
@@ -117,8 +117,8 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
     }
 
     /// <summary>
-    /// Returns whether the operator has yet to seal the boot ConfigMap. A joining member's ConfigMap lists its peers until the member has
-    /// started.
+    /// Returns true if the operator has not yet replaced the member's initial boot ConfigMap with the sealed version, which lists no peers.
+    /// A joining member's ConfigMap lists the peers until the member has started.
     /// </summary>
     private bool IsUnsealedByUs(V1ConfigMap sealedBoot) =>
         view.ConfigMaps.Find(sealedBoot.Metadata.NamespaceProperty, sealedBoot.Metadata.Name) is { } live
@@ -140,8 +140,9 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
             return [ObjectDrift.Missing($"Pod/{name}", RecreatedByController)];
         }
 
-        // Ignore the pod's spec, because the StatefulSet controller copies it from the template, which is compared separately. The role
-        // label is managed by a dedicated planner rule, which also checks that the member can serve clients.
+        // Ignore the pod's spec, because the StatefulSet controller copies the spec from the pod template, and the template is compared
+        // separately. Do not revert the role label here. A dedicated planner rule restores that label after checking that the member can
+        // serve clients.
         var facts = ObjectDrift
             .Compare(ObjectDrift.PodOf(set, name), pod)
             .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" })
@@ -159,7 +160,8 @@ internal sealed class EtcdDriftDetection(KubernetesView view)
     }
 
     /// <summary>
-    /// Omits differences that result from a pending Git change. A field that matches the pod's applied template has not drifted.
+    /// Omits differences that result from a Git change that has not been rolled out yet. A pod field has not drifted if it matches the pod
+    /// template of the live StatefulSet.
     /// </summary>
     private IEnumerable<DriftFact> WithoutChangesOfGit(DriftFact[] facts, V1StatefulSet set, V1Pod pod)
     {

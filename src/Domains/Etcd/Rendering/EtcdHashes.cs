@@ -38,9 +38,12 @@ public sealed record EtcdHashes(
     private static T Once<TInputs, T>(Dictionary<TInputs, T> known, TInputs inputs, Func<T> render)
         where TInputs : notnull => known.TryGetValue(inputs, out var rendered) ? rendered : known[inputs] = render();
 
-    /// <summary>All inputs for rendering a member's StatefulSet, except for the object annotations that its hash excludes.</summary>
+    /// <summary>
+    /// All inputs that affect the hash of a member's StatefulSet. The object's annotations are omitted, because the hash excludes them.
+    /// </summary>
     /// <param name="Index">
-    /// The member's index. Null for the desired hash, which is the same for all members with the same TLS settings.
+    /// The member's index. Null when caching the <c>Desired</c> hash, because that hash is the same for all members with the same TLS
+    /// settings.
     /// </param>
     private readonly record struct MemberInputs(
         ClusterKey Cluster,
@@ -71,6 +74,6 @@ public sealed record EtcdHashes(
         public override int GetHashCode() => Index ?? -1;
     }
 
-    /// <summary>All inputs for rendering the shared objects.</summary>
+    /// <summary>All inputs for rendering the Services and the PodDisruptionBudget.</summary>
     private readonly record struct SharedInputs(ClusterKey Cluster, OwnerId Owner, EtcdClientService? ClientService, int? MinAvailable);
 }

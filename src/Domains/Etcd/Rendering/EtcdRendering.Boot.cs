@@ -7,13 +7,13 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 public static partial class EtcdRendering
 {
-    /// <summary>Renders the boot ConfigMap for the seed's first start, which creates a new single-member cluster.</summary>
+    /// <summary>Renders the boot ConfigMap with which the first member creates a new single-member cluster.</summary>
     public static V1ConfigMap NewClusterBoot(EtcdDesired desired, int index, string incarnation) =>
         Boot(desired, index, "new", Alone(desired, index), incarnation);
 
     /// <summary>
-    /// Renders the boot ConfigMap for a learner's first start. The list must exactly match the result of MemberAdd, including the new
-    /// member. Otherwise, etcd exits with "member count is unequal".
+    /// Renders the boot ConfigMap for a learner's first start. <c>ETCD_INITIAL_CLUSTER</c> must exactly match the member list that
+    /// MemberAdd returned, including the new member. Otherwise, etcd exits with "member count is unequal".
     /// </summary>
     public static V1ConfigMap JoiningBoot(EtcdDesired desired, int index, ImmutableArray<MemberEntry> members, string incarnation)
     {
@@ -42,9 +42,10 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// Renders the sealed boot ConfigMap for all later starts. A member with data ignores these settings, and a member without data finds
-    /// no peers and exits. Without sealing, a wiped follower would rejoin under its old ID with no memory of its votes. A wiped seed would
-    /// create an empty cluster and acknowledge writes.
+    /// Renders the sealed boot ConfigMap, which lists no peers and applies to every start after a member's first. A member with data
+    /// ignores these settings, and a member without data finds no peers and exits. Without sealing, a follower that lost its data would
+    /// rejoin under its old ID with no memory of its Raft votes. If the cluster's first member lost its data, it would create an empty
+    /// cluster and acknowledge writes.
     /// </summary>
     public static V1ConfigMap SealedBoot(EtcdDesired desired, int index, string incarnation) =>
         Boot(desired, index, "existing", Alone(desired, index), incarnation);

@@ -13,7 +13,7 @@ public static partial class EtcdRendering
 
     private const string CertificatesMount = "/etc/etcd/tls";
 
-    /// <summary>File mode 0440. The pod's fsGroup makes etcd's group the owner of the files.</summary>
+    /// <summary>File mode 0440. etcd can read the files because the pod's fsGroup makes them belong to etcd's group.</summary>
     private const int CertificatesMode = 0b100_100_000;
 
     /// <summary>
@@ -53,7 +53,7 @@ public static partial class EtcdRendering
         };
     }
 
-    /// <summary>Returns the names that every member certificate must cover, even if it is issued externally.</summary>
+    /// <summary>Returns the host names that every member certificate must cover, including externally issued certificates.</summary>
     internal static ImmutableArray<string> NamesOfMember(EtcdDesired desired, int index)
     {
         var names = new EtcdNames(desired.Cluster);
@@ -130,7 +130,8 @@ public static partial class EtcdRendering
 
     /// <summary>
     /// Renders the certificate volume. etcd reloads its certificate for each handshake but reads the trust bundle only at startup. The
-    /// bundle is therefore projected from a pod annotation, so that a pod always starts with the bundle that it was rendered with.
+    /// volume therefore projects the bundle from a pod annotation. This ensures that a pod always starts with the bundle from its own pod
+    /// template.
     /// </summary>
     private static V1Volume Certificates(string secret) =>
         new()
@@ -170,7 +171,9 @@ public static partial class EtcdRendering
             },
         };
 
-    /// <summary>The variables that let <c>kubectl exec POD -- etcdctl …</c> reach an encrypted member without further flags.</summary>
+    /// <summary>
+    /// The environment variables that let <c>kubectl exec POD -- etcdctl …</c> connect to a member over TLS without further flags.
+    /// </summary>
     private static readonly V1EnvVar[] ToolVariables =
     [
         new() { Name = "ETCDCTL_ENDPOINTS", Value = $"https://localhost:{EtcdNames.ClientPort}" },

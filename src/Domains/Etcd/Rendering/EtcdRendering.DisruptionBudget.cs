@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 public static partial class EtcdRendering
 {
     /// <summary>
-    /// Renders the PodDisruptionBudget for the voters. It uses an absolute minAvailable. A percentage or maxUnavailable depends on the
-    /// current number of pods, so it could let a drain break quorum during a member replacement.
+    /// Renders the PodDisruptionBudget for the voters, with an absolute minAvailable. A percentage or maxUnavailable would depend on the
+    /// current number of pods. A node drain could then break quorum during a member replacement.
     /// </summary>
     public static V1PodDisruptionBudget DisruptionBudget(EtcdDesired desired, int minAvailable) =>
         WithHash(BareDisruptionBudget(desired, minAvailable));

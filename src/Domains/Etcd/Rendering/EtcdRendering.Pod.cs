@@ -33,7 +33,7 @@ public static partial class EtcdRendering
         spec.ImagePullSecrets = given.ImagePullSecrets;
         if (given.Affinity is { } affinity)
         {
-            // Keep the default anti-affinity unless the manifest specifies its own.
+            // Keep the default pod anti-affinity unless the manifest sets podAntiAffinity.
             affinity.PodAntiAffinity ??= spec.Affinity.PodAntiAffinity;
             spec.Affinity = affinity;
         }
@@ -105,7 +105,7 @@ public static partial class EtcdRendering
             ReadinessProbe = Readiness(),
             LivenessProbe = Liveness(),
 
-            // The operator uses the termination message to distinguish a wiped volume from other failures.
+            // The operator uses the termination message to distinguish a lost data directory from other failures.
             TerminationMessagePolicy = "FallbackToLogsOnError",
             VolumeMounts =
             [
@@ -115,9 +115,9 @@ public static partial class EtcdRendering
         };
 
     /// <summary>
-    /// Returns etcd's arguments. The initial cluster, its state and its token are set by the boot ConfigMap instead. The snapshot count is
-    /// always set, because its default differs between versions. The data directory is a subdirectory of the mount, because etcd requires
-    /// mode 0700 and a volume may contain lost+found.
+    /// Returns etcd's arguments. The initial cluster settings are omitted, because the boot ConfigMap provides them. The snapshot count is
+    /// always set, because its default differs between etcd versions. The data directory is a subdirectory of the mount, because etcd
+    /// requires mode 0700 and a volume may contain lost+found.
     /// </summary>
     private static string[] Arguments(EtcdDesired desired, EtcdNames names, int index)
     {
@@ -158,11 +158,11 @@ public static partial class EtcdRendering
         string.Create(CultureInfo.InvariantCulture, $"{(encrypted ? "https" : "http")}://0.0.0.0:{port}");
 
     /// <summary>
-    /// Renders the readiness probe. /health performs a linearizable read, so a partitioned member receives no client traffic. It also
-    /// behaves the same on 3.4 and 3.5 for voters and learners. /readyz is unsuitable, because it is missing before 3.4.29 and 3.5.11, and
-    /// later releases report learners as unready. The NOSPACE alarm is excluded, because recovery needs the reads and deletes that a full
-    /// member still serves. The probe runs every second, as in kubeadm, so that rolling updates proceed sooner and a restarted member
-    /// serves clients sooner.
+    /// Renders the readiness probe. /health performs a linearizable read, so a partitioned member receives no client traffic. On etcd 3.4
+    /// and 3.5, /health also behaves the same for voters and learners. /readyz is unsuitable, because it is missing before 3.4.29 and
+    /// 3.5.11, and later releases report learners as unready. The probe ignores the NOSPACE alarm, because a full member still serves the
+    /// reads and deletes that clients need to free space. The probe runs every second, as in kubeadm, so that a restarted member serves
+    /// clients sooner and rollouts finish faster.
     /// </summary>
     private static V1Probe Readiness() =>
         new()
@@ -194,8 +194,8 @@ public static partial class EtcdRendering
         };
 
     /// <summary>
-    /// Renders the default anti-affinity. It is preferred instead of required, so that all members can be scheduled even if there are fewer
-    /// nodes than members.
+    /// Renders the default pod anti-affinity. The rule is preferred rather than required, so that all members can be scheduled even if
+    /// there are fewer nodes than members.
     /// </summary>
     private static V1Affinity ApartFromEachOther(EtcdDesired desired) =>
         new()

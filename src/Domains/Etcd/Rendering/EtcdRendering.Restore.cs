@@ -12,8 +12,8 @@ public static partial class EtcdRendering
     private static readonly string LoopbackUrl = $"https://127.0.0.1:{EtcdNames.ClientPort}";
 
     /// <summary>
-    /// The flags that raise the revision by more than a cluster can advance between snapshots, assuming 10,000 revisions per second for a
-    /// day.
+    /// The flags that raise the revision of a restored cluster. The increase must exceed the number of revisions written after the
+    /// snapshot. The value covers 10,000 revisions per second for one day.
     /// </summary>
     private static readonly string[] RaisedRevisions = ["--bump-revision=1000000000", "--mark-compacted"];
 
@@ -34,13 +34,13 @@ public static partial class EtcdRendering
 
     /// <summary>
     /// Renders the pod that restores a snapshot to the volume of a new cluster's only member. The restore raises the revision above any
-    /// value that clients can have seen and marks older revisions as compacted. This forces clients with watches or caches to resynchronize
+    /// value that clients may have seen and marks older revisions as compacted. This forces clients with watches or caches to resynchronize
     /// (see "Disaster recovery" in the etcd documentation).
     /// </summary>
     /// <param name="incarnation">The initial cluster token of the new cluster.</param>
     /// <param name="own">
-    /// The operator's image, or null if it is unknown. It downloads the snapshot from an object store, and disables authentication if the
-    /// cluster does not require client certificates.
+    /// The operator's image, or null if the image is unknown. The pod uses this image to download the snapshot from an object store. The
+    /// pod also uses it to disable authentication if the cluster does not require client certificates.
     /// </param>
     public static V1Pod RestorePod(EtcdDesired desired, int index, string incarnation, EtcdRestore from, string? own = null)
     {

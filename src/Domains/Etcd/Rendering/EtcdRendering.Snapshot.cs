@@ -14,8 +14,8 @@ public static partial class EtcdRendering
     private static readonly string CopyUrl = $"http://127.0.0.1:{EtcdNames.ClientPort}";
 
     /// <summary>
-    /// Renders the snapshot PVC, or returns null for ephemeral storage. The PVC is at least as large as a member's PVC. It also fits all
-    /// retained snapshots plus a new one, even if the database reaches its quota.
+    /// Renders the snapshot PVC, or returns null for ephemeral storage. The snapshot PVC is at least as large as a member's PVC. It has
+    /// room for all retained snapshots plus a new one, even if the database reaches its quota.
     /// </summary>
     public static V1PersistentVolumeClaim? SnapshotClaim(EtcdDesired desired)
     {
@@ -40,17 +40,18 @@ public static partial class EtcdRendering
 
     /// <summary>
     /// Renders the pod that takes and verifies a snapshot. etcd's tools save the snapshot, read its status and restore it to a scratch
-    /// directory, which verifies the checksum. A temporary etcd then serves the restored data, and a query confirms that the backup is
-    /// usable.
+    /// directory. The restore verifies the checksum. A temporary etcd then serves the restored data, and a query confirms that the backup
+    /// is usable.
     /// </summary>
     /// <param name="file">The logical name of the snapshot, which identifies its purpose.</param>
     /// <param name="place">The name of the file on the PVC.</param>
     /// <param name="index">The index of the member to take the snapshot from.</param>
     /// <param name="of">The etcd version of that member.</param>
     /// <param name="image">The image that contains the etcd binaries.</param>
-    /// <param name="encrypted">Whether the pod connects to the member over TLS with the operator's certificate.</param>
+    /// <param name="encrypted">True if the pod connects to the member over TLS with the operator's certificate.</param>
     /// <param name="prover">
-    /// The verification settings. Null if the operator's image is unknown, in which case the snapshot is restored but not served.
+    /// The verification settings, or null if the operator's image is unknown. If null, the pod restores the snapshot but does not start a
+    /// temporary etcd.
     /// </param>
     public static V1Pod SnapshotPod(
         EtcdDesired desired,
@@ -109,8 +110,8 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// Renders a temporary etcd that serves the restored snapshot. It has no peers and always listens only on loopback, because it exposes
-    /// all of the cluster's data.
+    /// Renders a temporary etcd that serves the restored snapshot. This etcd exposes all of the cluster's data, so it has no peers and
+    /// listens only on loopback.
     /// </summary>
     private static V1Container Serve(EtcdDesired desired, SnapshotProver prover, V1VolumeMount scratch) =>
         Tool(

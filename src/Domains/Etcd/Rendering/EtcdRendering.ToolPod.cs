@@ -35,8 +35,8 @@ public static partial class EtcdRendering
         $"{Programs(desired)}/{EtcdImage.SnapshotTool(image, version) ?? "etcdutl"}";
 
     /// <summary>
-    /// Returns the timeout flag for saving a snapshot, because etcdctl otherwise waits forever for an unreachable member. The timeout is
-    /// sufficient to transfer a database of the quota's size at 10 MiB per second.
+    /// Returns the timeout flag for saving a snapshot. Without this flag, etcdctl waits forever for an unreachable member. The timeout is
+    /// long enough to transfer a database that has reached its quota at 10 MiB per second.
     /// </summary>
     private static string SaveLimit(EtcdSpec spec)
     {
@@ -45,8 +45,8 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// Returns the manifest's extra flags for a temporary etcd that tests whether it can start with them. Flags with file paths are
-    /// omitted, because the tool pod lacks the volumes from the pod template.
+    /// Returns the manifest's extra flags, so that a temporary etcd can test whether the flags are valid. Flags with file paths are
+    /// omitted, because snapshot and restore pods lack the volumes from the pod template.
     /// </summary>
     private static IEnumerable<string> FlagsOfTrial(EtcdSpec spec) =>
         spec
@@ -64,8 +64,11 @@ public static partial class EtcdRendering
             VolumeMounts = mounts,
         };
 
-    /// <summary>Renders a container that runs an operator command. Its resource requirements are fixed and independent of etcd's.</summary>
-    /// <param name="store">The object store that the command accesses, or null if it needs no store.</param>
+    /// <summary>
+    /// Renders a container that runs an operator command. The container has fixed resource requirements instead of those of the etcd
+    /// container.
+    /// </summary>
+    /// <param name="store">The object store that the command accesses, or null if the command needs no store.</param>
     private static V1Container OwnTool(string name, string image, EtcdObjectStore? store, string[] arguments, V1VolumeMount mount) =>
         new()
         {
@@ -142,8 +145,8 @@ public static partial class EtcdRendering
     }
 
     /// <summary>
-    /// Returns the labels for a tool pod. No Service, PodDisruptionBudget or StatefulSet selects these labels. The member label is included
-    /// because the operator's pod watch requires it.
+    /// Returns the labels for a snapshot or restore pod. No Service, PodDisruptionBudget or StatefulSet selects these labels. The member
+    /// label is included because the operator watches only pods with that label.
     /// </summary>
     private static Dictionary<string, string> ToolLabels(EtcdDesired desired, string name) =>
         new(ClusterLabels(desired)) { ["app.kubernetes.io/name"] = "etcd-snapshot", [ObjectLabels.Member] = name };

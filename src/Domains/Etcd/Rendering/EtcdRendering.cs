@@ -15,7 +15,7 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// </summary>
 public static partial class EtcdRendering
 {
-    /// <summary>The spec fields that do not affect an individual member.</summary>
+    /// <summary>The spec fields that apply to the cluster as a whole and do not affect a member's StatefulSet.</summary>
     private static readonly string[] OfTheClusterAsAWhole =
     [
         "size",
@@ -48,11 +48,11 @@ public static partial class EtcdRendering
 
     /// <summary>
     /// Returns the hash of the manifest fields that affect a member. The hash is stable across operator versions, because a newly
-    /// introduced field is included only when the manifest sets it.
+    /// introduced field is included only when the manifest sets that field.
     /// </summary>
     /// <remarks>
-    /// During a migration to or from TLS, members of the same manifest can have different hashes. The hash includes the trust bundle but
-    /// not certificate lifetimes or names, which can change without a restart.
+    /// During a migration to or from TLS, members can have different hashes for the same manifest. The hash includes the trust bundle. It
+    /// excludes certificate lifetimes and names, because those can change without a restart.
     /// </remarks>
     public static string DesiredHash(EtcdDesired desired, int index)
     {

@@ -4,7 +4,7 @@ using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>Compares the active desired state with the state that etcd reports: versions, data, membership, users and roles.</summary>
+/// <summary>Compares the accepted manifest with the versions, data, membership, users and roles that etcd reports.</summary>
 internal static class EtcdStateDrift
 {
     private const string Members = "etcd/members";
@@ -14,7 +14,8 @@ internal static class EtcdStateDrift
         var version = inForce.Spec.Version.ToString();
         if (MemberHealth.Status(member) is { } status && status.Version != version)
         {
-            // An outdated member is a pending change instead of drift. It is waiting for its restart, or the rollout is blocked.
+            // If the member still needs a restart, the version difference is a pending change rather than drift. The rollout has not
+            // reached the member yet or is blocked.
             yield return new(
                 Members,
                 $"{names.Member(member.Index)}.version",
@@ -148,8 +149,8 @@ internal static class EtcdStateDrift
     }
 
     /// <summary>
-    /// Returns whether the operator is adding or removing the member. A member that was removed by another client is excluded, so that it
-    /// is reported as drift.
+    /// Returns true if the operator is adding or removing the member. Returns false if another etcd client removed the member, so that the
+    /// removal is reported as drift.
     /// </summary>
     public static bool IsMoving(EtcdIntent? intent, MemberLive member) =>
         intent?.Index == member.Index && intent is not (EtcdIntent.Update or EtcdIntent.Remove { Reason: RemovalReason.Departed });

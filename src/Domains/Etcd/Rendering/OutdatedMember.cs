@@ -8,9 +8,9 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 internal static class OutdatedMember
 {
     /// <summary>
-    /// Returns true if a restart was requested, or if the member's StatefulSet or pod was created from a different desired state. A
-    /// rendering change in a new operator version counts only if <see cref="EtcdSpec.RolloutPolicy"/> is <c>Always</c>. A manifest edit
-    /// that renders the same objects never counts.
+    /// Returns true if a restart was requested, or if the member's StatefulSet or pod was created from a different desired state. If a new
+    /// operator version renders the same manifest differently, the member is outdated only if <see cref="EtcdSpec.RolloutPolicy"/> is
+    /// <c>Always</c>. A manifest edit that does not change the rendered objects never requires a restart.
     /// </summary>
     public static bool Is(EtcdDesired inForce, MemberLive member, EtcdHashes hashes)
     {
@@ -26,14 +26,15 @@ internal static class OutdatedMember
 
         if (member.Claim is { } claim && inForce.Spec.Storage is EtcdStorage.Persistent { Size: var size } && claim.IsRefused(size))
         {
-            // The expansion was rejected, and a restart would not expand the volume either.
+            // Ignore the new volume size. Kubernetes rejected the expansion, and a restart would not expand the volume either.
             inForce = inForce.WithVolumesOf(set);
         }
 
         return Differs(set.SpecHash, set.DesiredHash)
             || (member.Pod is { Terminating: false, SpecHash: not null } pod && Differs(pod.SpecHash, pod.DesiredHash));
 
-        // An object without a desired hash can be compared only by its spec hash. Otherwise, a matching desired hash avoids rendering.
+        // If the object has no hash of its manifest settings, only the hash of its rendered spec can be compared. Otherwise, compare the
+        // manifest hash first, because a match makes rendering unnecessary.
         bool Differs(string? spec, string? desired) =>
             desired is null || inForce.Spec.RolloutPolicy == RolloutPolicy.Always
                 ? spec != hashes.StatefulSet(inForce, member.Index)

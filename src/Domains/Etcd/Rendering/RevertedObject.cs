@@ -33,7 +33,7 @@ internal static class RevertedObject
     }
 
     /// <summary>
-    /// Returns whether the template or the pod has the voter label. Both are checked, because either may have lost the label.
+    /// Returns whether the member's pod template or pod has the voter label. Both are checked, because either may have lost the label.
     /// </summary>
     public static bool IsVoter(MemberLive member) => member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true };
 }

@@ -3,8 +3,9 @@ using GitOpsOperator.Domains.Etcd.Live;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>
-/// Finds the manifest that a member's StatefulSet was rendered from. During a rollout, this is the previous manifest until the member is
-/// updated. Drift is detected and reverted against this manifest, so that a revert never applies a Git change early.
+/// Finds the manifest from which a member's StatefulSet was rendered. During a rollout, a member that has not been updated yet still uses
+/// the previous manifest. The operator detects and reverts drift against the member's own manifest, so that a revert never applies a Git
+/// change ahead of the rollout.
 /// </summary>
 internal static class StatefulSetOrigin
 {
@@ -22,7 +23,8 @@ internal static class StatefulSetOrigin
             return accepted;
         }
 
-        // The second candidate applies to a member that joined before the accepted version was tested.
+        // The second candidate is the accepted manifest with the previous etcd release. A member uses that combination if it joined before
+        // the new release was tested.
         EtcdDesired[] former = [inForce.BeforeItsTurn(live, waiting, member.Index).WithVolumesOf(set), accepted.WithReleaseOf(waiting)];
         return Array.Find(former, document => hashes.Desired(document, member.Index) == set.DesiredHash) ?? accepted;
     }

@@ -6,10 +6,10 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 internal static class VoterBudget
 {
     /// <summary>
-    /// Returns the quorum of the current or the desired voter count, whichever is larger. The current count is the larger of the listed
-    /// voters and the labeled voters, because either set can lag. The desired count is ignored while members need a restart or a scale-up
-    /// is stalled, because it could block every restart and node drain. Returns null if the API server does not support
-    /// PodDisruptionBudgets.
+    /// Returns the quorum size for the current or the desired number of voters, whichever is larger. Current voters are counted both in the
+    /// etcd member list and by voter label. Either count can lag, so the larger count is used. The desired number is ignored while members
+    /// need a restart or a scale-up is stalled. In those states, a higher minAvailable could block every restart and node drain. Returns
+    /// null if the API server does not support PodDisruptionBudgets.
     /// </summary>
     public static int? MinAvailable(EtcdDesired inForce, EtcdLive live, EtcdHashes hashes)
     {

@@ -34,7 +34,8 @@ internal static class EtcdConditions
         ];
 
     /// <summary>
-    /// Returns the reason why the latest manifest is rejected, even if another decision has priority. Returns null if it is not rejected.
+    /// Returns the reason why the operator rejects the latest manifest, or null if the manifest is not rejected. The reason is reported
+    /// even while the planner is handling a more urgent problem.
     /// </summary>
     private static Blocker? Refusal(EtcdPlanningContext context, Decision<EtcdStep> decision)
     {
@@ -149,7 +150,10 @@ internal static class EtcdConditions
         ];
     }
 
-    /// <summary>Reports the members and volumes that a tombstone deleted, for as long as the tombstone remains in Git.</summary>
+    /// <summary>
+    /// Reports the members and volumes that the operator deleted because of a tombstone annotation. The condition is reported for as long
+    /// as the annotation remains in Git.
+    /// </summary>
     private static ImmutableArray<Condition> Deletion(EtcdPlanningContext context)
     {
         if (context.Live.Record is not { Deleted: { } deleted })

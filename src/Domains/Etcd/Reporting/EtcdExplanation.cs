@@ -11,8 +11,8 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
 /// <summary>
-/// Explains a cluster's state: the observation, the quorum gate's verdict, the next step and the fix for any blocker. This class has no
-/// side effects.
+/// Explains a cluster's state to a user. The text covers the observation, the result of the quorum safety check, the next step and the fix
+/// for any blocker. This class has no side effects.
 /// </summary>
 public static class EtcdExplanation
 {
@@ -21,7 +21,7 @@ public static class EtcdExplanation
 
     internal static string Write(EtcdDesired desired, EtcdLive live, EtcdHashes hashes, string? note = null)
     {
-        // Run the real planner and capture the first step that it submits to the quorum gate, along with the verdict.
+        // Run the real planner. Capture the first step that the planner submits to the quorum safety check, and the result of that check.
         (EtcdStep Step, GateResult Result)? heard = null;
         var (decision, rule) = EtcdPlanner.Decide(
             desired,

@@ -9,7 +9,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
-/// <summary>Builds the status report of an etcd cluster in the format that all domains share.</summary>
+/// <summary>Builds the status report of an etcd cluster, in the same format as for Prometheus and Alertmanager.</summary>
 public static class EtcdReport
 {
     /// <param name="note">The error from etcd or the API server that delayed the current step. Null if the step was not delayed.</param>
@@ -47,12 +47,12 @@ public static class EtcdReport
             Backup = Backup(situation),
             CurrentStep = DecisionReport.CurrentStep(decision, step => step.Describe(live).Sentence, note),
             Remaining = DecisionReport.Remaining(decision, () => EtcdForecast.Unfold(desired, live)),
-            // Report a held change even while a repair has priority.
+            // Report a change that is on hold, even while the operator is performing a repair first.
             Blocker = decision.Blocker ?? ReviewRules.WorseThanReviewed(situation)?.By,
         };
     }
 
-    /// <summary>Adds to each drift entry the action that the operator takes in the cluster's drift mode.</summary>
+    /// <summary>Annotates each drift entry with the action that the operator takes, based on the cluster's drift mode.</summary>
     public static ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "nothing while spec.suspend is true" : null);
 

@@ -42,7 +42,9 @@ internal static class HealthConditions
         return new("Ready", status, reason, message);
     }
 
-    /// <summary>Returns the Degraded condition, which indicates a problem even if clients are not affected.</summary>
+    /// <summary>
+    /// Returns the Degraded condition. The condition is true if the cluster has a problem, even one that does not affect clients.
+    /// </summary>
     public static Condition Degraded(EtcdPlanningContext context)
     {
         var live = context.Live;
@@ -66,7 +68,7 @@ internal static class HealthConditions
                 $"{voters} of {live.Record.Voters} voters are left; {tolerates} more may fail"
             ),
 
-            // Members disagree briefly during an election. A lasting disagreement means that their histories have diverged.
+            // Members briefly disagree about the leader during an election. A lasting disagreement means that their data has diverged.
             _ when context is { Live.Settled: true, Leader: null, ForeignLeader: null } && context.Statuses.Skip(1).Any() => (
                 true,
                 "LeaderUnclear",

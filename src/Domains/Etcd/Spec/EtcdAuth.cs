@@ -17,7 +17,7 @@ public sealed record EtcdAuth(ImmutableArray<EtcdUser> Users, ImmutableArray<Etc
     /// <summary>The user name in the default client certificate, which every cluster with TLS provides for applications.</summary>
     public const string Client = "client";
 
-    /// <summary>Sorts users and roles, so that two values with the same meaning are equal.</summary>
+    /// <summary>Sorts users and roles by name, so that their order in the manifest does not affect equality.</summary>
     public static EtcdAuth Create(IEnumerable<EtcdUser> users, IEnumerable<EtcdRole> roles) =>
         new([.. users.OrderBy(user => user.Name, StringComparer.Ordinal)], [.. roles.OrderBy(role => role.Name, StringComparer.Ordinal)]);
 

@@ -116,7 +116,7 @@ internal static class EtcdAuthReader
         var type = permission.GetChoice<PermissionType>("type");
         if (type is null && permission["type"].Exists)
         {
-            // The field table check already reports the invalid type.
+            // The validation against EtcdFieldTable already reports the invalid type.
             return null;
         }
 

@@ -14,15 +14,24 @@ public sealed record EtcdClusterDocument(
     EtcdSpec Spec
 ) : ClusterDocument(Key, Location, BlobId, Labels, Annotations)
 {
-    /// <summary>The display name of the third-party operator that the manifest was written for. Null for a native manifest.</summary>
+    /// <summary>
+    /// The display name of the third-party operator that the manifest was written for. Null if the manifest uses this operator's own
+    /// format.
+    /// </summary>
     public string? WrittenFor { get; init; }
 
-    /// <summary>The value of the tombstone annotation. Null if the annotation is missing or the deletion policy forbids deletion.</summary>
+    /// <summary>
+    /// The value of the tombstone annotation, which requests the cluster's deletion. Null if the annotation is missing or the deletion
+    /// policy forbids deletion.
+    /// </summary>
     public string? Tombstone => Spec.MayBeDeleted ? Annotations.GetValueOrDefault(TombstoneAnnotation) : null;
 
     public override bool DeletesVolumes => Spec.DeleteVolumes;
 
-    /// <summary>Returns an object if the suffix belongs to a member's StatefulSet or to a certificate Secret, or null otherwise.</summary>
+    /// <summary>
+    /// Checks whether the cluster uses the object name <c>NAME-SUFFIX</c> for a member's StatefulSet or a certificate Secret. Returns null
+    /// if the cluster does not use that name.
+    /// </summary>
     public override OwnObject? FindObject(string suffix) =>
         EtcdSecretSuffixes.IsIndex(suffix)
         || (Spec.Tls is not null && ($"-{suffix}" == EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsOfCertificate($"-{suffix}")))

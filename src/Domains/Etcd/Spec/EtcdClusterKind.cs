@@ -35,7 +35,8 @@ public sealed class EtcdClusterKind : DocumentKind
     }
 
     /// <summary>
-    /// Builds the manifest from the fields that the field table has validated, and applies the rules that span several fields.
+    /// Builds the manifest from fields that were validated individually against <c>EtcdFieldTable</c>. Also applies the validation rules
+    /// that span several fields.
     /// </summary>
     private static EtcdClusterDocument? Read(Metadata? metadata, SpecReader reader, SpecSection spec)
     {

@@ -63,8 +63,8 @@ internal static class EtcdFeatureGates
             : null;
 
     /// <summary>
-    /// Suggests equivalent Boolean flags for a release that predates <c>feature-gates</c>. Returns null unless the release has a flag for
-    /// every gate in the value.
+    /// Suggests equivalent Boolean flags for an etcd release that predates <c>feature-gates</c>. Returns null if any of the specified gates
+    /// has no equivalent flag in that release.
     /// </summary>
     public static string? AsFlags(string flag, string? value, EtcdVersion version)
     {

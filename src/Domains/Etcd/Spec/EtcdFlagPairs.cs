@@ -24,7 +24,9 @@ internal static class EtcdFlagPairs
             .OfType<FlagConflict>()
             .Concat(BesideNewestTls(flags, version));
 
-    /// <summary>Returns the flags that conflict with a minimum version of TLS 1.3, whose cipher suites are not configurable.</summary>
+    /// <summary>
+    /// Returns the flags that conflict with <c>tls-min-version: TLS1.3</c>. The cipher suites of TLS 1.3 are not configurable.
+    /// </summary>
     private static IEnumerable<FlagConflict> BesideNewestTls(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
     {
         if (!EtcdFlags.Has(version, MinTls) || flags.GetValueOrDefault(MinTls) != "TLS1.3")
@@ -89,7 +91,8 @@ internal static class EtcdFlagPairs
         EtcdFlags.Has(version, name) && flags.TryGetValue(name, out var value) && EtcdFlagValues.IsOn(value);
 
     /// <summary>
-    /// Detects that the v2 API is enabled although its store is deprecated. etcd 3.5 serves that API only at the stage <c>not-yet</c>.
+    /// Detects a conflict between <c>enable-v2</c> and <c>v2-deprecation</c>. etcd 3.5 serves the v2 API only if <c>v2-deprecation</c> is
+    /// <c>not-yet</c>.
     /// </summary>
     private static FlagConflict? WithoutStore(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
         IsOn(flags, FormerApi, version)

@@ -11,7 +11,8 @@ internal static partial class EtcdFlagValues
     private const string LogLevel = "log-level";
 
     /// <summary>
-    /// The flags that accept a fixed set of values. Values are case-sensitive, except for the log levels that zap parses.
+    /// The flags that accept a fixed set of values. Values are case-sensitive, except for log levels, which etcd parses with the zap
+    /// library.
     /// </summary>
     private static readonly ImmutableDictionary<string, ImmutableArray<string>> Words = new Dictionary<string, ImmutableArray<string>>
     {
@@ -37,7 +38,7 @@ internal static partial class EtcdFlagValues
             _ => RefusalByType(EtcdFlags.TypeOf(name), value),
         };
 
-    /// <summary>Returns a warning about an accepted but risky value, or null if the value has no known risk.</summary>
+    /// <summary>Returns a warning if etcd accepts the value but the value is risky. Returns null if the value has no known risk.</summary>
     public static string? Caveat(string name, string value) =>
         name switch
         {

@@ -54,7 +54,10 @@ internal static partial class EtcdFlags
             : $"{missing} any more, and would not start; remove it ({EtcdReleases.Find(version)?.Source})";
     }
 
-    /// <summary>Returns the flags that the release accepts. Omits unknown flags, flags with invalid values and conflicting flags.</summary>
+    /// <summary>
+    /// Returns the subset of the given flags that the etcd release accepts. Omits unknown flags, flags with invalid values and conflicting
+    /// flags.
+    /// </summary>
     public static ImmutableSortedDictionary<string, string> TakenBy(EtcdVersion version, ImmutableSortedDictionary<string, string> flags)
     {
         var taken = flags.RemoveRange(
@@ -120,13 +123,16 @@ internal static partial class EtcdFlags
     /// <param name="Last">The last minor version that supports the flag.</param>
     private sealed record EtcdFlag(string Name, string Type, int First, int Last)
     {
-        /// <summary>The patch releases that introduced the flag, for each minor version whose first release lacked it.</summary>
+        /// <summary>
+        /// The patch releases that introduced the flag. The list has an entry only for minor versions that gained the flag after their .0
+        /// release.
+        /// </summary>
         public ImmutableArray<EtcdVersion> Since { get; init; } = [];
 
         public bool IsIn(EtcdVersion version) => IsInMinor(version) && BroughtBy(version) is null;
 
         /// <summary>
-        /// Returns the patch release that introduces the flag if it is a later patch of the same minor version, or null otherwise.
+        /// Returns the later patch release that adds the flag to the given minor version, or null if there is no such release.
         /// </summary>
         public EtcdVersion? BroughtBy(EtcdVersion version) =>
             Since

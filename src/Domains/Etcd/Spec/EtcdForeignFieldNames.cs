@@ -3,7 +3,7 @@ using System.Collections.Frozen;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// Suggests the equivalent field when a manifest uses a field name from another etcd operator or a Helm chart. It covers the CoreOS,
+/// Suggests the equivalent field when a manifest uses a field name from another etcd operator or a Helm chart. The hints cover the CoreOS,
 /// etcd-io and Cozystack operators, etcd-druid and the Bitnami chart.
 /// </summary>
 internal static class EtcdForeignFieldNames

@@ -9,11 +9,14 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// The string formats that <c>fields.txt</c> refers to. A format defines its advice here only if code has to compute that advice.
+/// The string formats that <c>fields.txt</c> refers to. The fix hint for an invalid value is defined here only if the hint must be
+/// computed.
 /// </summary>
 internal static partial class EtcdFormats
 {
-    /// <summary>The maximum length of an image repository or path. The patterns for tags and digests impose lower limits.</summary>
+    /// <summary>
+    /// The maximum length of an image repository or path. Tags and digests have lower limits, which their regular expressions enforce.
+    /// </summary>
     private const int LongestImagePart = 255;
     private const int LongestStorePart = 200;
     private const int LongestSchedulePart = 100;

@@ -16,8 +16,8 @@ public sealed partial record EtcdImage(string? Tag, string? Digest, string? Path
     public static readonly EtcdImage Own = new(null, null, null);
 
     /// <summary>
-    /// The first version for which Kubernetes republishes the official etcd image, which includes etcdutl
-    /// (https://github.com/kubernetes/kubernetes/pull/134251).
+    /// The first etcd version for which Kubernetes republishes the official etcd image. From this version on, the Kubernetes image includes
+    /// etcdutl (https://github.com/kubernetes/kubernetes/pull/134251).
     /// </summary>
     private static readonly EtcdVersion KubernetesHasTools = new(3, 6, 5);
 
@@ -45,8 +45,8 @@ public sealed partial record EtcdImage(string? Tag, string? Digest, string? Path
     }
 
     /// <summary>
-    /// Recognizes an image that Kubernetes publishes. A mirror may rename the repository but keeps the tag. A reference with a digest may
-    /// have no tag.
+    /// Returns true if the repository or the tag format identifies an etcd image that Kubernetes publishes. Both are checked, because a
+    /// mirror may rename the repository, and a reference with a digest may have no tag.
     /// </summary>
     private static bool IsOfKubernetes((string Repository, string? Tag, string? Digest) image) =>
         image.Repository.EndsWith("k8s.io/etcd", StringComparison.Ordinal) || (image.Tag is { } tag && KubernetesTag().IsMatch(tag));
@@ -59,7 +59,7 @@ public sealed partial record EtcdImage(string? Tag, string? Digest, string? Path
         var digest = parts.Length > 1 ? parts[1] : null;
         var colon = tagged.LastIndexOf(':');
 
-        // A colon before the last slash is a registry's port.
+        // A colon before the last slash introduces the registry's port rather than a tag.
         return colon > tagged.LastIndexOf('/') ? (tagged[..colon], tagged[(colon + 1)..], digest) : (tagged, null, digest);
     }
 

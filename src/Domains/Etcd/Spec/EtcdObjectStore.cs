@@ -22,8 +22,8 @@ public sealed record EtcdObjectStore(string Bucket)
     public string? Secret { get; init; }
 
     /// <summary>
-    /// The PEM-encoded CA certificates for verifying the store. They replace the CAs in the operator's image, which are used if this value
-    /// is null.
+    /// The PEM-encoded CA certificates for verifying the object store's TLS certificate. If set, only these CAs are trusted. If null, the
+    /// CAs in the operator's image are used.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Authorities { get; init; }

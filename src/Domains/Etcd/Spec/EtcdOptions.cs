@@ -44,7 +44,7 @@ public sealed record EtcdOptions
     /// <summary>The time between heartbeats, in milliseconds.</summary>
     public int? HeartbeatInterval { get; init; }
 
-    /// <summary>The election timeout in milliseconds, at least five heartbeats.</summary>
+    /// <summary>The election timeout in milliseconds. It must be at least five times the heartbeat interval.</summary>
     public int? ElectionTimeout { get; init; }
 
     /// <summary>Additional etcd flags, keyed by name without leading dashes.</summary>

@@ -161,13 +161,14 @@ internal static partial class EtcdOptionsReader
     {
         if (version is not { } release || EtcdReleases.Find(release) is not { } known)
         {
-            // The missing or unknown version is already reported.
+            // The missing or unknown version has already been reported as an error.
             return;
         }
 
         if (EtcdFlags.Refusal(name, release, value.Text) is { } refusal)
         {
-            // A patch release that is newer than the operator may have added the flag.
+            // Only warn if the etcd patch release is newer than any release that the operator knows, because that patch may have added the
+            // flag.
             var severity = release > known.Latest ? FindingSeverity.Warning : FindingSeverity.Error;
             flags.Findings.Add(severity, flags.LocationOf(name), flags.PathOf(name), refusal, EtcdRules.EtcdFlag);
         }

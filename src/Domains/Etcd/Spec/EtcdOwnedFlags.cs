@@ -5,7 +5,9 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// <summary>The etcd flags that manifests must not set, because the operator sets them or depends on their defaults.</summary>
 internal static class EtcdOwnedFlags
 {
-    /// <summary>The reserved flags, each with the advice for the error message. An entry that ends with a dash is a prefix.</summary>
+    /// <summary>
+    /// The reserved flags, each with a hint for the error message. An entry that ends with a dash matches all flags with that prefix.
+    /// </summary>
     private static readonly ImmutableArray<(string Flag, string Instead)> Owned =
     [
         ("quota-backend-bytes", "give options.quotaBackendBytes"),
@@ -42,7 +44,7 @@ internal static class EtcdOwnedFlags
         ("help", "it ends etcd at once"),
     ];
 
-    /// <summary>Returns the advice for a reserved flag, or null if a manifest may set the flag.</summary>
+    /// <summary>Returns the error message hint for a reserved flag, or null if a manifest may set the flag.</summary>
     public static string? Instead(string flag) =>
         Owned.Where(owned => IsOwned(flag, owned.Flag)).Select(owned => owned.Instead).FirstOrDefault();
 

@@ -24,7 +24,7 @@ public sealed record EtcdPodSettings(string Spec, string Labels, string Annotati
     [JsonIgnore]
     public ImmutableArray<(string Field, string Image)> FurtherImages { get; init; } = [];
 
-    /// <summary>Compares the settings. The images are ignored, because they are derived from the template.</summary>
+    /// <summary>Compares the settings. <c>FurtherImages</c> is ignored, because it is derived from <c>Template</c>.</summary>
     public bool Equals(EtcdPodSettings? other) =>
         other is not null && (Spec, Labels, Annotations, Template) == (other.Spec, other.Labels, other.Annotations, other.Template);
 

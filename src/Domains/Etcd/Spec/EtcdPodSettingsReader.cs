@@ -12,7 +12,7 @@ internal static class EtcdPodSettingsReader
     private const string Labels = "podLabels";
     private const string Annotations = "podAnnotations";
 
-    /// <summary>The labels that the operator sets in addition to the labels with its own domain prefix.</summary>
+    /// <summary>The standard Kubernetes labels that the operator sets, in addition to its <c>gitops-operator.dev/</c> labels.</summary>
     private static readonly ImmutableArray<string> OwnLabels =
     [
         "app.kubernetes.io/instance",

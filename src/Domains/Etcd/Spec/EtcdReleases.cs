@@ -18,12 +18,12 @@ public sealed record EtcdRelease(int Major, int Minor, EtcdVersion Latest, EtcdV
     public EtcdVersion? FirstWithAuth { get; init; }
 
     /// <summary>
-    /// The URL of etcd's guide for downgrading to the previous minor release. Null if the release does not support downgrades. The target
-    /// must be <see cref="Floor"/> or later, so that the cluster can be upgraded again.
+    /// The URL of etcd's guide for downgrading to the previous minor release. Null if the release does not support downgrades. The
+    /// downgrade's target version must be <see cref="Floor"/> or later, so that the cluster can be upgraded again.
     /// </summary>
     public string? Downgrade { get; init; }
 
-    /// <summary>The lowest patch that also enforces permissions for watches (CVE-2026-73499).</summary>
+    /// <summary>The lowest patch that enforces permissions for watches as well as for reads and writes (CVE-2026-73499).</summary>
     public EtcdVersion? FirstWithAuthOfWatches { get; init; }
 
     /// <summary>The date on which upstream support ended, with a link to the announcement. Null while the release is supported.</summary>
@@ -95,8 +95,8 @@ public static class EtcdReleases
     ];
 
     /// <summary>
-    /// The version that messages suggest: the latest patch of the second-newest minor release. That release is still supported upstream and
-    /// can be upgraded directly to the newest one.
+    /// The etcd version that error messages and warnings suggest. This is the latest patch of the second-newest minor release. That release
+    /// is still supported upstream and can be upgraded directly to the newest minor release.
     /// </summary>
     public static EtcdVersion Recommended => Known[^2].Latest;
 

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 public sealed record EtcdRestore(string? Claim, string File)
 {
     /// <summary>
-    /// The object store that holds the snapshot, in which case <see cref="File"/> is the object's full name. Null for other sources.
+    /// The object store that holds the snapshot, or null for other sources. If this is set, <see cref="File"/> is the object's full name.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public EtcdObjectStore? Store { get; init; }

@@ -23,8 +23,8 @@ public sealed record EtcdSchedule
         TimeZone = timeZone;
         _times = new(Cron);
 
-        // Validation rejects unknown time zones in manifests. However, the record may contain a zone that only another operator release
-        // knows.
+        // Validation rejects unknown time zones in manifests. However, another operator release may have stored a zone in the cluster
+        // record that this release does not know. UTC is used in that case.
         _zone = timeZone is not null && TimeZoneInfo.TryFindSystemTimeZoneById(timeZone, out var zone) ? zone : TimeZoneInfo.Utc;
     }
 

@@ -7,12 +7,12 @@ internal static class EtcdSecretSuffixes
     public const string Client = "-client-tls";
     public const string Operator = "-operator-tls";
 
-    /// <summary>The suffix of a member's Secret, which is followed by the member index.</summary>
+    /// <summary>The suffix for a member's Secret. The member index is appended to this suffix.</summary>
     public const string Member = "-tls-";
 
     /// <summary>
-    /// The suffix of a user's Secret, which is followed by the user name. Cluster names cannot contain a dot, so the result never collides
-    /// with another cluster's Secret.
+    /// The suffix for a user's Secret. The user name is appended to this suffix. Cluster names cannot contain a dot, so the resulting name
+    /// never collides with another cluster's Secret.
     /// </summary>
     public const string User = "-user.";
 

@@ -4,7 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// The desired state of an etcd cluster as declared in Git. The record stores it as JSON, using the System.Text.Json defaults.
+/// The desired state of an etcd cluster as declared in Git. The cluster's record ConfigMap stores the spec as JSON, using the
+/// System.Text.Json defaults.
 /// </summary>
 public sealed record EtcdSpec
 {

@@ -7,10 +7,12 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// <summary>Limits the size of a spec, because the accepted spec must fit into the record ConfigMap.</summary>
 internal static class EtcdSpecSize
 {
-    /// <summary>The maximum size in bytes of the spec as serialized in the record.</summary>
+    /// <summary>The maximum size in bytes of the spec as serialized in the cluster record.</summary>
     public const int Most = 192 * 1024;
 
-    /// <summary>The serializer options for the record. Relaxed escaping is safe, because a record is never embedded in HTML.</summary>
+    /// <summary>
+    /// The serializer options for the cluster record. Relaxed escaping is safe, because the record is never embedded in HTML.
+    /// </summary>
     public static readonly JsonSerializerOptions AsInTheRecord = new()
     {
         WriteIndented = true,

@@ -25,8 +25,8 @@ public sealed record EtcdTls
     public GivenCertificates? Certificates { get; init; }
 
     /// <summary>
-    /// The name of the externally managed Secret with the CA or the member certificate. Its content can change at any time. Null if the
-    /// operator manages all certificates.
+    /// The name of the externally managed Secret that contains the CA or the member certificate. The Secret's content can change at any
+    /// time. Null if the operator manages all certificates.
     /// </summary>
     [JsonIgnore]
     public string? Outside => Issuer ?? Certificates?.MemberSecret;
@@ -36,7 +36,8 @@ public sealed record EtcdTls
 
     /// <summary>
     /// Additional DNS names and IP addresses for member certificates, separated by commas. The setter normalizes and sorts the names and
-    /// drops invalid ones, because records from earlier operator releases contain them as written in Git.
+    /// drops invalid ones. This is necessary because earlier operator releases stored the names in the cluster record without normalizing
+    /// them.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? SubjectAltNames
@@ -57,7 +58,9 @@ public sealed record EtcdTls
     [JsonIgnore]
     public TimeSpan TimeToChangeOver => Overlap ?? Duration;
 
-    /// <summary>The DNS domain of the Kubernetes cluster. A value that is invalid in a certificate is replaced with the default.</summary>
+    /// <summary>
+    /// The DNS domain of the Kubernetes cluster. If the value cannot be used in a certificate, <c>cluster.local</c> is used instead.
+    /// </summary>
     public string ClusterDomain
     {
         get;

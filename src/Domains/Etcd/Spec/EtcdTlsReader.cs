@@ -65,7 +65,8 @@ internal static class EtcdTlsReader
     }
 
     /// <summary>
-    /// Reads the name of a user-provided Secret. Rejects a Secret that the operator writes, because that Secret would be its own source.
+    /// Reads the name of a user-provided Secret. Rejects a Secret that the operator writes, because the operator would copy that Secret
+    /// onto itself.
     /// </summary>
     private static string? ReadGiven(SpecSection certificates, string name, Metadata? metadata)
     {

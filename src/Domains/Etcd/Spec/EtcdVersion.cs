@@ -29,7 +29,7 @@ public readonly partial record struct EtcdVersion(int Major, int Minor, int Patc
     /// <summary>The major and minor version, such as <c>3.5</c>.</summary>
     public string MinorRelease => $"{Major}.{Minor}";
 
-    /// <summary>This version with the patch number 0, which is how etcd identifies a minor release.</summary>
+    /// <summary>This version with the patch number set to 0. etcd uses this form to identify a minor release.</summary>
     public EtcdVersion FirstOfMinor => this with { Patch = 0 };
 
     public bool IsOfNewerMinorThan(EtcdVersion other) => (Major, Minor).CompareTo((other.Major, other.Minor)) > 0;

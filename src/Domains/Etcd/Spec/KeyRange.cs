@@ -19,7 +19,7 @@ public readonly partial record struct KeyRange(string Key, string End)
     public static readonly KeyRange All = new(Zero, Zero);
 
     /// <summary>
-    /// The prefix that defines the range. It is empty for the range of all keys and null if the range is not a prefix range.
+    /// The key prefix that defines the range. The prefix is empty if the range covers all keys. Null if no prefix describes the range.
     /// </summary>
     [JsonIgnore]
     public string? Prefix

@@ -6,7 +6,10 @@ using k8s;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Validates the Kubernetes fields in a manifest by deserializing them into the types that rendering uses.</summary>
+/// <summary>
+/// Validates the Kubernetes fields in a manifest by deserializing them into the Kubernetes client types that the operator uses to render
+/// objects.
+/// </summary>
 internal static class KubernetesValue
 {
     /// <summary>Reports each field that cannot be deserialized, because rendering would fail on that field.</summary>

@@ -8,8 +8,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>
-/// Reads <c>spec.podTemplate</c>, a partial pod that is merged into the rendered pod. Rejects settings that the operator depends on or that
-/// have a dedicated field in the manifest.
+/// Reads <c>spec.podTemplate</c>, a partial pod that is merged into the rendered pod. Rejects a setting if the operator depends on its
+/// value, or if the manifest has a dedicated field for it.
 /// </summary>
 internal static class PodTemplateReader
 {

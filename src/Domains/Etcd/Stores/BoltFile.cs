@@ -19,7 +19,7 @@ internal sealed class BoltFile(Stream file)
     private const ushort Branch = 1;
     private const ushort Leaf = 2;
 
-    /// <summary>The maximum size of one read. It protects against invalid page sizes in a corrupt file.</summary>
+    /// <summary>The maximum size of one read in bytes. The limit protects against invalid page sizes in a corrupt file.</summary>
     private const int MostBytes = 16 * 1024 * 1024;
 
     /// <summary>The maximum tree depth, which no valid database reaches.</summary>
@@ -89,7 +89,8 @@ internal sealed class BoltFile(Stream file)
     }
 
     /// <summary>
-    /// Returns the number of the child page that would contain the key. This is the last child whose first key is not greater than the key.
+    /// Returns the page number of the child that would contain the key. This is the last child whose first key sorts at or before the
+    /// requested key.
     /// </summary>
     private static ulong Below(byte[] page, int count, ReadOnlySpan<byte> key)
     {

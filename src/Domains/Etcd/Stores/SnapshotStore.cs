@@ -11,8 +11,8 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Stores;
 
 /// <summary>
-/// Stores snapshots in a bucket, with one folder for each cluster incarnation. Objects are never overwritten. Each upload is verified by
-/// reading it back before any older snapshot is deleted.
+/// Stores snapshots in a bucket. Each cluster has its own folder, and a recreated or restored cluster gets a new folder. Objects are never
+/// overwritten. Each upload is read back and verified before any older snapshot is deleted.
 /// </summary>
 /// <exception cref="SnapshotStoreException">
 /// Thrown by any method if the store rejects a request, fails or returns corrupt content.
@@ -34,7 +34,8 @@ internal sealed partial class SnapshotStore : IDisposable
     {
         var config = new AmazonS3Config
         {
-            // Many S3-compatible stores mistake the newer checksums for part of the object's content.
+            // Use checksums only where required. Many S3-compatible stores treat the AWS SDK's newer checksums as part of the object's
+            // content.
             RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED,
             ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED,
             RetryMode = RequestRetryMode.Standard,
@@ -64,11 +65,11 @@ internal sealed partial class SnapshotStore : IDisposable
     public void Dispose() => _client.Dispose();
 
     /// <summary>Uploads a file, verifies it by reading it back, and deletes expired snapshots.</summary>
-    /// <param name="folder">The folder of the cluster incarnation, relative to the store's prefix and without a trailing slash.</param>
+    /// <param name="folder">The cluster's folder, relative to the store's prefix and without a trailing slash.</param>
     /// <param name="purpose">The purpose of the snapshot, which becomes part of the object name.</param>
     /// <param name="keep">The number of most recent snapshots to keep, including this one.</param>
     /// <param name="retain">The policy for keeping older snapshots.</param>
-    /// <param name="warn">Receives a warning if old snapshots cannot be deleted. This does not fail the backup.</param>
+    /// <param name="warn">Receives a warning if old snapshots cannot be deleted. The backup still succeeds in that case.</param>
     /// <returns>The full name of the object.</returns>
     public Task<string> PutAsync(
         string path,
@@ -162,7 +163,8 @@ internal sealed partial class SnapshotStore : IDisposable
     }
 
     /// <summary>
-    /// Deletes expired snapshots. Objects with other name formats are ignored, and the new snapshot is kept regardless of its timestamp.
+    /// Deletes expired snapshots. Objects whose names do not follow the snapshot naming scheme are ignored. The snapshot that was just
+    /// uploaded is kept regardless of its timestamp.
     /// </summary>
     private async Task DeleteOldAsync(string folder, string newest, int keep, SnapshotRetention retain, CancellationToken cancellationToken)
     {
@@ -175,7 +177,8 @@ internal sealed partial class SnapshotStore : IDisposable
             {
                 if (TimeOf(item.Key[folder.Length..]) is { } time)
                 {
-                    // Use the store's timestamp if it is earlier. A name with a future timestamp would otherwise displace later snapshots.
+                    // Use the object's modification time if it is earlier than the timestamp in the name. Otherwise, a snapshot with a
+                    // future timestamp in its name would be kept in place of newer snapshots.
                     taken[item.Key] = item.LastModified?.ToUniversalTime() is { } stored && stored < time ? stored : time;
                 }
             }
@@ -183,7 +186,7 @@ internal sealed partial class SnapshotStore : IDisposable
             request.ContinuationToken = page.NextContinuationToken;
         } while (request.ContinuationToken is not null);
 
-        // Delete objects individually, because older stores require a checksum for bulk deletes that this client does not send.
+        // Delete objects individually. Older stores require a checksum for bulk deletes, and this client does not send that checksum.
         var kept = retain.Kept(taken.Values, keep);
         foreach (var (old, _) in taken.Where(one => one.Key != newest && !kept.Contains(one.Value)))
         {

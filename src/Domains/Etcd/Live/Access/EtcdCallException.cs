@@ -26,7 +26,7 @@ public enum EtcdFailure
     /// <summary>etcd authentication is enabled, and the request requires an authorized etcd user.</summary>
     NeedsUser,
 
-    /// <summary>The specified member is not in the member list.</summary>
+    /// <summary>The specified member is not in the etcd member list.</summary>
     NotFound,
 
     /// <summary>The requested revision has been compacted.</summary>

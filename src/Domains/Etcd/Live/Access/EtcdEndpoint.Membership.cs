@@ -6,8 +6,8 @@ public sealed partial class EtcdEndpoint
 {
     /// <inheritdoc/>
     /// <remarks>
-    /// etcd 3.4 serves MemberList from the member's local state, which may be stale. This method first performs a linearizable read, which
-    /// guarantees that the member has applied all earlier changes.
+    /// etcd 3.4 serves MemberList from the member's local state, which may be stale. This method therefore starts with a linearizable read.
+    /// That read guarantees that the member has applied all changes that were committed before the call.
     /// </remarks>
     public async Task<MembershipLive> MembershipAsync(CancellationToken cancellationToken)
     {
@@ -17,8 +17,8 @@ public sealed partial class EtcdEndpoint
         }
         catch (EtcdCallException e) when (e.Failure == EtcdFailure.NeedsUser)
         {
-            // etcd checks permissions after the quorum read, so the read has served its purpose. Releases before 3.4.42, 3.5.28 and 3.6.9
-            // return the member list without authentication.
+            // etcd checks permissions after the quorum read, so the member has caught up despite this error. Releases before 3.4.42, 3.5.28
+            // and 3.6.9 return the member list without authentication.
         }
 
         return await ListAsync(isLinearizable: true, cancellationToken);

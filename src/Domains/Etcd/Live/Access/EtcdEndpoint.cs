@@ -20,7 +20,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     private volatile string? _certificate;
 
     /// <param name="connect">A callback that opens connections, or null to connect by DNS name inside the Kubernetes network.</param>
-    /// <param name="identity">The TLS credentials, or null to use plain text. Both protocols use the same address.</param>
+    /// <param name="identity">The TLS credentials, or null to use plain text. The host and port are the same in both cases.</param>
     public EtcdEndpoint(
         string url,
         TimeSpan deadline,

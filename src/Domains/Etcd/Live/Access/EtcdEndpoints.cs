@@ -4,12 +4,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>
-/// Keeps one connection per member open between observations, until the member is removed. Each cluster has a separate set of connections.
-/// An imported cluster can list the address of another cluster's member, and this must not affect the connection that the other cluster
-/// uses.
+/// Keeps one connection per member open between observations, until the member is removed. Each cluster has a separate set of connections,
+/// because an imported cluster can list the address of another cluster's member. With shared connections, the import could disrupt that
+/// other cluster's connection.
 /// </summary>
 /// <param name="open">Connects to the member at a client URL. Uses TLS if an identity is provided.</param>
-/// <param name="readActivePeers">Reads a member's connected peers from its metrics URL. Returns null if they are unknown.</param>
+/// <param name="readActivePeers">Reads a member's connected peers from its metrics URL. Returns null if the peers are unknown.</param>
 public sealed class EtcdEndpoints(
     Func<string, EtcdIdentity?, IEtcdEndpoint> open,
     Func<string, CancellationToken, Task<IReadOnlySet<ulong>?>> readActivePeers
@@ -64,8 +64,8 @@ public sealed class EtcdEndpoints(
         readActivePeers(metricsUrl, cancellationToken);
 
     /// <summary>
-    /// Closes a connection, so that the next call opens a new one. Also call this method for an unresponsive member. Its pod may have
-    /// restarted with another IP address, in which case the old connection would never receive a response.
+    /// Closes a connection, so that the next call opens a new one. Also call this method when a member is unresponsive. The member's pod
+    /// may have restarted with another IP address, and the old connection would then never receive a response.
     /// </summary>
     public void Close(string url)
     {

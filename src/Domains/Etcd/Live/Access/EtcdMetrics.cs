@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
-/// <summary>Counts all calls to etcd, so that the load that the operator puts on idle clusters can be measured and limited.</summary>
+/// <summary>Counts all calls to etcd. The counts make it possible to measure and limit the operator's load on idle clusters.</summary>
 public static class EtcdMetrics
 {
     public const string MeterName = "GitOpsOperator.Etcd";

@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 /// <summary>
-/// A client for exactly one member. It uses only that member's own client URL, because a status is useless if another member might have
-/// returned it. A failed call throws an <see cref="EtcdCallException"/>.
+/// A client for exactly one etcd member. The client connects only to that member's own client URL, so a response can never come from
+/// another member. A failed call throws an <see cref="EtcdCallException"/>.
 /// </summary>
 public interface IEtcdEndpoint : IDisposable
 {
@@ -27,7 +27,8 @@ public interface IEtcdEndpoint : IDisposable
     Task<bool> HasHistoryAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Describes the prefixes with the most keys, as in <c>70 % are /registry/events/*</c>. Returns null if they cannot be determined.
+    /// Describes the key prefixes that contain the most keys, as in <c>70 % are /registry/events/*</c>. Returns null if the prefixes cannot
+    /// be determined.
     /// </summary>
     Task<string?> MostKeysAsync(CancellationToken cancellationToken);
 
@@ -35,8 +36,8 @@ public interface IEtcdEndpoint : IDisposable
     Task CompactAsync(CancellationToken cancellationToken);
 
     /// <summary>
-    /// Releases the unused space in the member's database. The member does not serve requests during defragmentation. It continues to
-    /// defragment even if the caller stops waiting.
+    /// Releases the unused space in the member's database. The member does not serve requests during defragmentation. Defragmentation
+    /// continues even if the caller stops waiting.
     /// </summary>
     Task DefragmentAsync(CancellationToken cancellationToken);
 

@@ -22,7 +22,7 @@ internal sealed class KeyCensus(EtcdEndpoint endpoint, KV.KVClient keys)
     /// <summary>
     /// Describes the prefixes that contain more than 5% of the keys, largest first, as in <c>70 % are /registry/events/*</c>. Percentages
     /// are rounded to the nearest 10, so that the reported status does not change constantly. Returns null if there are too many prefixes
-    /// or if all prefixes are small.
+    /// to scan, or if no prefix exceeds 5%.
     /// </summary>
     public async Task<string?> ReadAsync(CancellationToken cancellationToken)
     {
