@@ -16,17 +16,21 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 internal sealed class FaultChecks(TimeProvider time)
 {
     /// <summary>
-    /// The maximum number of states in one check. It is several times the number that resizing or upgrading seven members requires.
+    /// The maximum number of states that one check explores. Resizing or upgrading a seven-member cluster needs only a fraction of this
+    /// number.
     /// </summary>
     internal const int MaxStates = 10_000;
 
     /// <summary>
-    /// A time limit for one check that is reached only on an overloaded machine. Results must not depend on load, so
-    /// <see cref="MaxStates"/> normally ends a long check much earlier.
+    /// The time limit for one check. Results must not depend on machine load, so <see cref="MaxStates"/> normally ends a long check much
+    /// earlier. Only an overloaded machine reaches this limit.
     /// </summary>
     internal static readonly TimeSpan MaxTime = TimeSpan.FromSeconds(20);
 
-    /// <summary>The time budget per minute for all checks together, so that a review of many different clusters is not delayed.</summary>
+    /// <summary>
+    /// The total time per minute that all checks may use. The budget prevents delays in the review of a pull request that changes many
+    /// different clusters.
+    /// </summary>
     internal static readonly TimeSpan MaxTimeInMinute = TimeSpan.FromSeconds(5);
 
     private const int MaxKept = 500;

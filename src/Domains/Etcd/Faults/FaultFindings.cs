@@ -2,17 +2,19 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
-/// <summary>The results of injecting a single fault at every point of a plan.</summary>
+/// <summary>The results of injecting faults at every point of a plan, one fault at a time.</summary>
 /// <param name="Moments">The number of plan states in which faults were injected.</param>
 /// <param name="States">The number of distinct states that were reached after a fault.</param>
 /// <param name="Served">The number of reached states in which the cluster has quorum.</param>
 /// <param name="WeakSteps">
-/// The numbers of the steps during which a single fault causes a loss of quorum. 0 denotes the time before the first step.
+/// The steps during which a single fault causes a loss of quorum, by step number. Step 0 is the time before the first step.
 /// </param>
 /// <param name="Steps">The number of major steps in the plan.</param>
-/// <param name="StoppedByRepair">The number of faults that preserve quorum but are followed by an operator step that loses it.</param>
+/// <param name="StoppedByRepair">
+/// The number of faults after which the cluster has quorum at first, but loses quorum during the operator's next steps.
+/// </param>
 /// <param name="Ends">The number of faults for each final outcome.</param>
-/// <param name="IsComplete">False if the check reached a limit before it explored all states.</param>
+/// <param name="IsComplete">True if the check explored all states without reaching a limit.</param>
 internal sealed record FaultFindings(
     int Moments,
     int States,

@@ -11,11 +11,11 @@ using GitOpsOperator.Reconcile.Recording;
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
 /// <summary>
-/// Injects a single fault at every point of a plan. A fault kills a member, wipes its data, removes its node, or kills the operator in the
-/// middle of a step. The real planner then handles the fault on the same model that produced the plan.
+/// Simulates faults at every point of a plan, one fault at a time. A fault kills a member, wipes a member's data, removes a member's node,
+/// or kills the operator in the middle of a step. The real planner then handles the fault in the same simulation that produced the plan.
 /// </summary>
 /// <param name="next">The planner's decision function.</param>
-/// <param name="maxTime">The time after which no further states are explored.</param>
+/// <param name="maxTime">The time limit for exploring states.</param>
 internal sealed class FaultWalk(
     EtcdDesired desired,
     EtcdHashes hashes,
@@ -161,7 +161,8 @@ internal sealed class FaultWalk(
     }
 
     /// <summary>
-    /// Returns the next state, which results from an operator step or from the model advancing. If the state is final, returns the reason.
+    /// Returns the next state, which results from an operator step or from the simulated progress of Kubernetes and etcd. If no state
+    /// follows, returns the final outcome.
     /// </summary>
     /// <param name="waits">Whether the grace period of unresponsive members may expire.</param>
     private (EtcdLive? After, EtcdStep? Step, string? End) Continue(EtcdLive live, bool waits)
@@ -192,8 +193,8 @@ internal sealed class FaultWalk(
         live.Record is { HasBegun: true } record ? live with { Record = record with { HasBegun = false } } : live;
 
     /// <summary>
-    /// Returns a key that covers the planner's entire input, so that states are merged only if the planner cannot distinguish them.
-    /// Consecutive states share the record and most members, so each of those objects is serialized only once.
+    /// Returns a key that covers the planner's entire input, so that two states are merged only if the planner cannot distinguish them.
+    /// Consecutive states share the cluster record and most members, so each of those objects is serialized only once.
     /// </summary>
     private string Key(EtcdLive live) =>
         string.Join(

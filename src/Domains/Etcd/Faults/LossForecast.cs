@@ -7,7 +7,10 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
-/// <summary>Forecasts the effect of losing members now: the recovery plan, and whether clients could still write.</summary>
+/// <summary>
+/// Forecasts the effect of losing members in the cluster's current state. Each forecast shows the recovery plan and whether clients could
+/// still write.
+/// </summary>
 internal static class LossForecast
 {
     /// <param name="places">

@@ -9,9 +9,10 @@ using static GitOpsOperator.Domains.Etcd.Planning.RuleAnswers;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Decides when a newer manifest replaces the accepted manifest. This happens before any rule acts, waits or blocks on the accepted
-/// manifest, so a commit can always correct the previous commit. Two changes can lose data and wait until they can be checked: a version
-/// change, and a storage change other than an expansion. The rest of the manifest is accepted in the meantime.
+/// Decides when a newer manifest replaces the accepted manifest, which is the manifest that the operator is applying. Acceptance runs
+/// before the rules that use the accepted manifest, so a new commit can always correct the previous commit. Version changes can lose data,
+/// and so can storage changes other than an expansion. The operator defers these changes until it can validate them, and accepts the rest
+/// of the manifest in the meantime.
 /// </summary>
 internal static class AcceptanceRules
 {
@@ -62,9 +63,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns whether acceptance must wait for quorum. After an outage or hibernation, members restart with their previous configuration,
-    /// and the operator makes no other change at the same time. Acceptance does not wait if that configuration is rejected or cannot be
-    /// applied, because only a newer manifest can then recover the members.
+    /// Returns whether the operator must wait for quorum before accepting a newer manifest. After an outage or hibernation, members restart
+    /// with their previous configuration, and the operator makes no other change at the same time. If the previous configuration is
+    /// rejected or cannot be applied, the operator does not wait, because only a newer manifest can recover the members.
     /// </summary>
     private static bool IsQuorumAwaited(EtcdPlanningContext context) =>
         (context.Live.Membership is null || context.HealthyCount < Quorum.Majority(context.VoterCount))
@@ -74,8 +75,8 @@ internal static class AcceptanceRules
         && (!context.Live.Members.Any(MemberHealth.IsSilentForLong) || ObjectRules.RestoreMember(context) is not null);
 
     /// <summary>
-    /// Returns whether the members contradict each other or are behind the log position in the record. In both cases, a user must first
-    /// decide which data to keep.
+    /// Returns whether the members report conflicting etcd member lists, or are behind the Raft log position in the cluster record. In both
+    /// cases, a user must first decide which data to keep.
     /// </summary>
     private static bool IsHistoryInDoubt(EtcdPlanningContext context) =>
         context.Live.Membership is not null
@@ -96,7 +97,7 @@ internal static class AcceptanceRules
 
         if (context.Record.Import is not null)
         {
-            // The members of the imported cluster connect in plain text, so TLS and authentication cannot change until they have left.
+            // The original members of an imported cluster use plain text. TLS and authentication cannot change until those members leave.
             spec = spec with
             {
                 Tls = context.Accepted.Spec.Tls,
@@ -108,9 +109,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns whether the manifest's version can be accepted now. A new version requires a snapshot and a trial on a copy of the data, and
-    /// the oldest member determines whether the change is allowed. Every member must therefore respond, and no member change or import may
-    /// be in progress. A revert is allowed at any time.
+    /// Returns whether the etcd version in the manifest can be accepted now. A new version must first be tested on a snapshot of the data,
+    /// and the lowest running version determines whether the change is allowed. Every member must therefore respond, and no member change
+    /// or import may be in progress. Reverting a version change is allowed at any time.
     /// </summary>
     private static bool IsVersionDue(EtcdPlanningContext context)
     {
@@ -126,8 +127,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns the version to restart members with until a new version can be accepted. This is normally the accepted version. It is the
-    /// previous version if a member fails to restart on the accepted version, or has been unresponsive since before the rollout began.
+    /// Returns the etcd version that restarted members run while a new version is deferred. Normally, this is the accepted version. If a
+    /// member fails to restart on the accepted version or was already down before the rollout, the result is the version that the member
+    /// ran before.
     /// </summary>
     private static EtcdVersion VersionMeanwhile(EtcdPlanningContext context)
     {
@@ -145,8 +147,8 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns the newest spec with the given interim version. Settings that belong to the newer version are deferred with it: an image
-    /// that is pinned by tag or digest, and flags that the interim version does not support.
+    /// Returns the newest spec with its etcd version replaced by the given interim version. An image that is pinned by tag or digest is
+    /// deferred together with the newer version. So are flags that the interim version does not support.
     /// </summary>
     public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)
     {
@@ -172,7 +174,8 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns the spec that introduced a version: either the accepted spec or the spec that the members have run so far.
+    /// Returns the spec that specifies the given etcd version. This is either the accepted spec, or the previous spec that some members
+    /// still run.
     /// </summary>
     private static EtcdSpec DocumentOf(EtcdPlanningContext context, EtcdVersion version)
     {
@@ -182,9 +185,9 @@ internal static class AcceptanceRules
     }
 
     /// <summary>
-    /// Returns whether the manifest's storage can be accepted now. An expansion is always accepted, because members may need the space to
-    /// start. Any other change replaces members, so the operator first checks that the data fits and recovers stopped voters on their
-    /// existing volumes.
+    /// Returns whether the manifest's storage settings can be accepted now. An expansion is always accepted, because members may need the
+    /// space to start. Any other storage change replaces members. Before such a change, the operator checks that the data fits and restarts
+    /// stopped voters on their existing volumes.
     /// </summary>
     private static bool IsStorageDue(EtcdPlanningContext context)
     {
@@ -199,7 +202,8 @@ internal static class AcceptanceRules
         was.StorageClassName == asked.StorageClassName && was.Size < asked.Size;
 
     /// <summary>
-    /// Returns the storage to restart members with until the new storage can be accepted. The PVC template of a StatefulSet is immutable.
+    /// Returns the storage settings that restarted members use while a storage change is deferred. Stopped members keep their current
+    /// settings, because the PVC template of a StatefulSet is immutable.
     /// </summary>
     private static EtcdStorage StorageMeanwhile(EtcdPlanningContext context)
     {
@@ -209,11 +213,14 @@ internal static class AcceptanceRules
             : context.Accepted.Spec.Storage;
     }
 
-    /// <summary>Returns whether no recorded intent has started, so that the intent can be dropped and decided again.</summary>
+    /// <summary>
+    /// Returns whether no member change is in progress. A recorded change that can be dropped and planned again does not count.
+    /// </summary>
     private static bool IsAtRest(EtcdPlanningContext context) => IntentLeft(context) is null;
 
     /// <summary>
-    /// Returns the intent that continues under the newer manifest. Returns null if there is no intent or it can be dropped.
+    /// Returns the recorded member change that must continue after the newer manifest is accepted. Returns null if no change is recorded or
+    /// the change can be dropped.
     /// </summary>
     private static EtcdIntent? IntentLeft(EtcdPlanningContext context) =>
         context.Intent switch
@@ -232,7 +239,7 @@ internal static class AcceptanceRules
             {
                 Accepted = context.Desired.Source,
                 Held = null,
-                // Keep counting a member that failed to join until its removal is complete, because its volume is deleted with it.
+                // Keep one failed join on record during a removal, because the volume of a member that failed to join must be deleted too.
                 FailedJoins = intent is EtcdIntent.Remove ? Math.Min(context.Record.FailedJoins, 1) : 0,
                 Reconnects = 0,
                 Unreached = DriftRules.IsUnreached(context),
@@ -256,9 +263,9 @@ internal static class AcceptanceRules
         );
 
     /// <summary>
-    /// Returns whether a snapshot must be taken first. A version change requires one unless all members already run the new version or a
-    /// restart is in progress. Ephemeral storage has no durability guarantee, so such a cluster takes no snapshot and needs no storage
-    /// class.
+    /// Returns whether a snapshot must be taken before the rollout. A version change requires a snapshot, unless all members already run
+    /// the new version or a restart is in progress. Ephemeral storage has no durability guarantee, so a cluster with ephemeral storage
+    /// takes no snapshot and needs no storage class.
     /// </summary>
     private static bool IsSnapshotDue(EtcdPlanningContext context, EtcdIntent? intent)
     {

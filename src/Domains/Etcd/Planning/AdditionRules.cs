@@ -8,8 +8,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Completes the member addition in the record before any other change starts. Progress is derived from etcd's member list and the
-/// Kubernetes objects, never from the record, so the operator can resume after a restart at any point.
+/// Finishes adding a member before any other change starts. The cluster record identifies the member, but progress is derived from the etcd
+/// member list and the Kubernetes objects. The operator can therefore restart at any point and resume the addition.
 /// </summary>
 internal static class AdditionRules
 {
@@ -89,16 +89,17 @@ internal static class AdditionRules
         };
 
     /// <summary>
-    /// Returns whether the kubelet still reports an existing boot ConfigMap as missing. The kubelet retries within seconds.
+    /// Returns whether the kubelet reports that the learner's boot ConfigMap is missing, although the ConfigMap exists. The kubelet retries
+    /// within seconds.
     /// </summary>
     private static bool IsBootUnseen(EtcdPlanningContext context, MemberLive learner) =>
         learner is { Boot: not null, Pod: { NodeNotReadyReason: null, WaitingReason: { } waiting } }
         && waiting.Contains($"configmap \"{context.Names.Boot(learner.Index)}\" not found", StringComparison.Ordinal);
 
     /// <summary>
-    /// Handles a learner that Kubernetes cannot start. A replacement would fail in the same way, so the operator normally waits. It removes
-    /// the learner if the manifest has changed or an urgent repair is needed, because a listed learner prevents the replacement of other
-    /// members.
+    /// Handles a learner that Kubernetes cannot start. A replacement would fail in the same way, so the operator normally waits. However,
+    /// other members cannot be replaced while the learner exists. The operator therefore removes the learner if the manifest has changed or
+    /// an urgent repair is needed.
     /// </summary>
     private static Decision<EtcdStep> NewcomerCannotStart(EtcdPlanningContext context, MemberLive learner, string reason) =>
         MustMakeWay(context, learner)
@@ -121,8 +122,9 @@ internal static class AdditionRules
         || MaintenanceRules.IsRoomToBeHad(context);
 
     /// <summary>
-    /// Returns whether the manifest has changed since the learner was created. A learner that deliberately runs the previous release until
-    /// the accepted release has been tested does not count, because its replacement would be identical.
+    /// Returns whether the learner was created from a manifest that has since changed. A learner may deliberately run the previous etcd
+    /// release until the accepted release has been tested. In that case the result is false, because a replacement learner would be
+    /// identical.
     /// </summary>
     private static bool IsMadeFromFormer(EtcdPlanningContext context, MemberLive learner) =>
         context.IsOutdated(learner)
@@ -141,7 +143,7 @@ internal static class AdditionRules
             is Act { Step: EtcdStep.WriteRecord { Record.Accepted: var accepted } }
         && accepted == context.Desired.Source;
 
-    // etcd promotes a learner only once it has 90% of the leader's log. An earlier request is harmless but would be rejected.
+    // etcd promotes a learner only if the learner has 90% of the leader's log. A premature request is harmless, but etcd rejects it.
     private static bool HasCaughtUp(EtcdPlanningContext context, MemberLive learner) =>
         MemberHealth.Status(learner) is { } own
         && (context.Leader is { } leader ? MemberHealth.Status(leader) : context.ForeignLeader?.Status) is { } leading

@@ -13,13 +13,14 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class AlarmRules
 {
     /// <summary>
-    /// The fraction of the quota below which the alarm is disarmed. With less headroom, the next write would raise the alarm again.
+    /// The fraction of the quota that the database must shrink below before the operator disarms the NOSPACE alarm. With less headroom, the
+    /// next write would raise the alarm again.
     /// </summary>
     private const double FreeAgain = 0.9;
 
     /// <summary>
-    /// The fraction of the quota in use above which defragmentation is skipped. It would pause every member to free space that would soon
-    /// fill up again.
+    /// The operator skips defragmentation if the data in use exceeds this fraction of the quota. Defragmentation would pause every member,
+    /// and the freed space would soon fill up again.
     /// </summary>
     private const double WorthIt = 0.75;
 
@@ -77,8 +78,8 @@ internal static class AlarmRules
     }
 
     /// <summary>
-    /// Handles a corruption alarm that does not name a member. A member counts as corrupt if its hash differs from the hash that a quorum
-    /// shares. The alarm is disarmed once all remaining members have the same hash.
+    /// Handles a corruption alarm that does not name a member. A member counts as corrupt if its data hash differs from the hash that a
+    /// majority of the voters report. The alarm is disarmed once all remaining members report the same hash.
     /// </summary>
     private static Decision<EtcdStep>? CorruptSomewhere(EtcdPlanningContext context)
     {
@@ -106,8 +107,8 @@ internal static class AlarmRules
     }
 
     /// <summary>
-    /// Waits for the data hashes of the given voters. A voter that has been unresponsive beyond the grace period is skipped, because it
-    /// cannot be replaced while the alarm is active.
+    /// Waits for the data hashes of the given voters. The wait excludes voters that have been unresponsive beyond the grace period, because
+    /// the operator cannot replace them while the corruption alarm is active.
     /// </summary>
     private static Progress? Awaited(EtcdPlanningContext context, MemberLive[] voters)
     {
@@ -135,7 +136,7 @@ internal static class AlarmRules
     private static Func<MemberLive, bool> Answers(EtcdPlanningContext context) =>
         member => context.Live.Hashes!.ByIndex.ContainsKey(member.Index);
 
-    /// <summary>Disarms the space alarm once the quota has been raised or the data has shrunk.</summary>
+    /// <summary>Disarms the NOSPACE alarm once the quota has been raised or the data has shrunk.</summary>
     public static Act? SpaceAgain(EtcdPlanningContext context)
     {
         if (context.Voters.Any(m => IsFull(m) && !HasSpace(context, m)))
@@ -172,7 +173,8 @@ internal static class AlarmRules
     }
 
     /// <summary>
-    /// Rejects a smaller quota that the data would fill. The first member to restart with that quota would stop all writes.
+    /// Rejects a quota reduction if the existing data would fill the new quota. The first member to restart with that quota would stop all
+    /// writes.
     /// </summary>
     public static Refused? QuotaRefused(EtcdPlanningContext context)
     {
@@ -208,7 +210,7 @@ internal static class AlarmRules
     public static bool HasSpace(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.Status(member) is { } status && status.DbSizeBytes < QuotaOf(context) * FreeAgain;
 
-    /// <summary>Returns whether defragmentation would give the member enough free space to last for some time.</summary>
+    /// <summary>Returns whether defragmentation would leave the member's database well below the quota.</summary>
     public static bool WouldHaveSpace(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.Status(member) is { } status && status.DbSizeInUseBytes < QuotaOf(context) * WorthIt;
 
@@ -226,7 +228,7 @@ internal static class AlarmRules
     {
         var whose = corrupt.Length == 0 ? "its members to differ" : $"{context.NamesOf(corrupt)} to differ from that of other members";
 
-        // A member with deleted objects still counts toward quorum, and it cannot be replaced while the alarm is active.
+        // Advise against deleting pods or PVCs. The member would still count toward quorum, and the alarm prevents its replacement.
         return new(
             EtcdBlockers.Corrupt,
             $"etcd takes no writes: it has found the data of {whose}, {why}",

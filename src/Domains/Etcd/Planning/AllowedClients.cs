@@ -10,7 +10,8 @@ internal static class AllowedClients
     private const string Everybody = "everybody whom spec.networkPolicy.clients does not name";
 
     /// <summary>
-    /// Describes the previously allowed clients that no peer covers any longer. The result is empty if no client loses access.
+    /// Describes the clients that the previous NetworkPolicy peers allowed and the new peers do not. The result is empty if no client loses
+    /// access.
     /// </summary>
     /// <param name="was">The previous peers as a JSON array, or null if all clients were allowed.</param>
     public static ImmutableArray<string> FindRefused(string? was, string? becomes)
@@ -32,7 +33,8 @@ internal static class AllowedClients
     private static JsonObject[] Parse(string peers) => [.. JsonNode.Parse(peers)!.AsArray().OfType<JsonObject>()];
 
     /// <summary>
-    /// Returns whether the wide peer allows every client that the narrow peer allows. Selectors are compared by their terms.
+    /// Returns whether the NetworkPolicy peer <c>wide</c> allows every client that the peer <c>narrow</c> allows. Label selectors are
+    /// compared term by term.
     /// </summary>
     private static bool Covers(JsonObject wide, JsonObject narrow)
     {
@@ -81,8 +83,8 @@ internal static class AllowedClients
         select network.Value;
 
     /// <summary>
-    /// Returns whether every term of the wide selector is also in the narrow selector. The wide selector then matches at least the same
-    /// objects.
+    /// Returns whether every term of the selector <c>wide</c> is also in the selector <c>narrow</c>. If so, <c>wide</c> matches every
+    /// object that <c>narrow</c> matches.
     /// </summary>
     private static bool IsSubset(JsonNode? wide, JsonNode? narrow) => Terms(wide).IsSubsetOf(Terms(narrow));
 

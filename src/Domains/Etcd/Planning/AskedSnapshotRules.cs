@@ -50,8 +50,8 @@ internal static class AskedSnapshotRules
     }
 
     /// <summary>
-    /// Deletes the pod of a completed snapshot request, regardless of other pending work. The pod runs an etcd process on a full copy of
-    /// the data.
+    /// Deletes the snapshot pod once the snapshot's result is recorded. The deletion does not wait for other work, because the pod runs an
+    /// etcd process on a full copy of the data.
     /// </summary>
     private static Act? EndAnswered(EtcdPlanningContext context) =>
         context.Live.Snapshot is { Terminating: false, File: { } file, Uid: var uid } && IsAnswered(context.Record, file)
@@ -59,7 +59,8 @@ internal static class AskedSnapshotRules
             : null;
 
     /// <summary>
-    /// Replaces the snapshot PVC after a failed backup, so that an approved replacement does not wait for the next backup to fail.
+    /// Replaces the snapshot PVC if the last backup failed and a user has approved the replacement. Without this rule, the replacement
+    /// would wait until the next backup fails.
     /// </summary>
     private static Act? ReplaceClaim(EtcdPlanningContext context) =>
         context is { Record.Scheduled.Fault: not null, Live: { Snapshot: null, SnapshotClaim.Terminating: false } }
@@ -83,8 +84,8 @@ internal static class AskedSnapshotRules
     }
 
     /// <summary>
-    /// Deletes a pod that is taking a different snapshot. A snapshot that a version change depends on may finish first, unless it is
-    /// blocked.
+    /// Deletes a pod that is taking a snapshot other than the requested one. If a version change needs the other snapshot, the pod is
+    /// allowed to finish unless that snapshot is blocked.
     /// </summary>
     private static Decision<EtcdStep>? MakeWay(EtcdPlanningContext context, SnapshotLive pod)
     {
@@ -101,7 +102,7 @@ internal static class AskedSnapshotRules
     {
         if (pod.State == SnapshotState.Verified)
         {
-            // The data has the version of the oldest member. The members may not have restarted with the accepted version yet.
+            // Record the lowest version that any member runs. The members may not have restarted with the accepted version yet.
             var versions = VersionChangeRules.Listed(context).Select(member => VersionChangeRules.LastVersionOf(context, member));
             var of = versions.OfType<EtcdVersion>().DefaultIfEmpty(context.Accepted.Spec.Version).Min();
             return Answer(context, KeptSnapshots.WithKept(context, pod, of), file, fault: null);

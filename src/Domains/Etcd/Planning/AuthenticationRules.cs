@@ -8,22 +8,22 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Keeps etcd's users and roles in sync with the manifest. They are created before authentication is enabled, because etcd then rejects
-/// every client that has no user.
+/// Keeps etcd's users and roles in sync with the manifest. The operator creates them before it enables authentication, because
+/// authentication locks out every client that has no etcd user.
 /// </summary>
 internal static class AuthenticationRules
 {
     private const string UntilAsked = "etcd to say what it knows of users";
 
     /// <summary>
-    /// Returns whether authentication may still be enabled although the manifest no longer configures it. The operator needs the root
-    /// certificate until authentication is disabled.
+    /// Returns whether authentication may still be enabled although the manifest no longer configures it. The operator needs the
+    /// certificate of etcd's root user until authentication is disabled.
     /// </summary>
     public static bool IsToBeOff(EtcdPlanningContext context) => context.Accepted.Spec.Auth is null && context.Record.HasAuth;
 
     /// <summary>
-    /// Disables authentication if the operator enabled it and the manifest no longer configures it. This precedes member changes, because a
-    /// member that accepts plain text cannot identify clients by certificate.
+    /// Disables authentication that the operator enabled, once the manifest no longer configures authentication. This rule runs before
+    /// members are changed, because a member that accepts plain text cannot identify clients by certificate.
     /// </summary>
     public static Decision<EtcdStep>? NoLongerAsked(EtcdPlanningContext context)
     {
@@ -43,8 +43,8 @@ internal static class AuthenticationRules
     }
 
     /// <summary>
-    /// Returns whether the cluster's initial data may have authentication enabled. The record of a new incarnation does not contain this
-    /// information, so the operator must query etcd.
+    /// Returns whether authentication may be enabled in the data that a new cluster is restored from. The new cluster record does not
+    /// contain this information, so the operator must query etcd.
     /// </summary>
     public static bool MayBeOn(EtcdPlanningContext context, EtcdIntent.Bootstrap founding) =>
         founding.From is { } from
@@ -52,8 +52,9 @@ internal static class AuthenticationRules
         && KeptSnapshots.Find(context, from) is not { HasAuth: false };
 
     /// <summary>
-    /// Applies users and roles as soon as the manifest changes. This requires only quorum, and a revoked permission remains usable until it
-    /// is applied. Authentication is enabled only after all restarts, because a member that accepts plain text would reject the operator.
+    /// Applies user and role changes as soon as the manifest is accepted, because clients keep a revoked permission until etcd is updated.
+    /// These changes require only quorum. Authentication is enabled only after all members have restarted, because a member that accepts
+    /// plain text would reject the operator.
     /// </summary>
     public static Decision<EtcdStep>? Authentication(EtcdPlanningContext context)
     {
@@ -91,7 +92,7 @@ internal static class AuthenticationRules
             : null;
 
     /// <summary>
-    /// Returns the next step from the live users and roles toward the desired ones. Additions and updates precede removals.
+    /// Returns the next step that makes etcd's users and roles match the manifest. Additions and updates precede removals.
     /// </summary>
     private static EtcdStep? Difference(EtcdAuth wanted, EtcdAuth has)
     {
@@ -116,8 +117,8 @@ internal static class AuthenticationRules
     }
 
     /// <summary>
-    /// Rejects a manifest that would lock out applications that use the shared client certificate. Their user must keep some permission
-    /// until they have migrated to their own certificates.
+    /// Rejects a manifest that would lock out applications that use the shared client certificate. The etcd user for that certificate must
+    /// keep at least one permission until the applications have their own certificates.
     /// </summary>
     public static Refused? CutOff(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
     {

@@ -35,8 +35,8 @@ internal static class AuthorityRules
     }
 
     /// <summary>
-    /// Stops trusting a previous CA once the overlap period has ended and no certificate from that CA is in use. A member would be
-    /// disconnected if it presented a certificate that its peers do not trust.
+    /// Stops trusting a previous CA once no certificate from that CA is in use and the period for trusting both CAs has ended. A member
+    /// would be disconnected if it presented a certificate that its peers do not trust.
     /// </summary>
     public static Decision<EtcdStep>? RetireAuthority(EtcdPlanningContext context)
     {
@@ -66,7 +66,8 @@ internal static class AuthorityRules
     }
 
     /// <summary>
-    /// Reports that a required certificate cannot be issued. This rule runs after member changes, so it does not block them.
+    /// Reports that a required certificate cannot be issued. This rule runs after the rules that change members, so that member changes are
+    /// not blocked.
     /// </summary>
     public static Blocked? AuthorityUnusable(EtcdPlanningContext context)
     {

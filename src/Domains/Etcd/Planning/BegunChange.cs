@@ -8,7 +8,8 @@ internal static class BegunChange
 {
     public static bool IsContinuedBy(EtcdLive live, EtcdStep step)
     {
-        // A recorded intent has already been admitted, and it takes effect before its step runs.
+        // A restart or removal in the cluster record has already passed the maintenance window check. The change counts as started once it
+        // is recorded, even before its step runs.
         if (live.Record is { Intent: EtcdIntent.Update or EtcdIntent.Remove })
         {
             return true;

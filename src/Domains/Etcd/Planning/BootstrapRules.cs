@@ -11,8 +11,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Bootstraps a cluster from a single seed member. All other members join as learners. The initial cluster state <c>new</c> is allowed only
-/// until the cluster ID is recorded. If the seed kept that state and lost its volume, it would create an empty cluster with the same ID.
+/// Bootstraps a cluster from its first member, the seed. All other members join as learners. The seed uses the initial cluster state
+/// <c>new</c> only until the cluster ID is recorded. If the seed kept that state and lost its volume, it would create an empty cluster with
+/// the same ID.
 /// </summary>
 internal static class BootstrapRules
 {
@@ -28,7 +29,7 @@ internal static class BootstrapRules
 
     public static Decision<EtcdStep> Founding(EtcdPlanningContext context, string why)
     {
-        // Skip the indexes of earlier incarnations, because their retained volumes keep their names.
+        // Skip the member indexes of earlier clusters with this name, because their retained PVCs still use those indexes.
         var seed = context.Live.Record is { Former: not null } record ? record.NextIndex : SeedIndex;
         var founding = Founded(
             context,
@@ -42,8 +43,10 @@ internal static class BootstrapRules
             : new Act(new EtcdStep.WriteRecord(founding, $"{why} with {context.Name(seed)} as its seed"));
     }
 
-    /// <summary>Creates the record of a new incarnation. The list of snapshots is carried over from the previous record.</summary>
-    /// <param name="former">The volumes of earlier incarnations.</param>
+    /// <summary>
+    /// Creates the cluster record for a new or restored cluster. The list of snapshots is copied from the previous record.
+    /// </summary>
+    /// <param name="former">The retained volumes of earlier clusters with the same name.</param>
     public static EtcdRecord Founded(
         EtcdPlanningContext context,
         AcceptedSpec accepted,
@@ -90,7 +93,8 @@ internal static class BootstrapRules
         var next =
             (HasBegun(seed, founding) ? RestartSeed(context, seed) : BeginAnew(context, seed, founding))
             ?? (
-                // A stale record may mark a seed as not restored although it already serves clients. Never restore over a running seed.
+                // Never restore over a running member. A stale cluster record may show a pending restore although the member serves
+                // clients.
                 founding is not { From: { } from, IsRestored: false }
                 || (seed.Claim is not null && HasBegun(seed, founding))
                     ? null
@@ -161,8 +165,9 @@ internal static class BootstrapRules
         };
 
     /// <summary>
-    /// Returns whether the seed may hold data, even if a stale record indicates otherwise. This is the case if the seed responds to the
-    /// operator or the kubelet, or is sealed. A seed is sealed only after it has formed its cluster or received a snapshot.
+    /// Returns whether the cluster's first member may hold data, even if a stale cluster record indicates otherwise. The member may hold
+    /// data if it responds to the operator or the kubelet, or if its boot ConfigMap is sealed. The operator seals that ConfigMap only after
+    /// the member has formed its cluster or received a snapshot.
     /// </summary>
     private static bool HasBegun(MemberLive seed, EtcdIntent.Bootstrap founding) =>
         !IsToBeRestoredAnew(seed, founding)
@@ -174,16 +179,16 @@ internal static class BootstrapRules
         );
 
     /// <summary>
-    /// Returns whether the seed's volume holds only a snapshot that was restored for an older manifest. No client is routed to a seed
-    /// before the bootstrap completes, so the volume has no newer data even if the seed responds.
+    /// Returns whether the first member's volume holds only a snapshot that was restored for an older manifest. Clients cannot reach the
+    /// member before the bootstrap completes, so the volume has no newer writes even if the member responds.
     /// </summary>
     private static bool IsToBeRestoredAnew(MemberLive seed, EtcdIntent.Bootstrap founding) =>
         founding is { From: not null, IsRestored: false, EmptyClaim: { } former } && seed.Claim?.Uid == former;
 
     /// <summary>
-    /// Accepts a newer manifest during bootstrap, before any further step for the first manifest. No data can be lost until the cluster ID
-    /// is recorded, and the first manifest may contain the error that prevents the bootstrap, such as a missing Secret or image. If the
-    /// cluster continues with the data of an earlier incarnation, the checks for a running cluster apply.
+    /// Accepts a newer manifest during bootstrap, before any further bootstrap step runs. The previous manifest may contain the error that
+    /// prevents the bootstrap, such as a missing Secret or image. No data can be lost until the cluster ID is recorded. If the new cluster
+    /// replaces an earlier cluster through a restore, the manifest must pass the same checks as for a running cluster.
     /// </summary>
     public static Decision<EtcdStep>? AcceptBeforeFounding(EtcdPlanningContext context)
     {
@@ -214,7 +219,8 @@ internal static class BootstrapRules
                 : null;
         }
 
-        // Keep the seed's snapshot unless spec.restore names a new one. The seed's snapshot may not come from the manifest at all.
+        // Keep the snapshot that is being restored, unless spec.restore names a new one. The manifest may never have named the current
+        // snapshot.
         var from =
             context.Desired.Spec.Restore is { } asked
             && (asked.IsSameDataAs(founding.From) || !asked.IsSameDataAs(context.Record.Accepted?.Spec.Restore))
@@ -223,7 +229,7 @@ internal static class BootstrapRules
         var isOutdated = OutdatedMember.Is(context.Desired.Under(context.Desired.Source, context.Live), seed, context.Hashes);
         var isKept = founding.IsRestored && from?.IsSameDataAs(founding.From) == true && (!isOutdated || SuitsRestored(context));
 
-        // A seed that was started with its snapshot may respond before it is stopped.
+        // A first member that has already started on the restored data may still respond before the operator stops it.
         var isMadeAnew = !isKept && (isOutdated || (founding.IsRestored && seed is { StatefulSet: not null } or { Pod: not null }));
         return Write(
             context,
@@ -243,8 +249,8 @@ internal static class BootstrapRules
     }
 
     /// <summary>
-    /// Returns whether the restored volume also fits the newer manifest, so that only the pod has to be recreated. Restoring a large
-    /// snapshot is slow.
+    /// Returns whether the restored volume is compatible with the newer manifest, so that only the pod has to be recreated. This avoids a
+    /// second restore, which is slow for a large snapshot.
     /// </summary>
     private static bool SuitsRestored(EtcdPlanningContext context)
     {
@@ -254,9 +260,9 @@ internal static class BootstrapRules
     }
 
     /// <summary>
-    /// Returns the bootstrap intent to keep when the cluster is deleted, or null if the bootstrap has completed. The bootstrap could not
-    /// resume without this intent. If the seed never started, its volume is marked for recreation because the volume may have been the
-    /// cause.
+    /// Returns the unfinished bootstrap to keep in the cluster record during a deletion, so that the bootstrap can resume later. Returns
+    /// null if the bootstrap has completed. If the first member never started, its volume is marked for recreation, because the volume may
+    /// have caused the failure.
     /// </summary>
     public static EtcdIntent.Bootstrap? NotFounded(EtcdPlanningContext context)
     {
@@ -277,13 +283,14 @@ internal static class BootstrapRules
         context.Member(founding.Index) ?? new MemberLive(founding.Index);
 
     /// <summary>
-    /// Returns whether the seed is unsealed and has been unresponsive for a long time. The seed may have formed its cluster, with settings
-    /// that make it unreachable for the operator.
+    /// Returns whether the cluster's first member has been unresponsive for a long time and its boot ConfigMap is unsealed. The member may
+    /// have formed its cluster with settings that prevent the operator from reaching it.
     /// </summary>
     private static bool IsShut(MemberLive seed) => MemberHealth.IsSilentForLong(seed) && seed.Boot is not { Sealed: true };
 
     /// <summary>
-    /// Deletes the objects of an unreachable seed after a newer manifest is accepted. The seed restarts with its existing volume.
+    /// Deletes the StatefulSet and boot ConfigMap of an unreachable first member after a newer manifest is accepted. The member is then
+    /// recreated with its existing volume.
     /// </summary>
     private static Decision<EtcdStep>? RestartSeed(EtcdPlanningContext context, MemberLive seed) =>
         IsShut(seed) && context.IsOutdated(seed)
@@ -291,8 +298,8 @@ internal static class BootstrapRules
             : null;
 
     /// <summary>
-    /// Deletes a seed that was created from an older manifest, together with its empty volume. Either may have prevented the seed from
-    /// starting. Returns null if there is no such seed.
+    /// Deletes the cluster's first member and its empty volume if they were created from an older manifest. The old settings or the volume
+    /// may have prevented the member from starting. Returns null if no deletion is needed.
     /// </summary>
     private static Decision<EtcdStep>? BeginAnew(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap founding) =>
         context.IsOutdated(seed)

@@ -6,8 +6,8 @@ using GitOpsOperator.Domains.Etcd.Steps;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Determines which members and clients need a new certificate or trust bundle. A certificate is issued only after every party that will
-/// verify it trusts its CA.
+/// Determines which members and clients need a new certificate or trust bundle. A certificate is issued only after all members and clients
+/// that will verify the certificate trust the signing CA.
 /// </summary>
 internal sealed class CertificateNeeds
 {
@@ -46,23 +46,26 @@ internal sealed class CertificateNeeds
     public static IEnumerable<string> Users(EtcdPlanningContext context) =>
         context.Accepted.Spec.Auth?.Users.Select(user => user.Name).Where(name => name != EtcdAuth.Client) ?? [];
 
-    /// <summary>Whether any member trusts the current CA, or any holder has a certificate from it.</summary>
+    /// <summary>Whether the current CA is trusted by any member or has signed the certificate of any member or client.</summary>
     public bool IsAuthorityInUse =>
         Holders.Any(holder => holder.Has(_certificates)?.Issuer == _authority.KeyId)
         || _context.Live.Members.Any(member =>
             IsAmong(member.StatefulSet?.Trusted, _authority.KeyId) || IsAmong(member.Pod?.Trusted, _authority.KeyId)
         );
 
-    /// <summary>Whether every holder has a certificate from the current CA.</summary>
+    /// <summary>Whether every member and client has a certificate from the current CA.</summary>
     public bool AreAllCurrent => Holders.All(holder => holder.Has(_certificates) is not null && !IsOfFormer(holder));
 
     /// <summary>The first member without a certificate, or null if every member has one.</summary>
     public CertificateHolder.Member? FirstWithout => _members.FirstOrDefault(member => member.Has(_certificates) is null);
 
-    /// <summary>Whether any holder needs a new certificate. Callers check this when the CA cannot sign.</summary>
+    /// <summary>Whether any member or client needs a new certificate. Callers check this property when the CA cannot sign.</summary>
     public bool IsAnyUnmet => Holders.Any(NeedsAnother);
 
-    /// <summary>Returns the next Secret to write. Returns null if all Secrets are up to date or members must restart first.</summary>
+    /// <summary>
+    /// Returns the step that writes the next certificate Secret. Returns null if all Secrets are up to date or if members must restart
+    /// first.
+    /// </summary>
     public EtcdStep.IssueCertificate? Next() => Issue() ?? TellWhomToTrust() ?? Replace();
 
     /// <summary>Returns renewals for expiring certificates. Each renewal uses a CA that is already trusted.</summary>
@@ -72,7 +75,9 @@ internal sealed class CertificateNeeds
             .Select(Accepted)
             .OfType<EtcdStep.IssueCertificate>();
 
-    /// <summary>Returns the first certificate that is missing or must be reissued for a reason other than a CA rotation.</summary>
+    /// <summary>
+    /// Returns a step that issues the first missing, expiring or mismatched certificate. CA rotations are handled separately.
+    /// </summary>
     private EtcdStep.IssueCertificate? Issue() => Holders.Where(NeedsAnother).Select(Accepted).FirstOrDefault(issue => issue is not null);
 
     private EtcdStep.IssueCertificate? TellWhomToTrust() =>
@@ -83,15 +88,18 @@ internal sealed class CertificateNeeds
         _authority.Fault is null && Holders.FirstOrDefault(IsReplaced) is { } holder ? Current(holder) : null;
 
     /// <summary>
-    /// Returns whether the holder's certificate can be replaced now. Clients keep their certificates until authentication is disabled,
-    /// because an externally issued certificate does not identify an etcd user.
+    /// Returns whether the holder's certificate can be replaced now. If authentication is about to be disabled, clients keep their
+    /// certificates until then, because an externally issued certificate does not identify an etcd user.
     /// </summary>
     private bool IsReplaced(CertificateHolder holder) =>
         IsOfFormer(holder)
         && IsAccepted(IssuerFor(holder), holder)
         && (holder is CertificateHolder.Member || !AuthenticationRules.IsToBeOff(_context));
 
-    /// <summary>Returns a step that issues a certificate that all verifiers accept, or null if that is not possible yet.</summary>
+    /// <summary>
+    /// Returns a step that gives the holder a certificate that all verifying members and clients trust. Returns null if no such certificate
+    /// is available yet.
+    /// </summary>
     public EtcdStep.IssueCertificate? Accepted(CertificateHolder holder)
     {
         if (_authority.Fault is null && IsAccepted(IssuerFor(holder), holder))
@@ -107,7 +115,9 @@ internal sealed class CertificateNeeds
         return holder is CertificateHolder.Member member && holder.Has(_certificates) is null ? CopyOfAnother(member) : null;
     }
 
-    /// <summary>Reuses the certificate of another member if it is already trusted and also covers this member's names.</summary>
+    /// <summary>
+    /// Copies another member's certificate if that certificate is already trusted and also covers the given member's names.
+    /// </summary>
     private EtcdStep.IssueCertificate? CopyOfAnother(CertificateHolder.Member member)
     {
         var names = EtcdRendering.NamesOfMember(_context.Accepted, member.Index);
@@ -160,8 +170,9 @@ internal sealed class CertificateNeeds
         holder is CertificateHolder.Member ? _certificates.GivenToMembers : _certificates.GivenToOperator;
 
     /// <summary>
-    /// Returns whether every party that will verify the holder's certificate trusts the issuer. A member connects to itself, so it also
-    /// counts as a verifier. The exception is a member without a certificate, which must restart anyway.
+    /// Returns whether the issuer is trusted by all members and clients that will verify the holder's certificate. A member connects to
+    /// itself, so it must trust the issuer of its own certificate. This requirement does not apply to a member without a certificate,
+    /// because that member must restart anyway.
     /// </summary>
     private bool IsAccepted(string issuer, CertificateHolder holder)
     {
@@ -177,7 +188,8 @@ internal sealed class CertificateNeeds
         || _clients.All(client => client.Has(_certificates) is { IsTakenUp: true } has && IsAmong(has.Trusted, issuer));
 
     /// <summary>
-    /// Returns whether the member trusts the issuer. A member that has no TLS or does not run verifies no certificates, so it passes.
+    /// Returns whether the member trusts the issuer. Also returns true if the member has no TLS or is not running, because such a member
+    /// verifies no certificates.
     /// </summary>
     private static bool Trusts(MemberLive member, string issuer) =>
         (member.StatefulSet?.Trusted is not { } next || IsAmong(next, issuer))

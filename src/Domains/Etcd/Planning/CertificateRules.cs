@@ -9,7 +9,7 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Issues certificates before the members that need them are created, and renews certificates while the members run. A member cannot start
+/// Issues each member's certificate before the member is created, and renews certificates while the members run. A member cannot start
 /// without its certificate.
 /// </summary>
 internal static class CertificateRules
@@ -49,7 +49,7 @@ internal static class CertificateRules
                 return new Act(next);
             }
 
-            // A holder with a certificate keeps using it, so that repairs do not wait for a user to correct the Secret.
+            // If the member already has a certificate, keep using it. Repairs then do not have to wait until a user corrects the Secret.
             if (next.Holder.Has(certificates) is null)
             {
                 return uncovered;
@@ -60,7 +60,8 @@ internal static class CertificateRules
     }
 
     /// <summary>
-    /// Renews certificates of a cluster that the operator does not otherwise change. Members and clients reject expired certificates.
+    /// Renews certificates even while other changes to the cluster are blocked or postponed, because members and clients reject expired
+    /// certificates.
     /// </summary>
     public static Act? Renewal(EtcdPlanningContext context) =>
         context.Live is { Record.ClusterId: not null, Certificates: { Authority: { IsAbsent: false } authority } certificates }
@@ -113,8 +114,8 @@ internal static class CertificateRules
     }
 
     /// <summary>
-    /// Returns a blocker if certificates cannot be issued for the cluster's next incarnation, or null otherwise. The current members keep
-    /// running while the blocker applies.
+    /// Returns a blocker if certificates cannot be issued for the restored cluster that will replace this cluster. Otherwise returns null.
+    /// The current members keep running while the restore is blocked.
     /// </summary>
     public static Blocked? SuccessorRefused(EtcdPlanningContext context, EtcdSpec spec)
     {
@@ -181,8 +182,8 @@ internal static class CertificateRules
         );
 
     /// <summary>
-    /// Returns a blocker if a user-supplied certificate does not cover all names of a member. Members verify a connecting peer by resolving
-    /// the names in its certificate, and clients verify the name that they connect to.
+    /// Returns a blocker if a user-supplied certificate does not cover all DNS names of a member. A member verifies a connecting peer by
+    /// resolving the names in the peer's certificate. Clients verify the name that they connect to.
     /// </summary>
     public static Blocked? Uncovered(EtcdPlanningContext context, CertificatesLive certificates, EtcdStep.IssueCertificate needed)
     {

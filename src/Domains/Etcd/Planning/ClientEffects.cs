@@ -12,8 +12,10 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class ClientEffects
 {
-    /// <summary>Annotates each step with the clients that it cuts off. A step that cuts off clients is never classified as safe.</summary>
-    /// <param name="actions">The actions behind the planned steps, in the same order.</param>
+    /// <summary>
+    /// Annotates each step with the clients that lose access because of that step. Such a step is never classified as safe.
+    /// </summary>
+    /// <param name="actions">The executable step for each planned step, in the same order.</param>
     /// <param name="was">The accepted spec, or null for a new cluster, which has no clients yet.</param>
     public static ImmutableArray<PlannedStep> Judge(
         ImmutableArray<PlannedStep> steps,
@@ -30,7 +32,7 @@ internal static class ClientEffects
         var judged = steps.Zip(actions, (step, action) => Judge(step, action, was, becomes)).ToArray();
         if (judged.Length > 0 && RefusedConnections(was.Tls, becomes.Tls) is { Length: > 0 } refused)
         {
-            // Members change one at a time, so these clients lose access completely at the last step.
+            // Members change one at a time, so the affected clients lose all access only at the last step.
             var last = Array.FindLastIndex(judged, step => !step.Minor);
             last = last < 0 ? judged.Length - 1 : last;
             judged[last] = CutOff(judged[last], refused);

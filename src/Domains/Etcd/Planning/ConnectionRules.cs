@@ -8,9 +8,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Handles the case in which every voter lacks a connection to a peer, so that etcd rejects a new member. The network may be partitioned.
-/// Alternatively, a voter may have stopped reconnecting to a reachable peer whose address changed. Restarting any voter fixes the second
-/// case, because a freshly started member connects to all peers.
+/// Handles a cluster in which every voter is disconnected from at least one peer. etcd rejects new members in this state. Either the
+/// network is partitioned, or a voter has stopped reconnecting to a peer whose address changed. Restarting any voter fixes the second case,
+/// because a freshly started member connects to all peers.
 /// </summary>
 internal static class ConnectionRules
 {
@@ -51,7 +51,9 @@ internal static class ConnectionRules
         return Restart(context, pairs);
     }
 
-    /// <summary>Returns the reason that no voter may be restarted to reconnect, or null if a restart is allowed.</summary>
+    /// <summary>
+    /// Returns the reason why the operator cannot restart a voter to restore peer connections, or null if a restart is allowed.
+    /// </summary>
     private static string? NotRestarted(EtcdPlanningContext context)
     {
         if (context.Record.Reconnects >= EtcdRecord.MaxReconnects)

@@ -8,9 +8,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Deletes a cluster whose manifest has a tombstone that names the current incarnation. Client access is removed first, then the members
-/// one at a time. Volumes are deleted only if the manifest requests it. The record is kept, because it lists the deleted objects and
-/// identifies the owner of the retained volumes.
+/// Deletes a cluster if its manifest has a tombstone annotation with the cluster's current UID. The operator removes client access first
+/// and then deletes the members one at a time. Volumes are deleted only if the manifest requests their deletion. The cluster record is
+/// kept, because it lists the deleted objects and identifies the owner of the retained volumes.
 /// </summary>
 internal static class DeletionRules
 {
@@ -103,8 +103,8 @@ internal static class DeletionRules
         ];
 
     /// <summary>
-    /// Returns the next deletion step, or null if the deletion is complete. The order is: the client Service and PodDisruptionBudget, pods
-    /// that hold a copy of the data, the members one at a time, and the peer Service.
+    /// Returns the next deletion step, or null if the deletion is complete. The client Service and the PodDisruptionBudget are deleted
+    /// first, followed by any snapshot or restore pod. The members are then deleted one at a time. The peer Service is deleted last.
     /// </summary>
     private static Decision<EtcdStep>? DeleteAll(EtcdPlanningContext context, MemberLive[] members, bool withVolumes)
     {
@@ -123,8 +123,9 @@ internal static class DeletionRules
     }
 
     /// <summary>
-    /// Handles the removal of a tombstone. If volumes were kept, the cluster restarts with its data. Otherwise a new cluster is created. A
-    /// new cluster is also created if the bootstrap never completed and an older record lacks the bootstrap intent.
+    /// Brings back a deleted cluster after its tombstone is removed from the manifest. If the volumes were kept, the cluster restarts with
+    /// its data. Otherwise a new cluster is created. A new cluster is also created if the bootstrap never completed and the cluster record
+    /// lacks the details to resume it.
     /// </summary>
     private static Decision<EtcdStep> Live(EtcdPlanningContext context)
     {

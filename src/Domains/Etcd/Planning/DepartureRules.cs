@@ -9,15 +9,16 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Handles a member that etcd no longer lists. A single member list is no proof of removal, because a member that was forced to form its
-/// own cluster lists only itself. The member's objects are deleted only after a quorum of all known members reports the same list, or after
-/// a user approves the deletion.
+/// Handles a member that is missing from the etcd member list. One member's list does not prove a removal, because a member that was forced
+/// to form its own cluster lists only itself. The operator deletes the missing member's objects only after a quorum of all known members
+/// reports the same list, or after a user approves the deletion.
 /// </summary>
 internal static class DepartureRules
 {
     /// <summary>
-    /// Waits or blocks until every departure is confirmed. This rule runs before all rules that rely on the member list. No member may be
-    /// added, restarted or removed based on a list that could belong to a different history.
+    /// Waits or blocks until the removal of every member that is missing from the etcd member list is confirmed. This rule runs before all
+    /// rules that rely on that list. An unconfirmed list could come from a diverged copy of the cluster, so it must not cause any addition,
+    /// restart or removal.
     /// </summary>
     public static Decision<EtcdStep>? DepartureUnconfirmed(EtcdPlanningContext context) =>
         context
@@ -45,10 +46,10 @@ internal static class DepartureRules
             : null;
 
     /// <param name="announced">
-    /// Whether the record contains the intent to remove this member. If so, the member does not count toward the quorum. Otherwise a
-    /// cluster could never shrink from two members to one.
+    /// True if the cluster record shows that the operator is removing this member. The member then does not count toward the quorum.
+    /// Without this exception, a cluster could never shrink from two members to one.
     /// </param>
-    /// <returns>A wait, a blocker or a step that discards a history. Null if the member has certainly left.</returns>
+    /// <returns>A wait, a blocker or a step that discards diverged data. Null if the member has certainly left the cluster.</returns>
     private static Decision<EtcdStep>? Unconfirmed(EtcdPlanningContext context, MemberLive gone, bool announced)
     {
         // If the StatefulSet, pod and volume are already deleted, there is no data left to protect.
@@ -104,8 +105,8 @@ internal static class DepartureRules
     }
 
     /// <summary>
-    /// Returns whether the responding members are behind the recorded log position. In that case their member list is wrong, and the
-    /// unlisted members have not left.
+    /// Returns whether the responding members are behind the Raft log position in the cluster record. If so, their etcd member list is
+    /// wrong, and the members that are missing from it have not left the cluster.
     /// </summary>
     private static bool IsBehind(EtcdPlanningContext context) =>
         context.Record.Reached is { } reached && Furthest(context) is { } furthest && furthest.IsBehind(reached);

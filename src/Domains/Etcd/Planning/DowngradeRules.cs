@@ -10,14 +10,14 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>
 /// Downgrades a cluster to the previous minor release (https://etcd.io/docs/v3.6/downgrades/downgrade_3_6/). etcd migrates the data while
 /// all members still run the newer release, and a normal rolling restart follows. Once one member runs the older release, the cluster
-/// version remains low even if the downgrade is disabled. An enabled downgrade prevents members from joining, so the operator cancels it if
-/// a member has to join.
+/// version remains at that release even if the downgrade is canceled. New members cannot join while a downgrade is enabled, so the operator
+/// cancels the downgrade if a member has to join.
 /// </summary>
 internal static class DowngradeRules
 {
     /// <summary>
-    /// Cancels an enabled downgrade if the manifest does not request it or it prevents a member from joining. The downgrade is not canceled
-    /// during a restart, because a member that restarts with the older release depends on it.
+    /// Cancels an enabled downgrade if the manifest does not request the downgrade or if a new member has to join. The downgrade is never
+    /// canceled during a restart, because a member needs the migrated data to start with the older release.
     /// </summary>
     public static Act? Cancel(EtcdPlanningContext context)
     {
@@ -47,7 +47,8 @@ internal static class DowngradeRules
             return null;
         }
 
-        // An unresponsive member that last ran the older release also holds the cluster version down, because it may still be running.
+        // Count an unresponsive member that last ran the older release. The member may still be running, which keeps the cluster version at
+        // that release.
         var isKept = Target(context) is not null || !IsLeftByAll(VersionChangeRules.Versions(context), to);
         var unready = Unready(context);
         if (isKept && unready.Length == 0)
@@ -83,8 +84,9 @@ internal static class DowngradeRules
 
     /// <summary>
     /// Returns the value of <c>DowngradedFrom</c> to record when the desired manifest is accepted. If a second downgrade directly follows
-    /// the first, the value is the target release of the first downgrade. <inheritdoc cref="EtcdRecord.DowngradedFrom"/>
+    /// the first, the value is the target release of the first downgrade.
     /// </summary>
+    /// <inheritdoc cref="EtcdRecord.DowngradedFrom"/>
     public static FormerRelease? From(EtcdPlanningContext context) =>
         new[] { FormerRelease.FromSpec(Reached(context)), context.Record.DowngradedFrom }.FirstOrDefault(former =>
             former?.Version is { } version
@@ -110,7 +112,7 @@ internal static class DowngradeRules
     private static bool HasAnotherImageWaiting(MemberLive member) => member.Pod is { } pod && pod.Image != member.StatefulSet?.Image;
 
     /// <summary>
-    /// Returns a blocker if the releases support the downgrade but the state of this cluster does not. Otherwise returns null.
+    /// Returns a blocker if etcd supports the downgrade but the current state of this cluster prevents it. Otherwise returns null.
     /// </summary>
     /// <param name="running">The versions that the members run.</param>
     public static Blocker? NoWay(EtcdPlanningContext context, EtcdVersion[] running, EtcdVersion to)
@@ -152,7 +154,8 @@ internal static class DowngradeRules
     }
 
     /// <summary>
-    /// Returns whether all members run a newer minor release than the given one, so that no member holds the cluster version down.
+    /// Returns whether all members run a newer minor release than the given one. If so, no member keeps the etcd cluster version at the
+    /// given release.
     /// </summary>
     private static bool IsLeftByAll(EtcdVersion[] running, EtcdVersion minor) =>
         running.Length > 0 && running.All(version => version.IsOfNewerMinorThan(minor));

@@ -28,7 +28,9 @@ internal static class DriftRules
         "retire-authority",
     ];
 
-    /// <summary>The rules that revert drift and that no other rule depends on.</summary>
+    /// <summary>
+    /// The rules that revert drift. No other rule depends on them, so <c>report</c> mode can skip them and continue with later rules.
+    /// </summary>
     internal static readonly ImmutableHashSet<string> Reverting =
     [
         "shared-objects",
@@ -67,8 +69,7 @@ internal static class DriftRules
 
     /// <summary>
     /// Chooses a decision in <c>report</c> mode. Routine maintenance runs, and steps that would revert drift are only reported. Drift can
-    /// persist for months, so it does not block maintenance. The exception is a pending member replacement, which takes precedence and
-    /// blocks all later rules.
+    /// persist for months, so it normally does not block maintenance. However, a pending member replacement blocks all later rules.
     /// </summary>
     /// <param name="decisions">The decisions of the rules, in rule order.</param>
     public static Decision<EtcdStep>? DecideInReportMode(
@@ -101,8 +102,8 @@ internal static class DriftRules
     }
 
     /// <summary>
-    /// Returns whether a member's trusted CAs have been replaced, or renewed with the same keys. Without a restart, the member rejects all
-    /// connections once the old CA certificates expire.
+    /// Returns whether the trusted CA certificates have changed since a member's StatefulSet was applied. A renewal with the same keys
+    /// counts as a change. Without a restart, the member rejects all connections once the old CA certificates expire.
     /// </summary>
     private static bool HasOtherTrust(EtcdPlanningContext context) =>
         context.Accepted.Transport.TrustDigest is { } trusted

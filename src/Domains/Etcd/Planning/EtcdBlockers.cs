@@ -10,9 +10,12 @@ internal static class EtcdBlockers
     public static readonly BlockerRule Suspended = new("suspended");
 
     /// <summary>
-    /// A user approved deleting the cluster's data, but the manifest with the approval has been unusable since the operator started.
+    /// A user approved deleting the cluster's data, but the operator has been unable to use the manifest since it last started.
     /// </summary>
-    /// <remarks>Correct the manifest. If it still has the approval, the deletion continues. Otherwise the remaining data is kept.</remarks>
+    /// <remarks>
+    /// Correct the manifest. If the corrected manifest still has the approval, the deletion continues. Otherwise the remaining data is
+    /// kept.
+    /// </remarks>
     public static readonly BlockerRule ApprovalUnread = new("approval-unread");
 
     /// <summary>
@@ -45,7 +48,7 @@ internal static class EtcdBlockers
     /// </summary>
     /// <remarks>
     /// Allow the operator to reach port 2379 of the pod (check network policies and routes). If labels in the manifest are the cause,
-    /// correct them and the operator restarts the member. If the member has actually failed, delete its pod.
+    /// correct them. The operator then restarts the member. If the member has actually failed, delete its pod.
     /// </remarks>
     public static readonly BlockerRule MemberOutOfReach = new("member-out-of-reach");
 
@@ -74,11 +77,11 @@ internal static class EtcdBlockers
     public static readonly BlockerRule MemberCannotStart = new("member-cannot-start");
 
     /// <summary>
-    /// Kubernetes does not expand a member's volume, because the storage class does not support expansion or a quota forbids it. Other
+    /// Kubernetes cannot expand a member's volume, because the storage class does not support expansion or a quota forbids it. Other
     /// changes continue.
     /// </summary>
     /// <remarks>
-    /// Revert the size in <c>spec.storage</c>. Alternatively, set a <c>storageClassName</c> that supports expansion, and the operator
+    /// Revert the size in <c>spec.storage</c>. Alternatively, set a <c>storageClassName</c> that supports expansion. The operator then
     /// replaces the members.
     /// </remarks>
     public static readonly BlockerRule VolumeNotEnlarged = new("volume-not-enlarged");
@@ -110,22 +113,23 @@ internal static class EtcdBlockers
     public static readonly BlockerRule DepartureUnconfirmed = new("departure-unconfirmed");
 
     /// <summary>
-    /// The members agree, but their term or index is lower than in the record. They run on older copies of their volumes, and later writes
-    /// are missing. The operator makes no changes.
+    /// The members agree with each other, but their Raft term or index is lower than the value in the cluster's record ConfigMap. The
+    /// members run on older copies of their volumes, so recent writes are missing. The operator makes no changes.
     /// </summary>
     /// <remarks>Restore the newer volumes, or add the annotation from the message to continue with the older data.</remarks>
     public static readonly BlockerRule OlderHistory = new("older-history");
 
     /// <summary>
-    /// The cluster's record is missing and a quorum responds, but the cluster's objects do not match etcd's member list. If they match, the
-    /// operator rebuilds the record without an approval. New members are then numbered from <c>nextMember</c> in the status file.
+    /// The cluster's record ConfigMap is missing. A quorum responds, but the cluster's Kubernetes objects do not match the etcd member
+    /// list. The operator rebuilds the record without an approval only if they match. After a rebuild, the numbering of new members
+    /// continues at <c>nextMember</c> from the status file.
     /// </summary>
-    /// <remarks>Restore the record, or add the annotation from the message to rebuild it from etcd's member list.</remarks>
+    /// <remarks>Restore the record, or add the annotation from the message to rebuild the record from the etcd member list.</remarks>
     public static readonly BlockerRule RecordLost = new("record-lost");
 
     /// <summary>
-    /// The cluster's record is missing and no quorum responds, but member objects remain. Their volumes may hold data of this cluster or of
-    /// an earlier cluster with the same name.
+    /// The cluster's record ConfigMap is missing and no quorum responds, but Kubernetes objects of the members remain. The members' volumes
+    /// may hold data of this cluster or of an earlier cluster with the same name.
     /// </summary>
     /// <remarks>
     /// Restore the record, or recover a quorum so that the operator can rebuild the record. If the data is not needed, delete the
@@ -134,8 +138,9 @@ internal static class EtcdBlockers
     public static readonly BlockerRule LeftoversWithoutRecord = new("leftovers-without-record");
 
     /// <summary>
-    /// The status branch or the operator remembers the cluster's UID, but the record, members and volumes are gone. Either the namespace
-    /// was deleted, or the operator is connected to a different Kubernetes cluster. The operator does not create an empty replacement.
+    /// The cluster's record ConfigMap, members and volumes are gone, but the status branch or the operator still has the cluster's UID.
+    /// Either the namespace was deleted, or the operator is connected to a different Kubernetes cluster. The operator does not create an
+    /// empty replacement.
     /// </summary>
     /// <remarks>Restore the namespace and volumes, or add the annotation from the message to start a new, empty cluster.</remarks>
     public static readonly BlockerRule ClusterLost = new("cluster-lost");
@@ -169,54 +174,56 @@ internal static class EtcdBlockers
     /// <remarks>Restore the CA's Secret, or provide another CA with its key.</remarks>
     public static readonly BlockerRule AuthorityUnusable = new("authority-unusable");
 
-    /// <summary>The record describes a cluster, but no member has any data. The volumes are missing or empty.</summary>
+    /// <summary>The cluster's record ConfigMap exists, but no member has any data. The volumes are missing or empty.</summary>
     /// <remarks>
     /// Restore the volumes. Alternatively, add one of the annotations from the message to restore the newest snapshot or to start an empty
     /// cluster.
     /// </remarks>
     public static readonly BlockerRule NothingLeft = new("nothing-left");
 
-    /// <summary>The cluster uses ephemeral storage, and too many members have lost their data with their pods to regain quorum.</summary>
+    /// <summary>
+    /// The cluster uses ephemeral storage and cannot regain quorum, because too many members lost their data when their pods stopped.
+    /// </summary>
     /// <remarks>
     /// If you need the data, save a snapshot of a remaining member. Then add the annotation from the message to start a new, empty cluster.
     /// </remarks>
     public static readonly BlockerRule EphemeralDataGone = new("ephemeral-data-gone");
 
-    /// <summary>The record cannot be read or has invalid content.</summary>
+    /// <summary>The cluster's record ConfigMap cannot be read or has invalid content.</summary>
     /// <remarks>
-    /// Restore the last valid version of the record. The operator does not guess which change was in progress, because it could remove a
-    /// member twice.
+    /// Restore the last valid version of the record. The operator does not guess which change was in progress, because a wrong guess could
+    /// repeat a member removal.
     /// </remarks>
     public static readonly BlockerRule RecordUnreadable = new("record-unreadable");
 
-    /// <summary>The record has neither a cluster ID nor the intent to bootstrap a cluster.</summary>
+    /// <summary>The cluster's record ConfigMap contains neither an etcd cluster ID nor a bootstrap in progress.</summary>
     /// <remarks>Restore the last valid version of the record.</remarks>
     public static readonly BlockerRule BootstrapForgotten = new("bootstrap-forgotten");
 
-    /// <summary>A member has an index that the record has not assigned yet, so the record is older than the cluster.</summary>
+    /// <summary>The cluster's record ConfigMap is out of date: a member has an index that the record has not assigned yet.</summary>
     /// <remarks>Restore the newest version of the record.</remarks>
     public static readonly BlockerRule IndexAheadOfRecord = new("index-ahead-of-record");
 
-    /// <summary>The record belongs to an operator with a different ID.</summary>
-    /// <remarks>Let the other operator manage the cluster, or stop it and assign its ID to this operator.</remarks>
+    /// <summary>The cluster's record ConfigMap belongs to an operator with a different ID.</summary>
+    /// <remarks>Let the other operator manage the cluster, or stop the other operator and assign its ID to this operator.</remarks>
     public static readonly BlockerRule ForeignOwner = new("foreign-owner");
 
     /// <summary>
-    /// Another operator with the same operator ID but a different Lease also writes the cluster's record. The first operator to detect the
-    /// conflict flags it in the record. Neither operator changes the cluster while both run.
+    /// A second operator also writes the cluster's record ConfigMap. The second operator has the same operator ID but uses a different
+    /// Lease. Whichever operator detects the conflict first flags it in the record. Neither operator changes the cluster while both run.
     /// </summary>
     /// <remarks>
-    /// Stop one operator, or change its operator ID. The other operator resumes ten minutes after it last saw the conflict.
+    /// Stop one operator, or change its operator ID. The remaining operator resumes ten minutes after it last saw the conflict.
     /// </remarks>
     public static readonly BlockerRule OtherOperator = new("other-operator");
 
-    /// <summary>Members or the member list report an etcd cluster ID that differs from the ID in the record.</summary>
-    /// <remarks>Find the source of the other cluster, such as a restored or copied volume or a second writer, and remove it.</remarks>
+    /// <summary>A member or the etcd member list reports a cluster ID that differs from the ID in the cluster's record ConfigMap.</summary>
+    /// <remarks>Find and remove the source of the other cluster ID, such as a restored or copied volume or a second writer.</remarks>
     public static readonly BlockerRule OtherClusterId = new("other-cluster-id");
 
     /// <summary>
-    /// etcd lists members at addresses that the operator has not assigned. The operator removes such a member if it has never started,
-    /// regardless of its address. A running member is not removed.
+    /// The etcd member list contains addresses that the operator has not assigned. The operator removes an unknown member that has never
+    /// started, regardless of its address. A running member is not removed.
     /// </summary>
     /// <remarks>If the members are not needed, remove them with <c>etcdctl member remove</c>.</remarks>
     public static readonly BlockerRule UnknownMembers = new("unknown-members");
@@ -239,8 +246,8 @@ internal static class EtcdBlockers
     public static readonly BlockerRule ImportUnsuitable = new("import-unsuitable");
 
     /// <summary>
-    /// The record contains an import in progress, but the manifest in Git does not request the import or cannot be read. The operator makes
-    /// no changes, and the members of both clusters keep running.
+    /// The cluster's record ConfigMap shows an import in progress, but the manifest in Git does not request the import or cannot be read.
+    /// The operator makes no changes, and the members of both clusters keep running.
     /// </summary>
     /// <remarks>Keep <c>importFrom</c> in the manifest until the import is complete, or follow the instructions in the message.</remarks>
     public static readonly BlockerRule ImportNotAsked = new("import-not-asked");
@@ -258,10 +265,11 @@ internal static class EtcdBlockers
     public static readonly BlockerRule AuthenticationEnabled = new("authentication-enabled");
 
     /// <summary>
-    /// The first member has not responded within the grace period. The message shows the pod's problem or etcd's first error.
+    /// The first member of a new cluster has not responded within the grace period. The message shows the pod's problem or etcd's first
+    /// error.
     /// </summary>
     /// <remarks>
-    /// Commit a manifest that the member can start with. There is no data yet, so the operator recreates the member immediately. If the
+    /// Commit a manifest that allows the member to start. There is no data yet, so the operator recreates the member immediately. If the
     /// member runs but the operator cannot reach it, the member is restarted and keeps its volume.
     /// </remarks>
     public static readonly BlockerRule SeedDoesNotStart = new("seed-does-not-start");
@@ -275,20 +283,20 @@ internal static class EtcdBlockers
 
     /// <summary>
     /// All voters respond, but etcd rejects a new member because each voter lacks a connection to another voter. The message lists the
-    /// missing connections. After one minute, the operator restarts a follower, which helps if the follower has stopped reconnecting to a
-    /// peer whose address changed. Up to two more restarts follow, after another two and four minutes. With two voters or ephemeral
-    /// storage, no member is restarted.
+    /// missing connections. After one minute, the operator restarts a follower, in case the follower has stopped reconnecting to a peer
+    /// whose address changed. If the problem persists, the operator tries a second restart two minutes later and a third restart four
+    /// minutes after that. No member is restarted if the cluster has two voters or ephemeral storage.
     /// </summary>
     /// <remarks>
-    /// Allow the members to reach each other on port 2380 (check network policies, routes and pod DNS names), and the operator resumes
-    /// automatically. If they already can, delete the pod named in the message, or commit a different size.
+    /// Allow the members to reach each other on port 2380 (check network policies, routes and pod DNS names). The operator then resumes
+    /// automatically. If the members can already reach each other, delete the pod named in the message or commit a different cluster size.
     /// </remarks>
     public static readonly BlockerRule VotersDisconnected = new("voters-disconnected");
 
     /// <summary>A member fails to restart with the new version or options.</summary>
     /// <remarks>
-    /// Check the log line in the message. Revert or correct the version or fields, and the operator restarts the member. If the revert is
-    /// rejected, delete the member's StatefulSet and PVC, and a new member replaces it.
+    /// Check the log line in the message, and revert or correct the version or fields. The operator then restarts the member. If the
+    /// operator rejects the revert, delete the member's StatefulSet and PVC so that a new member replaces the failed member.
     /// </remarks>
     public static readonly BlockerRule UpdateFailed = new("update-failed");
 
@@ -305,13 +313,13 @@ internal static class EtcdBlockers
     public static readonly BlockerRule VersionWithdrawn = new("version-withdrawn");
 
     /// <summary>
-    /// Members must run a later patch release before they move to the next minor version. This rule also rejects a downgrade to a patch
-    /// release that cannot be upgraded again.
+    /// Members must run a later patch release before they can be upgraded to the next minor version. This rule also rejects a downgrade to
+    /// a patch release that is too old to be upgraded back.
     /// </summary>
-    /// <remarks>Follow the versions in the message, with one commit for each.</remarks>
+    /// <remarks>Commit the versions in the message one at a time.</remarks>
     public static readonly BlockerRule VersionFloor = new("version-floor");
 
-    /// <summary>This release of the operator does not know the upgrade rules between the two versions.</summary>
+    /// <summary>This operator release has no upgrade rules for the change from the running etcd version to the requested version.</summary>
     /// <remarks>Use a supported etcd version, or an operator release that supports the version.</remarks>
     public static readonly BlockerRule VersionUnknown = new("version-unknown");
 
@@ -323,9 +331,9 @@ internal static class EtcdBlockers
     public static readonly BlockerRule VersionDowngrade = new("version-downgrade");
 
     /// <summary>
-    /// The change skips a minor version, up or down. Members work together only if they are at most one minor version apart.
+    /// The upgrade or downgrade skips a minor version. Members work together only if they are at most one minor version apart.
     /// </summary>
-    /// <remarks>Follow the versions in the message, with one commit for each.</remarks>
+    /// <remarks>Commit the versions in the message one at a time.</remarks>
     public static readonly BlockerRule VersionJump = new("version-jump");
 
     /// <summary>The snapshot before a version change could not be taken or verified, so no member is changed.</summary>
@@ -361,7 +369,8 @@ internal static class EtcdBlockers
 
     /// <summary>A commit lowers the quota, and a member's data would fill at least 90% of the new quota.</summary>
     /// <remarks>
-    /// Revert <c>options.quotaBackendBytes</c>. Alternatively, delete keys, compact and defragment, and the operator resumes automatically.
+    /// Revert <c>options.quotaBackendBytes</c>. Alternatively, delete keys, and then compact and defragment the database. The operator
+    /// resumes automatically once the data fits.
     /// </remarks>
     public static readonly BlockerRule QuotaTooSmall = new("quota-too-small");
 
@@ -377,7 +386,7 @@ internal static class EtcdBlockers
     /// <summary>The pod of a replaced or removed member may still be running, because its node has not confirmed the termination.</summary>
     /// <remarks>
     /// Recover the node. If the node is permanently lost, force-delete the pod. The operator then deletes the volume and replaces the
-    /// member. If the loss of the node was approved, the operator force-deletes the pod automatically.
+    /// member. If you have already confirmed the loss of the node with an approval, the operator force-deletes the pod automatically.
     /// </remarks>
     public static readonly BlockerRule PodDoesNotEnd = new("pod-does-not-end");
 
@@ -391,12 +400,12 @@ internal static class EtcdBlockers
     /// </remarks>
     public static readonly BlockerRule TombstoneOfAnotherUid = new("tombstone-of-another-uid");
 
-    /// <summary>No quorum confirms the member list, so the operator does not change membership.</summary>
+    /// <summary>The operator cannot read the etcd member list from a quorum, so it does not change membership.</summary>
     /// <remarks>The operator resumes automatically once the members respond.</remarks>
     public static readonly BlockerRule MembershipKnown = new("membership-known");
 
     /// <summary>Members report different etcd cluster IDs.</summary>
-    /// <remarks>Find the source of the other cluster, such as a restored or copied volume, and remove it.</remarks>
+    /// <remarks>Find and remove the source of the other cluster ID, such as a restored or copied volume.</remarks>
     public static readonly BlockerRule OneClusterId = new("one-cluster-id");
 
     /// <summary>The responding members do not agree on a leader.</summary>

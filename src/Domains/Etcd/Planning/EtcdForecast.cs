@@ -11,8 +11,8 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Computes a plan by applying the planner's decisions to the model until no step remains. Planning and reconciliation use the same
-/// planner, so they cannot disagree.
+/// Computes a plan by applying the planner's decisions to a simulated cluster until no step remains. Planning and reconciliation use the
+/// same planner, so they cannot disagree.
 /// </summary>
 public static class EtcdForecast
 {
@@ -29,7 +29,7 @@ public static class EtcdForecast
             };
         }
 
-        // Cache the hashes. Every decision needs the hashes of all members, and few steps change their inputs.
+        // Cache the hashes. Every decision needs the hashes of all members, and most steps leave the hashes unchanged.
         var hashes = rendered.Remembering();
         var model = new EtcdModel(desired, hashes);
         var forecast = Forecast.Unfold<EtcdLive, EtcdStep>(
@@ -62,7 +62,7 @@ public static class EtcdForecast
         {
             Noun = "member",
 
-            // Minor steps, such as replacing a certificate without a restart, are counted but not listed. Show their outages as warnings.
+            // The plan counts minor steps, such as a certificate replacement, but does not list them. Warn if one causes an outage.
             Warnings = [.. steps.Where(step => step is { Minor: true, Risk: RiskClass.Outage }).Select(step => step.ClientImpact)],
             Outline = EtcdOutline.Summarize(steps, forecast.Actions),
         };
@@ -73,15 +73,15 @@ public static class EtcdForecast
         HistoryChoice.Apply(desired, model.ApplyTo(live, step));
 
     /// <summary>
-    /// Returns the state after Kubernetes and etcd have progressed on their own. Returns the same instance if no change is pending.
+    /// Returns the cluster state after Kubernetes and etcd have made progress without the operator. Returns the input instance if no change
+    /// is pending.
     /// </summary>
     internal static EtcdLive Later(EtcdDesired desired, EtcdModel model, EtcdLive live) =>
         model.Advance(live) is var later && ReferenceEquals(later, live) ? live : HistoryChoice.Apply(desired, later);
 
     /// <summary>
-    /// Advances the model past the grace period. A single observation does not show how long a member has been unresponsive. A member that
-    /// cannot recover will exceed the grace period, so the resulting repair belongs in the plan. Returns the same instance if no step would
-    /// follow.
+    /// Simulates the expiry of the grace period, so that the plan includes the repair of a member that cannot recover. A single observation
+    /// does not show how long a member has been unresponsive. Returns the input instance if the expiry would not lead to a step.
     /// </summary>
     private static EtcdLive PastGrace(EtcdDesired desired, EtcdHashes hashes, EtcdLive live)
     {

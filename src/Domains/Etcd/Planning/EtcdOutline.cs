@@ -16,7 +16,7 @@ internal static class EtcdOutline
         Other,
     }
 
-    /// <param name="actions">The actions behind the planned steps, in the same order.</param>
+    /// <param name="actions">The executable step for each planned step, in the same order.</param>
     public static ImmutableArray<string> Summarize(ImmutableArray<PlannedStep> steps, ImmutableArray<EtcdStep> actions)
     {
         var lines = ImmutableArray.CreateBuilder<string>();

@@ -8,8 +8,8 @@ using GitOpsOperator.Reconcile.Reviews;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Decides the next step for an etcd cluster. The planner is a pure function: it uses no clock or network, and its only state is the record
-/// in <see cref="EtcdLive"/>. It can be called at any time, regardless of which earlier steps completed.
+/// Decides the next step for an etcd cluster. The planner is a pure function that uses no clock or network. Its only state is the cluster
+/// record in <see cref="EtcdLive"/>. The planner can be called at any time, regardless of which earlier steps completed.
 /// </summary>
 public static class EtcdPlanner
 {
@@ -17,7 +17,7 @@ public static class EtcdPlanner
     /// The rules in priority order. The first rule that returns a decision wins. If no rule does, the cluster has converged.
     /// </summary>
     private static readonly RuleTable<EtcdPlanningContext, EtcdStep> Rules = new(
-        // Safety: verify that the operator owns the cluster and that the observed state matches the record.
+        // Safety: verify that the operator owns the cluster and that the observed state matches the cluster record.
         new(EtcdBlockers.ClusterOfOtherOperator.Id, SafetyRules.ClusterOfOtherOperator),
         new("foreign-objects", SafetyRules.ForeignObjects),
         new("record-unreadable", SafetyRules.RecordUnreadable),
@@ -35,7 +35,7 @@ public static class EtcdPlanner
         new("accepted-edited", SafetyRules.AcceptedEdited),
         new("tombstone", DeletionRules.Tombstone),
         new(SuccessorRule, Successor),
-        // This precedes all rules that act, wait or block on the accepted manifest, so that the next commit can correct it.
+        // Accept a newer manifest before any rule uses the accepted manifest, so that a new commit can always correct a bad one.
         new("accept-desired", AcceptanceRules.AcceptDesired),
         new("two-histories", HistoryRules.TwoHistories),
         new("discard-history", HistoryRules.DiscardHistory),
@@ -46,8 +46,9 @@ public static class EtcdPlanner
         new("hibernate", HibernationRules.Hibernate),
         new(ReconcileBlockers.ReportOnly.Id, ReportOnly),
         new("accept-before-founding", BootstrapRules.AcceptBeforeFounding),
-        // Prerequisites for etcd to respond. These rules do not change etcd, so they need neither the quorum gate nor the member list.
-        // Members cannot find each other without the peer Service, and a missing pod may be the reason that quorum is lost.
+        // These rules provide the objects that etcd needs to respond. They do not change etcd, so they need neither the quorum gate nor the
+        // etcd member list. Members cannot find each other without the peer Service, and a missing pod may be the reason that quorum is
+        // lost.
         new("shared-objects", ObjectRules.SharedObjects),
         new("network-policy", ObjectRules.NetworkPolicy),
         new(CertificatesRule, CertificateRules.Certificates),
@@ -82,7 +83,7 @@ public static class EtcdPlanner
         new("departed-member", DepartureRules.DepartedMember),
         new("size-reached", ScalingRules.SizeReached),
         new("client-labels", ObjectRules.ClientLabels),
-        // Roll out the desired state one member at a time. The version and other pod settings change before the size.
+        // Roll out the desired state one member at a time. Changes to the version and other pod settings precede scaling.
         new("downgrade-over", DowngradeRules.Over),
         new("authentication-no-longer-asked", AuthenticationRules.NoLongerAsked),
         new("authentication", AuthenticationRules.Authentication),
@@ -120,8 +121,8 @@ public static class EtcdPlanner
     private const string CertificatesRule = "certificates";
 
     /// <summary>
-    /// The rules that precede the certificate rule and can block an owned cluster for months. Certificates are still renewed during that
-    /// time, because members and clients would otherwise eventually reject each other.
+    /// The rules that run before the certificate rule and can block a managed cluster for months. The operator renews certificates even
+    /// while one of these rules blocks, because members and clients reject expired certificates.
     /// </summary>
     private static readonly ImmutableHashSet<string> BeforeCertificates =
     [
@@ -134,13 +135,14 @@ public static class EtcdPlanner
     public static Decision<EtcdStep> Next(EtcdDesired desired, EtcdLive live) => Decide(desired, live, EtcdHashes.Rendered).Decision;
 
     /// <summary>
-    /// Returns the decision and the ID of the rule that made it. The ID is <c>converged</c> if no rule returned a decision.
+    /// Returns the decision and the ID of the rule that made the decision. The ID is <c>converged</c> if no rule returned a decision.
     /// </summary>
     public static (Decision<EtcdStep> Decision, string Rule) Decide(EtcdDesired desired, EtcdLive live, EtcdHashes hashes) =>
         Decide(desired, live, hashes, QuorumGateChecks.Check);
 
     /// <summary>
-    /// Decides with the caller's quorum gate. The model checks pass an open gate to verify that they detect the resulting violations.
+    /// Decides the next step with the caller's quorum gate. Model checks pass a gate that allows every step, to prove that they detect the
+    /// resulting safety violations.
     /// </summary>
     internal static (Decision<EtcdStep> Decision, string Rule) Decide(
         EtcdDesired desired,
@@ -205,7 +207,8 @@ public static class EtcdPlanner
         new(desired, live, hashes, gate, CompareWithReviewed);
 
     /// <summary>
-    /// Compares the current plan, computed without the review check, with the reviewed plan. Returns null unless the current plan is worse.
+    /// Describes how the current plan is worse than the plan that was reviewed, or returns null if it is not worse. The current plan is
+    /// computed as if the change had no review.
     /// </summary>
     private static string? CompareWithReviewed(EtcdPlanningContext context)
     {
@@ -231,8 +234,8 @@ public static class EtcdPlanner
     }
 
     /// <summary>
-    /// Limits the later rules to routine maintenance in <c>report</c> mode, once the manifest has been rolled out. A change in Git is
-    /// accepted by an earlier rule and is still rolled out completely.
+    /// In <c>report</c> mode, limits the later rules to routine maintenance once the manifest has been rolled out. Changes in Git are not
+    /// affected, because an earlier rule accepts them and the operator rolls them out completely.
     /// </summary>
     private static Decision<EtcdStep>? ReportOnly(EtcdPlanningContext context) =>
         DriftRules.IsReportOnly(context)

@@ -16,16 +16,16 @@ internal sealed record EtcdPlanningContext(
 )
 {
     /// <summary>
-    /// The number of log entries by which a member may lag the leader and still count as caught up. This allows for the writes between two
-    /// status responses.
+    /// The number of Raft log entries by which a member may lag the leader and still count as caught up. The margin covers writes that
+    /// happen between querying the leader and querying the member.
     /// </summary>
     private const ulong CaughtUpWithin = 1000;
 
     private (bool Known, string? Worse) _reviewed;
 
     /// <summary>
-    /// A description of how the plan is worse than the reviewed plan. Null if the plan is not worse or was not reviewed. The value is
-    /// cached, because several rules read it and computing it requires a full forecast.
+    /// A description of how the current plan is worse than the plan that was reviewed. Null if the plan is not worse or the change was not
+    /// reviewed. Several rules read this value and it requires a full forecast, so it is cached.
     /// </summary>
     public string? WorseThanReviewed => (_reviewed = _reviewed.Known ? _reviewed : (true, Review(this))).Worse;
 
@@ -41,7 +41,8 @@ internal sealed record EtcdPlanningContext(
     public EtcdDesired Accepted { get; } = Desired.InForce(Live);
 
     /// <summary>
-    /// The target number of voters. Zero if a tombstone reverts an import, because the operator's members then leave the imported cluster.
+    /// The target number of voters. The target is zero while a tombstone reverts an import, because the operator's members must then leave
+    /// the imported cluster.
     /// </summary>
     public int Size => ImportRules.IsUndone(this) ? 0 : Accepted.Spec.Size;
 
@@ -55,32 +56,32 @@ internal sealed record EtcdPlanningContext(
     /// <summary>The original voters of the cluster that is being imported.</summary>
     public ImmutableArray<ForeignMemberLive> ForeignVoters => Live.ForeignVoters;
 
-    /// <summary>The total number of voters in etcd, including foreign voters.</summary>
+    /// <summary>The total number of voters in etcd, including the original voters of a cluster that is being imported.</summary>
     public int VoterCount => Voters.Length + ForeignVoters.Length;
 
     public int HealthyCount => HealthyVoters + ForeignVoters.Count(m => m.IsHealthy);
 
     /// <summary>
-    /// The leader that all responding, listed members agree on. Null if they disagree, no member responds, or the leader is a foreign
-    /// member.
+    /// The leader that all responding etcd members agree on. Null if the members disagree or no member responds. Also null if the leader is
+    /// an original member of a cluster that is being imported.
     /// </summary>
     public MemberLive? Leader => LeaderId is { } id ? Voters.FirstOrDefault(v => v.Entry?.Id == id) : null;
 
-    /// <summary>The agreed leader if it is an original member of the imported cluster. Otherwise null.</summary>
+    /// <summary>The current leader, if the leader is an original member of a cluster that is being imported. Otherwise null.</summary>
     public ForeignMemberLive? ForeignLeader => LeaderId is { } id ? ForeignVoters.FirstOrDefault(v => v.Id == id) : null;
 
     private ulong? LeaderId => Statuses.Select(s => s.LeaderId).Distinct().ToArray() is [var id] ? id : null;
 
-    /// <summary>The log position of the leader whose member list is trusted, or null if no leader is observed.</summary>
+    /// <summary>The Raft log position of the leader that belongs to the trusted etcd member list. Null if no leader is observed.</summary>
     public LogPosition? Position => LogPosition.FromCluster(Live);
 
     /// <summary>
-    /// The value of <see cref="Position"/> if all known members are listed and report the same member list. Otherwise null. Only one
-    /// history exists in that case, so the position is safe to record.
+    /// The value of <see cref="Position"/> if all members report the same etcd member list and that list contains every known member.
+    /// Otherwise null. These conditions prove that no member has diverged, so the position is safe to record.
     /// </summary>
     public LogPosition? CertainPosition => Live.OtherLists.IsEmpty && Live.Members.All(m => m.Entry is not null) ? Position : null;
 
-    /// <summary>The status responses of the listed members.</summary>
+    /// <summary>The status responses of the members in the etcd member list.</summary>
     public IEnumerable<EndpointStatus> Statuses =>
         Voters
             .Concat(Learners)
@@ -94,7 +95,9 @@ internal sealed record EtcdPlanningContext(
 
     public string Name(int index) => Names.Member(index);
 
-    /// <summary>The comma-separated names of the unhealthy voters, including foreign voters.</summary>
+    /// <summary>
+    /// The comma-separated names of the unhealthy voters, including the original voters of a cluster that is being imported.
+    /// </summary>
     public string NamesOfSilent =>
         string.Join(
             ", ",
@@ -114,7 +117,10 @@ internal sealed record EtcdPlanningContext(
     /// <summary>Whether the accepted manifest still requires members to be restarted, replaced or removed.</summary>
     public bool IsDisruptionLeft => Voters.Length > Size || Voters.Any(IsOutdated);
 
-    /// <summary>Returns whether the member has applied the leader's log, allowing for the writes between two status responses.</summary>
+    /// <summary>
+    /// Returns whether the member has applied the leader's Raft log. A small lag is allowed, because the two members are queried at
+    /// different times.
+    /// </summary>
     public bool IsCaughtUp(MemberLive member) =>
         Leader is { } leader
         && MemberHealth.Status(leader) is { } leading
@@ -133,7 +139,8 @@ internal sealed record EtcdPlanningContext(
             .FirstOrDefault();
 
     /// <summary>
-    /// The only unhealthy voter, if it has been unresponsive for a long time and its kubelet does not report it as ready. Otherwise null.
+    /// The voter that counts as lost, or null if no voter does. A voter counts as lost if it is the only unhealthy voter, has been
+    /// unresponsive for a long time, and is not ready according to its kubelet.
     /// </summary>
     public MemberLive? Lost =>
         Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToArray() is [var lost]
@@ -144,8 +151,8 @@ internal sealed record EtcdPlanningContext(
             : null;
 
     /// <summary>
-    /// The voters that have been unresponsive for a long time because Kubernetes does not run them. Empty if another voter is unhealthy for
-    /// a different reason, or if several voters are down and the healthy voters have no quorum.
+    /// The voters that have been unresponsive for a long time because Kubernetes cannot run their pods. The list is empty if another voter
+    /// is unhealthy for a different reason. It is also empty if several voters are down and quorum is lost.
     /// </summary>
     public ImmutableArray<MemberLive> Hindered =>
         Voters.Where(m => !MemberHealth.IsHealthyVoter(m)).ToImmutableArray() is var down
@@ -160,8 +167,8 @@ internal sealed record EtcdPlanningContext(
             : [];
 
     /// <summary>
-    /// The voters that have been unresponsive for a long time and have no running process. If the member list is unavailable, every member
-    /// that has started before counts as a voter.
+    /// The voters that have been unresponsive for a long time and have no running process. If the etcd member list is unavailable, every
+    /// member that has ever started counts as a voter.
     /// </summary>
     public ImmutableArray<MemberLive> Stopped =>
         [
@@ -173,9 +180,9 @@ internal sealed record EtcdPlanningContext(
         ];
 
     /// <summary>
-    /// Whether the intent has not changed etcd yet and can be dropped safely. This holds for an addition whose member is not listed yet,
-    /// and for a removal whose member is still listed. Updates and departures can always be dropped, because the operator detects them
-    /// again from the live state.
+    /// Whether the recorded member change can be dropped safely because it has not affected etcd yet. An addition can be dropped until the
+    /// member appears in the etcd member list. A removal can be dropped while the member is still in that list. Restarts and the cleanup of
+    /// departed members can always be dropped, because the operator detects them again from the live state.
     /// </summary>
     public bool IntentIsUntouched =>
         Intent switch

@@ -19,7 +19,7 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
     private readonly EtcdDesired _inForce = recalled.InForce(live);
 
     /// <summary>
-    /// Returns the live state with the objects that violate the policy marked as refused, so that the planner continues without them.
+    /// Marks the objects that violate the policy as refused, so that the planner skips them. Returns the marked live state.
     /// </summary>
     public EtcdLive MarkRefused(EtcdHashes hashes)
     {
@@ -71,8 +71,8 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
     }
 
     /// <summary>
-    /// Returns the spec of the pod that the step creates, or of the pod that must replace one that the step removes. Returns null if there
-    /// is no such pod.
+    /// Returns the spec for the pod that the step creates. If the step removes a pod, returns the spec for the replacement pod. Returns
+    /// null if the step leads to no new pod.
     /// </summary>
     private EtcdSpec? FindPodSpec(EtcdStep step) =>
         step switch
@@ -94,14 +94,15 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired recalled, Et
     private bool HasSet(int index) => live.Members.Any(member => member.Index == index && member.StatefulSet is not null);
 
     /// <summary>
-    /// Returns whether a member that awaits its restart has no StatefulSet, and the policy forbids recreating the previous StatefulSet.
+    /// Returns whether the policy forbids recreating a member's missing StatefulSet from the previous manifest. This applies only while a
+    /// rollout is incomplete.
     /// </summary>
     private bool IsFormerSetRefused(MemberLive member) =>
         member.StatefulSet is null && live.Record?.Waiting is not null && Judge(StartingSpec(member.Index)).Pods is not null;
 
     /// <summary>
-    /// Returns the violation that forbids reverting a member's StatefulSet. Returns null if the revert is allowed or the target is a
-    /// different object.
+    /// Returns the policy violation that forbids reverting drift in a member's StatefulSet. Returns null if the revert is allowed or the
+    /// target is not a member's StatefulSet.
     /// </summary>
     private Finding? JudgeSet(string target, EtcdHashes hashes) =>
         live.Members.FirstOrDefault(member => target == $"StatefulSet/{new EtcdNames(live.Cluster).Member(member.Index)}") is { } owner

@@ -11,7 +11,8 @@ public static class EtcdVersionRules
     /// <returns>A blocker, or null if the change is allowed.</returns>
     public static Blocker? Check(IReadOnlyCollection<EtcdVersion> running, EtcdVersion desired)
     {
-        // The cluster version is the minor version of the oldest member. It determines which versions can join and which can be reverted.
+        // The cluster version is the lowest minor version of any member. It limits which versions can join and which upgrades can be
+        // reverted.
         var lowest = running.Min();
         var highest = running.Max();
         if (EtcdReleases.Find(desired) is not { } release || EtcdReleases.Find(lowest) is null)
@@ -68,8 +69,8 @@ public static class EtcdVersionRules
     public static bool RaisesClusterVersion(EtcdVersion from, EtcdVersion to) => to.IsOfNewerMinorThan(from);
 
     /// <summary>
-    /// Checks a downgrade to a minor version that no member runs yet. Every member must migrate its data first, which etcd supports since
-    /// 3.6. Returns null if the downgrade is allowed.
+    /// Checks a downgrade to a minor version that no member runs yet. Every member must migrate its data first, and only etcd 3.6 and later
+    /// support this migration. Returns null if the downgrade is allowed.
     /// </summary>
     private static Blocker? Back(EtcdVersion from, EtcdVersion to)
     {
@@ -109,7 +110,7 @@ public static class EtcdVersionRules
         return null;
     }
 
-    /// <param name="left">The minor releases that the downgrade leaves behind, newest first.</param>
+    /// <param name="left">The minor releases to downgrade from, newest first.</param>
     private static IEnumerable<string> HopsBack(EtcdVersion from, EtcdVersion to, EtcdRelease[] left) =>
         [
             from.ToString(),
@@ -117,7 +118,8 @@ public static class EtcdVersionRules
         ];
 
     /// <summary>
-    /// Returns the upgrade path, starting with the running version. Any later patch release can replace an intermediate version.
+    /// Returns the upgrade path, starting with the running version. Each intermediate version is a minimum, so a later patch release also
+    /// works.
     /// </summary>
     internal static ImmutableArray<string> Hops(EtcdVersion from, EtcdVersion to)
     {

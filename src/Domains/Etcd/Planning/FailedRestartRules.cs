@@ -8,14 +8,15 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Recovers members that fail to start: a member that the operator restarted, and members that Kubernetes cannot run with their original
-/// manifest. The currently accepted manifest may fix them.
+/// Recovers members that fail to start, either after a restart by the operator or because Kubernetes cannot run their pods. These members
+/// are restarted with the currently accepted manifest, which may contain a fix.
 /// </summary>
 internal static class FailedRestartRules
 {
     /// <summary>
-    /// Handles a restarted member that does not recover. This rule runs before the member list is required, because quorum may depend on
-    /// that member. The newest manifest has already been accepted at this point, so a user can fix the member with a commit.
+    /// Handles a restarted member that does not recover. This rule runs before the rules that need the etcd member list, because quorum may
+    /// depend on the restarted member. The newest manifest has already been accepted at this point, so a user can fix the member with a
+    /// commit.
     /// </summary>
     public static Decision<EtcdStep>? UpdateFailed(EtcdPlanningContext context)
     {
@@ -29,7 +30,7 @@ internal static class FailedRestartRules
             return IsAtFormerAddress(context, member) ? new Act(RollingRestartRules.Update(context, member)) : null;
         }
 
-        // The responding members no longer list this member. A member that was forced to form its own cluster may have made it shut down.
+        // This member is missing from the etcd member list. It may have shut down because a peer was forced to form its own cluster.
         if (context.Live.Membership is not null && member.Entry is null)
         {
             return null;
@@ -53,7 +54,7 @@ internal static class FailedRestartRules
                 : RestartSilent(context, member);
         }
 
-        // If Kubernetes does not run this member, the cause may be specific to it, such as its node. Try another stopped member.
+        // The cause may be specific to this member, such as a failed node, so try to restart another stopped member.
         if ((context.Live.Membership is null || MemberHealth.Hindrance(member) is not null) && StartAnew(context) is { } other)
         {
             return other;
@@ -88,8 +89,8 @@ internal static class FailedRestartRules
     }
 
     /// <summary>
-    /// Returns whether the member's peer URL has changed but its pod has not restarted, because the operator stopped between the two
-    /// actions. In a two-member cluster, the members then cannot reach each other and the member list is unavailable.
+    /// Returns whether the operator was interrupted after changing the member's peer URL and before restarting the member's pod. In a
+    /// two-member cluster, the members then cannot reach each other and the etcd member list is unavailable.
     /// </summary>
     private static bool IsAtFormerAddress(EtcdPlanningContext context, MemberLive member)
     {
@@ -126,8 +127,8 @@ internal static class FailedRestartRules
 
     /// <summary>
     /// Continues the restart of an unresponsive member with the currently accepted manifest. A member without a running process is always
-    /// safe to restart. A running member must pass the quorum gate, which requires the member list. Without that list, a running member is
-    /// restarted only if its kubelet does not report it as ready, or if it is the only member.
+    /// safe to restart. A running member must pass the quorum gate, which requires the etcd member list. If that list is unavailable, a
+    /// running member is restarted only if its pod is not ready or the cluster has no other member.
     /// </summary>
     private static Decision<EtcdStep>? RestartSilent(EtcdPlanningContext context, MemberLive member)
     {
@@ -145,16 +146,17 @@ internal static class FailedRestartRules
     }
 
     /// <summary>
-    /// Recreates a stopped, outdated member from the accepted manifest, because the older manifest may be the reason that it does not run.
-    /// The member keeps its volume and remains sealed. No vote or write can be lost, so neither the quorum gate nor the member list is
-    /// needed. The next member is recreated once this member responds, or once Kubernetes has again failed to run it.
+    /// Recreates a stopped, outdated member from the accepted manifest, because the previous manifest may have prevented the member from
+    /// running. The member keeps its volume and its sealed boot ConfigMap. No vote or write can be lost, so neither the quorum gate nor the
+    /// etcd member list is needed. The next member is recreated once this member responds or fails to start again.
     /// </summary>
     public static Decision<EtcdStep>? RestartStopped(EtcdPlanningContext context) => MayGiveUpIntent(context) ? StartAnew(context) : null;
 
     /// <summary>
-    /// Returns whether a restart may replace the current intent. Without quorum, an addition or removal cannot proceed, and it is detected
-    /// again once the member list is available. A restart is complete if its member responds. The removal of one of the last two members is
-    /// kept, because the operator could not determine later which member had left.
+    /// Returns whether the recorded member change may be dropped in order to restart a stopped member. Without quorum, an addition or
+    /// removal cannot proceed. The operator detects that change again once the etcd member list is available. A recorded restart may be
+    /// dropped if the restarted member responds. A removal from a two-member cluster is never dropped, because the operator could not
+    /// determine later which member had left.
     /// </summary>
     private static bool MayGiveUpIntent(EtcdPlanningContext context) =>
         context.Intent switch

@@ -15,8 +15,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class ForeignMemberRules
 {
     /// <summary>
-    /// Waits or blocks if no member returns the member list during an import. The foreign members also hold the data, so the later rules
-    /// must not conclude that the data is lost.
+    /// Waits or blocks if the etcd member list is unavailable during an import. The imported cluster's original members also hold the data,
+    /// so the later rules must not conclude that the data is lost.
     /// </summary>
     public static Decision<EtcdStep>? Unreachable(EtcdPlanningContext context)
     {
@@ -62,8 +62,9 @@ internal static class ForeignMemberRules
     }
 
     /// <summary>
-    /// Records that foreign members have left once etcd no longer lists them. An unplanned departure must be confirmed by a quorum of all
-    /// known members, because a member that was forced to form its own cluster lists only itself.
+    /// Records that original members of the imported cluster have left once they are missing from the etcd member list. An unplanned
+    /// departure must be confirmed by a quorum of all known members, because a member that was forced to form its own cluster lists only
+    /// itself.
     /// </summary>
     public static Decision<EtcdStep>? Departed(EtcdPlanningContext context)
     {
@@ -110,8 +111,8 @@ internal static class ForeignMemberRules
     }
 
     /// <summary>
-    /// Returns the number of known foreign members, listed or not, and the number that confirm the trusted member list. A member that has
-    /// left as planned is not counted.
+    /// Counts the known original members of the imported cluster, and how many of them confirm the trusted etcd member list. A member that
+    /// is missing from that list still counts as known, unless the operator removed it.
     /// </summary>
     public static (int Known, int Confirming) Witnesses(EtcdPlanningContext context) =>
         context.Record.Import is { } import
@@ -119,8 +120,8 @@ internal static class ForeignMemberRules
             : (0, 0);
 
     /// <summary>
-    /// Removes the foreign members once the desired number of the operator's members vote. Unhealthy members are removed first. The leader
-    /// is removed last, after it has transferred leadership to one of the operator's members.
+    /// Removes the original members of the imported cluster once the operator has added the desired number of voters. Unhealthy members are
+    /// removed first. The leader is removed last, after it has transferred leadership to one of the operator's members.
     /// </summary>
     public static Decision<EtcdStep>? Leave(EtcdPlanningContext context)
     {

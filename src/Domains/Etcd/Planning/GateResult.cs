@@ -4,8 +4,8 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>The result of one check of the quorum gate.</summary>
-/// <param name="Rule">The rule that is checked. It is reported as the blocker if the check fails and the failure is not transient.</param>
-/// <param name="Passes">Whether a failure is transient. If so, the planner waits instead of reporting a blocker.</param>
+/// <param name="Rule">The rule that is checked. The planner reports this rule as the blocker if a failure is not transient.</param>
+/// <param name="Passes">True if a failure is transient. The planner then waits instead of reporting a blocker.</param>
 /// <param name="Says">The finding, as a sentence without a final period.</param>
 public sealed record GateCheck(BlockerRule Rule, bool Ok, bool Passes, string Says)
 {

@@ -31,7 +31,9 @@ internal static class HibernationRules
             _ => MayBegin(context) ? Begin(context) : null,
         };
 
-    /// <summary>Waits if the manifest requests hibernation, the members still run, and no other rule has work to do.</summary>
+    /// <summary>
+    /// Reports that hibernation has been requested but cannot start yet. This rule applies only if no other rule has work to do.
+    /// </summary>
     public static Progress? HibernationAwaited(EtcdPlanningContext context) =>
         context.Desired.Spec.Hibernate && !context.Record.Hibernates
             ? new("the members to agree on a leader and to say their version, before they are stopped")
@@ -58,7 +60,8 @@ internal static class HibernationRules
             return refused;
         }
 
-        // All members ran the accepted release when they were stopped, even if an earlier operator release left a downgrade in the record.
+        // Clear any downgrade that an older operator release left in the cluster record. All members ran the accepted etcd release when
+        // they were stopped.
         var awake = context.Record with
         {
             Hibernates = false,
@@ -67,7 +70,8 @@ internal static class HibernationRules
         };
         if (awake.Accepted is { Spec: { Hibernate: true } spec } accepted)
         {
-            // Otherwise the cluster would hibernate again if the operator restarted and could not use the manifest.
+            // Clear the flag in the accepted manifest. Otherwise a restarted operator that cannot use the manifest in Git would hibernate
+            // the cluster again.
             awake = awake with
             {
                 Accepted = accepted.InPart(spec with { Hibernate = false }),

@@ -7,14 +7,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Handles members that Kubernetes does not run because a node is lost, drained or full, or because the container cannot start. Such a
-/// member still has its data and recovers once the node or image is available. Only a user knows whether that will happen, so replacing the
-/// member and deleting its volume requires an approval. Several affected members are replaced one at a time.
+/// Handles members whose pods cannot run because a node is lost, drained or full, or because the container cannot start. Such a member
+/// still has its data and recovers once the node or image is available. Only a user knows whether the problem is permanent, so the operator
+/// needs an approval to replace the member and delete its volume. If several members are affected, they are replaced one at a time.
 /// </summary>
 internal static class HinderedMember
 {
     /// <summary>
-    /// Returns whether a user has approved replacing this listed member, or has confirmed that its node is permanently lost.
+    /// Returns whether a user has approved replacing this member, or has confirmed that the member's node is permanently lost.
     /// </summary>
     public static bool IsReplacementApproved(EtcdPlanningContext context, MemberLive lost) =>
         context.Desired.Approvals.Contains(ReplacementDigest(context, lost))
@@ -25,7 +25,9 @@ internal static class HinderedMember
             ? "is without its node for good, as somebody has approved,"
             : "cannot be started for good, as somebody has approved,";
 
-    /// <summary>Returns the blocker for members that Kubernetes does not run. Their lack of response does not indicate data loss.</summary>
+    /// <summary>
+    /// Returns the blocker for members whose pods Kubernetes cannot run. These members are unresponsive but may still have their data.
+    /// </summary>
     public static Blocked Hindered(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
     {
         var isNode = held.Any(member => MemberHealth.NodeNotReadyReason(member) is not null);
@@ -64,8 +66,8 @@ internal static class HinderedMember
     }
 
     /// <summary>
-    /// Returns the remedy that approves replacing the members. One approval of a lost node covers all members on that node, in all
-    /// clusters.
+    /// Returns the instructions for approving the replacement of the members. One approval for a lost node covers all members on that node,
+    /// in all clusters.
     /// </summary>
     private static Remedy Approve(EtcdPlanningContext context, ImmutableArray<MemberLive> held)
     {
@@ -83,8 +85,8 @@ internal static class HinderedMember
     }
 
     /// <summary>
-    /// Returns the approval digest for replacing this member on this volume. Member IDs and volume UIDs are never reused, so the approval
-    /// works only once.
+    /// Returns the approval digest for replacing this member. The digest depends on the member ID and the volume UID. Neither is ever
+    /// reused, so the approval works only once.
     /// </summary>
     private static string ReplacementDigest(EtcdPlanningContext context, MemberLive lost) =>
         ApprovalDigest.Compute(

@@ -7,18 +7,18 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Evaluates a user's choice between two diverged histories of a cluster. The choice is an approval in Git that identifies the members to
-/// keep and the volumes to delete. The record stores the details of the choice, which apply until the approval is removed from the
+/// Evaluates a user's choice between two diverged Raft histories of a cluster. The choice is an approval in Git that identifies the members
+/// to keep and the volumes to delete. The cluster record stores the details, and the choice applies until the approval is removed from the
 /// manifest. All methods are pure.
 /// </summary>
 internal static class HistoryChoice
 {
-    /// <summary>A history that could be kept.</summary>
-    /// <param name="Followers">The members that follow this history.</param>
-    /// <param name="Others">The member IDs that this history lists, and the members that would be discarded if it is kept.</param>
+    /// <summary>One of the diverged Raft histories that a user can choose to keep.</summary>
+    /// <param name="Followers">The members that share this history.</param>
+    /// <param name="Others">The IDs in this history's etcd member list, and the members that are discarded if this history is kept.</param>
     internal sealed record Side(ImmutableArray<MemberLive> Followers, DiscardedHistory Others);
 
-    /// <summary>Returns one side for each observed history, starting with the history that has the most members.</summary>
+    /// <summary>Groups the members by the Raft history that they share, largest group first.</summary>
     public static ImmutableArray<Side> Sides(EtcdLive live)
     {
         var given = live
@@ -28,8 +28,8 @@ internal static class HistoryChoice
     }
 
     /// <summary>
-    /// Returns the side of the unresponsive members, for the case in which the responding members were forced to form their own cluster.
-    /// The member list of this side is unknown. Keeping it discards the responding members.
+    /// Returns the option to keep the data of the unresponsive members and discard the responding members. This option is needed if the
+    /// responding members were forced to form their own cluster. The etcd member list of the unresponsive members is unknown.
     /// </summary>
     public static Side OfTheSilent(EtcdLive live)
     {
@@ -52,8 +52,8 @@ internal static class HistoryChoice
         );
 
     /// <summary>
-    /// Returns the history that is being discarded. Returns null if there is no such history or its approval has been removed from Git. If
-    /// the manifest is unusable, the choice still applies and the discarded members remain stopped.
+    /// Returns the Raft history that a user chose to discard. Returns null if no history was chosen or the approval has been removed from
+    /// Git. If the manifest is unusable, the choice still applies and the discarded members remain stopped.
     /// </summary>
     public static DiscardedHistory? InForce(EtcdDesired desired, EtcdRecord? record) =>
         record?.Discarded is { } discarded
@@ -64,7 +64,9 @@ internal static class HistoryChoice
     public static bool IsDiscarded(EtcdDesired desired, EtcdRecord? record, MemberLive member) =>
         InForce(desired, record) is { } discarded && discarded.Members.Any(volume => volume.IsOf(member));
 
-    /// <summary>Returns the live state with the discarded members treated as unresponsive and their member lists ignored.</summary>
+    /// <summary>
+    /// Returns a copy of the live state in which the discarded members are unresponsive. Their etcd member lists are ignored.
+    /// </summary>
     public static EtcdLive Apply(EtcdDesired desired, EtcdLive live)
     {
         var discarded = live.Members.Where(member => IsDiscarded(desired, live.Record, member)).Select(member => member.Index).ToHashSet();
@@ -102,7 +104,9 @@ internal static class HistoryChoice
         return new(followers, new([.. list.Entries.Select(entry => entry.Id).Order()], [.. others.Select(Volume)]));
     }
 
-    /// <summary>Returns the member list that a member reports, or null if the member serves no reads or returned no list.</summary>
+    /// <summary>
+    /// Returns the etcd member list that a member reports. Returns null if the member serves no linearizable reads or returned no list.
+    /// </summary>
     private static MembershipLive? ListOf(EtcdLive live, MemberLive member)
     {
         if (MemberHealth.Status(member) is not { LinearizableRead: true })

@@ -9,15 +9,15 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Handles diverged histories that share one cluster ID. A member diverges if it was forced to form its own cluster or runs on an older
-/// copy of its volume. Such a member still returns a member list and serves reads. The operator cannot determine which history clients have
-/// written to, so a user must decide.
+/// Handles members that share one cluster ID but have diverged Raft histories. A member diverges if it was forced to form its own cluster
+/// or runs on an older copy of its volume. Such a member still returns an etcd member list and serves reads. The operator cannot determine
+/// which history clients have written to, so a user must decide.
 /// </summary>
 internal static class HistoryRules
 {
     /// <summary>
-    /// The minimum progress that justifies writing the record only to update the log position. The current index must exceed twice the sum
-    /// of the recorded index and this value.
+    /// Limits how often the cluster record is written only to update the Raft log position. Such a write happens once the current index
+    /// exceeds <c>2 * (recorded index + PositionStep)</c>.
     /// </summary>
     private const ulong PositionStep = 1_000;
 
@@ -43,7 +43,8 @@ internal static class HistoryRules
 
         var contradicting = context.Live.Members.Where(m => unlisted.Contains(m) || others.Any(other => other.Index == m.Index)).ToArray();
 
-        // A removed member responds for a moment longer, and members see a change of the member list at slightly different times.
+        // Wait for the cluster to stabilize. A removed member keeps responding briefly, and members see a membership change at slightly
+        // different times.
         if (!context.Live.Settled)
         {
             return new Progress($"{context.NamesOf(contradicting)} and the other members to agree on who is a member");
@@ -73,7 +74,7 @@ internal static class HistoryRules
     private static Remedy Keep(EtcdPlanningContext context, HistoryChoice.Side side) =>
         $"{Annotation(context, side)} keeps that of {context.NamesOf(side.Followers)}{Loss(context, side)}";
 
-    /// <summary>Returns the annotation that a user adds to the manifest to keep the given side.</summary>
+    /// <summary>Returns the annotation that a user adds to the manifest to keep the given Raft history.</summary>
     public static Cure Annotation(EtcdPlanningContext context, HistoryChoice.Side side) =>
         new Cure.Approve(DigestOf(context, side)) { Members = [.. side.Others.Members.Select(volume => context.Name(volume.Index))] };
 
@@ -101,8 +102,9 @@ internal static class HistoryRules
         );
 
     /// <summary>
-    /// Removes the members of a discarded history. They are stopped first, because a member that was forced to form its own cluster
-    /// notifies its peers that they have been removed. A volume is deleted once the kept members agree that its member has left.
+    /// Removes the members whose Raft history a user chose to discard. These members are stopped first, because a member that was forced to
+    /// form its own cluster would notify its peers that they were removed. A discarded member's volume is deleted once the remaining
+    /// members agree that the member has left.
     /// </summary>
     public static Decision<EtcdStep>? DiscardHistory(EtcdPlanningContext context)
     {
@@ -169,7 +171,7 @@ internal static class HistoryRules
             : ObjectRules.DeleteObjects(context, left[0], withClaim: true, "follows the history that is discarded");
     }
 
-    /// <summary>Blocks if the members agree with each other but are behind the recorded log position.</summary>
+    /// <summary>Blocks if the members agree with each other but are behind the Raft log position in the cluster record.</summary>
     public static Decision<EtcdStep>? OlderHistory(EtcdPlanningContext context)
     {
         if (context.Record.Reached is not { } reached || context.Position is not { } now || !now.IsBehind(reached))
@@ -221,8 +223,8 @@ internal static class HistoryRules
     }
 
     /// <summary>
-    /// Writes the record only to update the log position. Every record write includes the position, so this is needed only after a long
-    /// period without other writes.
+    /// Writes the cluster record only to update the Raft log position. Every write of the record includes the position, so this rule is
+    /// needed only after a long period without other writes.
     /// </summary>
     public static Decision<EtcdStep>? PositionBehind(EtcdPlanningContext context) =>
         context.Intent is null
@@ -236,8 +238,8 @@ internal static class HistoryRules
         HistoryChoice.Digest(context.Desired.Cluster, context.Record.Incarnation, side.Others);
 
     /// <summary>
-    /// Returns whether the record contains the intent to remove this member. Such a member may still respond without indicating a second
-    /// history.
+    /// Returns whether the cluster record shows that the operator is removing this member. A response from such a member does not mean that
+    /// the cluster has diverged.
     /// </summary>
     private static bool IsAnnounced(EtcdPlanningContext context, ulong memberId) =>
         context.Intent is EtcdIntent.Remove remove && remove.MemberId == memberId;

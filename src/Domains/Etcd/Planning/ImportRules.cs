@@ -9,12 +9,12 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Imports a running, externally managed cluster without downtime. The operator's members join the cluster one at a time. Once they all
-/// vote, the original members are removed one at a time. The cluster keeps its identity for etcd and for clients.
+/// Imports a running, externally managed cluster without downtime. The operator's members join the cluster one at a time. Once they are all
+/// voters, the original members are removed one at a time. To etcd and to clients, it remains the same cluster.
 /// </summary>
 internal static class ImportRules
 {
-    /// <summary>Checks the source cluster and records its members before making any change to it.</summary>
+    /// <summary>Checks the source cluster and records its members before the operator changes that cluster.</summary>
     /// <param name="record">The initial record of a new cluster.</param>
     public static Decision<EtcdStep> Begin(EtcdPlanningContext context, OtherEtcd from, EtcdRecord record)
     {
@@ -75,7 +75,8 @@ internal static class ImportRules
     }
 
     /// <summary>
-    /// Returns the lowest index above all member names in use. A member is identified by name at its first start, so names must be unique.
+    /// Returns the lowest index that is higher than the index in any existing member name. A member is identified by name when it first
+    /// starts, so names must be unique.
     /// </summary>
     private static int FreeIndex(EtcdPlanningContext context, ImportLive import) =>
         import.Members.Select(m => context.Names.IndexOfMember(m.Member.Name) + 1 ?? 0).Max();
@@ -142,8 +143,8 @@ internal static class ImportRules
     }
 
     /// <summary>
-    /// Blocks an import that the manifest does not request. Anyone who can edit ConfigMaps could otherwise take over an unrelated etcd
-    /// cluster by editing the record. Also blocks if another operator has started to manage the source cluster.
+    /// Blocks an import that the manifest does not request. Otherwise anyone who can edit the cluster's record ConfigMap could take over an
+    /// unrelated etcd cluster. Also blocks the import if another operator has started to manage the source cluster.
     /// </summary>
     public static Decision<EtcdStep>? GoesOn(EtcdPlanningContext context)
     {
@@ -154,7 +155,7 @@ internal static class ImportRules
 
         if (IsNotAskedFor(context.Desired, context.Record))
         {
-            // Still record the members that have left. The import is complete when the last original member has left.
+            // Keep recording departures even while the import is blocked. The import is complete when the last original member has left.
             return ForeignMemberRules.Departed(context) is Act departed ? departed : NotAsked(context, import.From);
         }
 
@@ -182,7 +183,7 @@ internal static class ImportRules
         );
     }
 
-    /// <summary>Returns whether the record contains an import that the manifest does not request.</summary>
+    /// <summary>Returns whether the cluster record contains an import that the manifest does not request.</summary>
     public static bool IsNotAskedFor(EtcdDesired desired, EtcdRecord record) => record.Import is { } import && !desired.AsksFor(import);
 
     /// <summary>Detects members that an instance of this operator manages as part of another cluster.</summary>
@@ -198,8 +199,8 @@ internal static class ImportRules
             : null;
 
     /// <summary>
-    /// Rejects adding <c>importFrom</c> to an existing cluster, because the user may have intended a new cluster. The field is allowed to
-    /// remain if the cluster was created with it.
+    /// Rejects a manifest that adds <c>importFrom</c> to an existing cluster, because the user may have intended a new cluster. A cluster
+    /// that was created by an import may keep the field.
     /// </summary>
     public static Refused? IntoExisting(EtcdPlanningContext context) =>
         context.Desired.Spec.ImportFrom is { } from
@@ -214,17 +215,17 @@ internal static class ImportRules
             : null;
 
     /// <summary>
-    /// Returns whether a tombstone reverts an incomplete import. The operator's members then leave the source cluster. Original members
-    /// that have already been removed are not restored.
+    /// Returns whether a tombstone was added during an import, which reverts the import. The operator's members then leave the source
+    /// cluster. Original members that have already been removed are not restored.
     /// </summary>
     public static bool IsUndone(EtcdPlanningContext context) =>
         context.Live.Record is { Import: not null, Deleted: null } record && context.Desired.Tombstone == record.Incarnation;
 
     /// <summary>
-    /// Reverts an import. The operator's members leave through the normal scale-down rules before any object is deleted. A listed member
-    /// without a process would count against the quorum of the remaining members.
+    /// Reverts an import. The normal scale-down rules remove the operator's members from etcd before any Kubernetes object is deleted. A
+    /// stopped member that remained in the etcd member list would make quorum harder to reach.
     /// </summary>
-    /// <returns>A record update that no other rule makes, or null if no update is needed.</returns>
+    /// <returns>An update of the cluster record that prepares the revert, or null if no update is needed.</returns>
     public static Decision<EtcdStep>? GiveBack(EtcdPlanningContext context)
     {
         if (context.Record.Import is { IsGivenBack: false } import && context.Intent is not EtcdIntent.Remove)

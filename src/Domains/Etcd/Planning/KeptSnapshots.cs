@@ -8,14 +8,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Takes snapshots and maintains the list of snapshots in the record.</summary>
+/// <summary>Takes snapshots and maintains the list of snapshots in the cluster record.</summary>
 internal static class KeptSnapshots
 {
     /// <summary>Takes, verifies and records a snapshot that a pending change depends on.</summary>
     /// <param name="file">The file name that identifies the purpose of the snapshot.</param>
     /// <param name="what">The description of the snapshot for messages.</param>
-    /// <param name="or">An alternative way to end the wait, as a clause that completes the remedy.</param>
-    /// <param name="noted">Returns the record with the verified snapshot added.</param>
+    /// <param name="or">The last clause of the remedy if the snapshot fails, such as "or put spec.version back".</param>
+    /// <param name="noted">Returns the cluster record with the verified snapshot added.</param>
     public static Decision<EtcdStep> Keep(
         EtcdPlanningContext context,
         string file,
@@ -76,11 +76,13 @@ internal static class KeptSnapshots
             ? $" (container {container} of pod {name} has run since {RestoreRequest.Shown(since)}, and its log says what it does)"
             : "";
 
-    /// <summary>Force-deletes a snapshot pod whose node does not confirm its termination. Returns null if the pod is not stuck.</summary>
+    /// <summary>
+    /// Force-deletes a terminating snapshot pod if its node does not confirm the termination. Returns null if the pod is not stuck.
+    /// </summary>
     public static Act? EndStuck(SnapshotLive? pod) =>
         pod is { Terminating: true, CannotStart: true, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid) { IsForced = true }) : null;
 
-    /// <summary>Lets a requested snapshot finish, and deletes the pod of any other snapshot.</summary>
+    /// <summary>Lets an on-demand or scheduled snapshot finish, and deletes the pod of any other snapshot.</summary>
     private static Decision<EtcdStep> FinishOther(EtcdPlanningContext context, SnapshotLive pod) =>
         AskedSnapshotRules.IsAsked(context) && pod.File == context.Live.AskedSnapshot
             ? AskedSnapshotRules.SnapshotAsked(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
@@ -106,8 +108,8 @@ internal static class KeptSnapshots
         new(file, KeptSnapshot.FileAfter(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots), index, of, image);
 
     /// <summary>
-    /// Starts a snapshot. The file that will be overwritten is first removed from the record, because the old snapshot is lost even if the
-    /// new snapshot fails.
+    /// Starts a snapshot. If the snapshot will overwrite a file, that file is first removed from the cluster record. The old snapshot is
+    /// lost even if the new snapshot fails.
     /// </summary>
     public static Decision<EtcdStep> Begin(EtcdPlanningContext context, EtcdStep.TakeSnapshot take)
     {
@@ -125,7 +127,7 @@ internal static class KeptSnapshots
     }
 
     /// <summary>
-    /// Returns the record with the verified snapshot as the newest entry, followed by the earlier snapshots on the same PVC.
+    /// Returns the cluster record with the verified snapshot as the newest entry, followed by the earlier snapshots on the same PVC.
     /// </summary>
     public static EtcdRecord WithKept(EtcdPlanningContext context, SnapshotLive verified, EtcdVersion of)
     {
@@ -142,7 +144,9 @@ internal static class KeptSnapshots
         return context.Record with { Snapshot = newest, Earlier = Without(before, newest.File) };
     }
 
-    /// <summary>Returns the recorded details of the snapshot that a manifest names, or null if no record lists that snapshot.</summary>
+    /// <summary>
+    /// Returns the recorded details of the snapshot that a manifest names, or null if no cluster record lists that snapshot.
+    /// </summary>
     public static KeptSnapshot? Find(EtcdPlanningContext context, EtcdRestore from)
     {
         if (from.Etcd is not null)
@@ -174,8 +178,8 @@ internal static class KeptSnapshots
             : null;
 
     /// <summary>
-    /// Returns a remedy that explains how to replace the snapshot PVC, or an empty remedy if there is no PVC. A new pod does not help if
-    /// the volume is full or its node is lost. The text follows a sentence that has no final period.
+    /// Returns instructions for replacing the snapshot PVC, or an empty remedy if there is no PVC. Retrying the snapshot does not help if
+    /// the volume is full or its node is lost. The caller appends the text to a sentence that has no final period.
     /// </summary>
     public static Remedy AnotherClaim(EtcdPlanningContext context)
     {

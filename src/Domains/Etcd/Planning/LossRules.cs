@@ -15,7 +15,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class LossRules
 {
     /// <summary>
-    /// Handles a cluster that the status branch or the operator has seen before, but that has no record, objects or volumes left.
+    /// Handles a cluster whose record ConfigMap, members and volumes are gone, although the status branch or the operator shows that the
+    /// cluster existed.
     /// </summary>
     public static Decision<EtcdStep>? ClusterLost(EtcdPlanningContext context)
     {
@@ -41,7 +42,7 @@ internal static class LossRules
         );
     }
 
-    /// <summary>Handles a cluster whose record exists but whose members and volumes are all gone.</summary>
+    /// <summary>Handles a cluster that still has its record ConfigMap but has lost all members and volumes.</summary>
     public static Decision<EtcdStep> NothingLeft(EtcdPlanningContext context) =>
         Lost(
             context,
@@ -54,7 +55,7 @@ internal static class LossRules
 
     /// <summary>
     /// Handles a cluster that can never regain quorum. Either no member has data, or too many members with ephemeral storage have lost
-    /// their data. Otherwise returns null, because a user can still recover from a remaining volume.
+    /// their data. Returns null in all other cases, because a user can still recover the data from a remaining volume.
     /// </summary>
     public static Decision<EtcdStep>? DataGone(EtcdPlanningContext context)
     {
@@ -110,7 +111,7 @@ internal static class LossRules
     }
 
     /// <summary>
-    /// Returns whether the manifest approves discarding all data of the cluster. The record is not sufficient proof of approval.
+    /// Returns whether the manifest approves discarding all data of the cluster. The cluster record is not sufficient proof of approval.
     /// </summary>
     public static bool MayBeginAnew(EtcdPlanningContext context) => context.Desired.Approvals.Contains(AnewDigest(context));
 

@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Offers recovery options for a cluster that has permanently lost quorum: the data of a surviving member, or a snapshot. Every option
+/// Offers to recover a cluster that has permanently lost quorum, either from a surviving member or from a snapshot. Every recovery option
 /// requires a user's approval.
 /// </summary>
 internal static class LostQuorumRules
@@ -59,7 +59,10 @@ internal static class LostQuorumRules
         static Remedy By(string with, string digest) => $"with {with}, by {RestoreRequest.Annotation(digest)}";
     }
 
-    /// <summary>Returns the recovery options: a surviving member, and the newest snapshot from each location that stores it.</summary>
+    /// <summary>
+    /// Returns the recovery options. The data can come from a surviving member, or from the newest snapshot on the PVC or in the object
+    /// store.
+    /// </summary>
     private static IEnumerable<WayOn> WaysOn(EtcdPlanningContext context)
     {
         if (Survivor(context) is { } survivor)
@@ -94,7 +97,7 @@ internal static class LostQuorumRules
         }
     }
 
-    /// <summary>Explains how to restore the newest snapshot if it requires a different etcd version. Otherwise returns null.</summary>
+    /// <summary>Returns restore instructions if the newest snapshot requires a different etcd version. Otherwise returns null.</summary>
     private static Remedy? OtherVersion(EtcdPlanningContext context)
     {
         if (NewerSnapshot(context) is not { } newer)
@@ -107,14 +110,15 @@ internal static class LostQuorumRules
     }
 
     /// <summary>
-    /// Returns the newest snapshot if the accepted version is too old to start on it, such as during a downgrade. Otherwise returns null.
+    /// Returns the newest snapshot if it comes from a newer etcd minor version than the accepted version, for example during a downgrade.
+    /// Otherwise returns null.
     /// </summary>
     private static KeptSnapshot? NewerSnapshot(EtcdPlanningContext context) =>
         context.Record.Snapshot is { } kept && kept.Of.IsOfNewerMinorThan(context.Accepted.Spec.Version) ? kept : null;
 
     /// <summary>
-    /// Finds the responding voter with the highest applied index. Its snapshot contains all entries that it has applied. Returns null if no
-    /// voter can provide a snapshot.
+    /// Finds the responding voter with the highest applied index. A snapshot of a voter contains every entry that the voter has applied.
+    /// Returns null if no voter can provide a snapshot.
     /// </summary>
     private static MemberLive? Survivor(EtcdPlanningContext context)
     {
@@ -135,7 +139,8 @@ internal static class LostQuorumRules
     }
 
     /// <summary>
-    /// Returns the object store that holds the snapshot. Uses the manifest's current settings if they name the same bucket and endpoint.
+    /// Returns the object store that holds the snapshot. The manifest's current settings are preferred if they name the bucket and endpoint
+    /// that were recorded with the snapshot.
     /// </summary>
     private static EtcdObjectStore? StoreOf(EtcdPlanningContext context, KeptSnapshot kept)
     {

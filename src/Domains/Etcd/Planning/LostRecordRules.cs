@@ -10,7 +10,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Handles a missing record when members or their volumes still exist. The record is rebuilt from etcd and the Kubernetes objects.
+/// Handles a cluster whose record ConfigMap is missing although members or their volumes still exist. The operator rebuilds the record from
+/// etcd and the Kubernetes objects.
 /// </summary>
 internal static class LostRecordRules
 {
@@ -19,7 +20,8 @@ internal static class LostRecordRules
         + "members answers, the record is written anew";
 
     /// <summary>
-    /// Rebuilds the record. No progress is lost, because the progress of a change is always derived from the member list and the objects.
+    /// Rebuilds the cluster record. An unfinished change loses no progress, because progress is always derived from the etcd member list
+    /// and the Kubernetes objects.
     /// </summary>
     public static Decision<EtcdStep>? RecordLost(EtcdPlanningContext context)
     {
@@ -124,7 +126,8 @@ internal static class LostRecordRules
     }
 
     /// <summary>
-    /// Returns whether all members are stopped with only their volumes left, as after hibernation or a deletion that kept the volumes.
+    /// Returns whether all members are stopped and only their volumes remain. Hibernation leaves this state, and so does a deletion that
+    /// keeps the volumes.
     /// </summary>
     private static bool AreStopped(EtcdPlanningContext context, MemberLive[] left) =>
         context.Desired is { Tombstone: null, Spec.Hibernate: false }
@@ -140,7 +143,10 @@ internal static class LostRecordRules
         return $"{BringRecordBack}. {Start} {context.Desired.Source.Path}, put the annotation {new Cure.Approve(digest)} on that document";
     }
 
-    /// <summary>Starts members that have no record. No client is routed to them until a quorum has confirmed their membership.</summary>
+    /// <summary>
+    /// Starts the stopped members of a cluster whose record ConfigMap is missing. The members receive no client traffic until a quorum has
+    /// confirmed their membership.
+    /// </summary>
     private static Decision<EtcdStep> Start(EtcdPlanningContext context, MemberLive[] left)
     {
         if (context.Live.Shared.PeerServiceHash is null)
@@ -167,8 +173,9 @@ internal static class LostRecordRules
         );
 
     /// <summary>
-    /// Returns an index above all current and former members. A former member may still run on a lost node even though its objects are
-    /// gone. The status branch is untrusted, so a value from it is ignored if it is close to the maximum index.
+    /// Returns an index that is higher than the index of any current or former member. A former member may still run on a lost node even
+    /// though its Kubernetes objects are gone. The status branch is untrusted, so the index stored there is ignored if it is implausibly
+    /// high.
     /// </summary>
     private static int NextIndex(EtcdPlanningContext context, string incarnation, MemberLive[] left) =>
         new[]
@@ -183,7 +190,9 @@ internal static class LostRecordRules
     private static MemberLive[] Left(EtcdPlanningContext context) =>
         [.. context.Live.Members.Where(m => MemberHealth.HasObjects(m) || m.Entry is not null)];
 
-    /// <summary>Returns the reason that the member list may be incomplete, or null if the list certainly contains all members.</summary>
+    /// <summary>
+    /// Returns the reason that the etcd member list may be incomplete, or null if the list certainly contains all members.
+    /// </summary>
     private static string? Doubt(EtcdPlanningContext context, MemberLive[] left, MembershipLive membership)
     {
         if (left.Where(m => m.Entry is null).ToArray() is { Length: > 0 } unlisted)

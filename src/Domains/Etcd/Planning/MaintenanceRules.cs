@@ -17,7 +17,7 @@ internal static class MaintenanceRules
     private const long LeastWaste = 16 * EtcdVolumeSizing.Mebibyte;
 
     /// <summary>
-    /// Frees space during a space alarm by compacting and then defragmenting. etcd already rejects writes, so there is no benefit in
+    /// Frees space during a NOSPACE alarm by compacting and then defragmenting. etcd already rejects writes, so there is no benefit in
     /// waiting. Returns null if neither action would help.
     /// </summary>
     public static Decision<EtcdStep>? MakeRoom(EtcdPlanningContext context)
@@ -41,7 +41,8 @@ internal static class MaintenanceRules
     }
 
     /// <summary>
-    /// Frees space while another change is waiting. A member can take days to join, and etcd rejects writes until space is freed.
+    /// Frees database space while a member change is still in progress. A member can take days to join, and etcd rejects writes until space
+    /// is freed.
     /// </summary>
     public static Act? RoomMeanwhile(EtcdPlanningContext context) => MakeRoom(context) as Act;
 
@@ -111,8 +112,8 @@ internal static class MaintenanceRules
     }
 
     /// <summary>
-    /// Returns whether a snapshot is being read. A member that is defragmented during a snapshot holds all of its locks and serves no
-    /// clients until the snapshot is saved.
+    /// Returns whether the snapshot pod may be reading from a member. A member that is defragmented during a snapshot holds all of its
+    /// locks and serves no clients until the snapshot is saved.
     /// </summary>
     private static bool IsBeingRead(EtcdPlanningContext context) =>
         context.Live.Snapshot is { State: SnapshotState.UnderWay, Taken: null, CannotStart: false, Terminating: false };

@@ -8,7 +8,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class MemberCircumstances
 {
     /// <summary>
-    /// Returns a message suffix with the reasons from Kubernetes and the fatal log line. Returns an empty string if no reason is known.
+    /// Returns a message suffix with the reasons that Kubernetes reports for the members' failure, and etcd's fatal log line. Returns an
+    /// empty string if no reason is known.
     /// </summary>
     public static string Circumstances(IReadOnlyList<MemberLive> members) =>
         string.Concat(members.Select(MemberHealth.Hindrance).OfType<string>().Distinct().Take(3).Select(reason => $"; {reason}"))
@@ -88,8 +89,8 @@ internal static class MemberCircumstances
         line.Contains("\"fatal\"", StringComparison.Ordinal) || line.Contains("\tfatal\t", StringComparison.Ordinal);
 
     /// <summary>
-    /// Extracts the message and error from a log line, omitting the timestamp and source location. A line is either JSON or, in console
-    /// format, the tab-separated time, level, location, message and JSON fields.
+    /// Extracts the message and error from a log line, omitting the timestamp and source location. A line is in either JSON or console
+    /// format. The console format separates the time, level, location, message and JSON fields with tabs.
     /// </summary>
     private static string Words(string line)
     {

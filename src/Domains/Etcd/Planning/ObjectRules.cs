@@ -56,8 +56,8 @@ internal static class ObjectRules
             return context.Accepted.Spec.Clients is null ? null : new Blocked(PoliciesNotManaged());
         }
 
-        // Keep the current policy if only the record requests the import. The members of both clusters may still need to reach each other,
-        // but the record is not trusted to grant more access.
+        // Keep the current policy if the cluster record shows an import that Git does not request. The members of both clusters may still
+        // need to reach each other, but the record is not trusted to grant more access.
         var isKept = policy.Hash is not null && ImportRules.IsNotAskedFor(context.Desired, context.Record);
         return isKept || policy.Hash == EtcdRendering.NetworkPolicyHash(context.Accepted)
             ? null
@@ -71,7 +71,8 @@ internal static class ObjectRules
             "Set etcd.networkPolicies: true in the operator's configuration, and give it the rights that deploy/rbac.yaml has"
         );
 
-    // Seal as early as possible. An unsealed member that loses its data could rejoin under its old ID without remembering its votes.
+    // Seal the boot ConfigMap as early as possible. Until then, a member that loses its data could rejoin under its old ID without
+    // remembering its votes.
     public static Act? Seal(EtcdPlanningContext context) =>
         context.Live.Members.FirstOrDefault(m => m is { Boot.Sealed: false } && HasStartedOnce(m)) is { } member
             ? new(new EtcdStep.SealMember(member.Index))
@@ -86,9 +87,9 @@ internal static class ObjectRules
             : null;
 
     /// <summary>
-    /// Returns whether the member has started before and should remain in the cluster. Without a member list, a leaving member may still be
-    /// listed and a joining member may already vote, so quorum may depend on either. A joining member counts as never started only if its
-    /// boot ConfigMap is unsealed or not written yet.
+    /// Returns whether the member has started at least once and should remain in the cluster. If the etcd member list is unavailable,
+    /// leaving and joining members are kept, because they may be voters that quorum depends on. The exception is a joining member whose
+    /// boot ConfigMap is unsealed or not written yet, which counts as never started.
     /// </summary>
     private static bool IsKept(EtcdPlanningContext context, MemberLive member) =>
         !HistoryChoice.IsDiscarded(context.Desired, context.Record, member)
@@ -103,17 +104,17 @@ internal static class ObjectRules
         );
 
     /// <summary>
-    /// Returns whether a joining member may be waiting for its DNS name (<see cref="EtcdStep.StartMember"/>). A sealed boot ConfigMap would
-    /// prevent it from joining. The wait ends with the grace period, so a boot ConfigMap that was actually deleted is restored after that
-    /// period.
+    /// Returns whether a joining member may be waiting for its DNS name (<see cref="EtcdStep.StartMember"/>). Such a member has no boot
+    /// ConfigMap yet, and a sealed ConfigMap would prevent the member from joining. The result is false after the grace period, so that the
+    /// operator then restores a ConfigMap that was actually deleted.
     /// </summary>
     private static bool AwaitsFirstBoot(MemberLive member) =>
         member is { Boot: null, StatefulSet.HasPeerCertificates: true, Pod: null or { Phase: PodPhase.Pending } }
         && !MemberHealth.IsSilentForLong(member);
 
     /// <summary>
-    /// Returns whether a leaving member has certainly left, without using the member list. The other members' storage version cannot
-    /// advance to a newer minor release while a member of the older release is listed.
+    /// Returns whether a member that is being removed has certainly left, without using the etcd member list. etcd cannot raise the storage
+    /// version while any member runs an older minor release. A newer storage version on another member therefore proves the removal.
     /// </summary>
     private static bool IsLeftBehind(EtcdPlanningContext context, MemberLive member)
     {
@@ -131,7 +132,8 @@ internal static class ObjectRules
         && (member.Claim is { Terminating: false } || member.Pod is { Terminating: false, Phase: PodPhase.Running });
 
     /// <summary>
-    /// Deletes a member's StatefulSet and then, once its pod has terminated, its volume. Returns null if no object remains to be deleted.
+    /// Deletes a member's StatefulSet, waits for the pod to terminate, and then deletes the volume if requested. Returns null if no object
+    /// remains to be deleted.
     /// </summary>
     /// <param name="whose">The phrase that describes the pod in the message about a pod without a StatefulSet.</param>
     public static Decision<EtcdStep>? DeleteObjects(EtcdPlanningContext context, MemberLive member, bool withClaim, string whose) =>

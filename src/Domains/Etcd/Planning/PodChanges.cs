@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Describes for a plan which pod settings a commit changes.</summary>
+/// <summary>Describes the pod settings that a commit changes, for display in a plan.</summary>
 internal static class PodChanges
 {
     /// <summary>

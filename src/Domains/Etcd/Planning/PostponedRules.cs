@@ -5,8 +5,8 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Decides which work can proceed while a disruptive step is postponed, such as until a maintenance window opens days later. Scaling up and
-/// routine maintenance do not wait for that step.
+/// Decides which work can proceed while a disruptive step is postponed. For example, the step may wait days for a maintenance window.
+/// Scaling up and routine maintenance do not wait for the postponed step.
 /// </summary>
 internal static class PostponedRules
 {
@@ -15,15 +15,15 @@ internal static class PostponedRules
     /// </summary>
     internal static readonly ImmutableHashSet<string> Stopping = ["tombstone", "hibernate"];
 
-    /// <summary>The rules whose decision does not depend on whether pending restarts or removals have happened.</summary>
+    /// <summary>The rules that can run regardless of pending restarts or removals.</summary>
     internal static readonly ImmutableHashSet<string> Independent = DriftRules.Duties.Add(Growth);
 
     private const string Growth = "grow";
 
     /// <param name="postponed">The rule whose step is postponed.</param>
-    /// <param name="decisions">The decisions of the later rules, in rule order.</param>
+    /// <param name="decisions">The decisions of the rules after the postponed rule, in rule order.</param>
     /// <param name="mayRun">Returns whether a step may run now.</param>
-    /// <returns>Another step that may run, or the wait or blocker that prevents such a step. Null if there is neither.</returns>
+    /// <returns>Another step that may run now, or the wait or blocker that prevents other work. Null if there is no other work.</returns>
     public static (Decision<EtcdStep> Decision, string Rule)? Decide(
         EtcdPlanningContext context,
         string postponed,

@@ -60,8 +60,8 @@ internal static class QuorumGateChecks
 
     private static GateCheck NoAlarm(EtcdPlanningContext context, IGatedStep step)
     {
-        // A space alarm does not close the gate, because the fix is a restart with a larger quota and changes are harmless meanwhile. A
-        // corrupt member could replicate its data to a new member, so it must be removed first. Dead members may be removed before it.
+        // A NOSPACE alarm does not block steps. The fix is a restart with a larger quota, and other changes are harmless meanwhile. A
+        // corrupt member could replicate its data to a new member, so it must be removed first. Removing a dead member is still allowed.
         var raised = context
             .Voters.Concat(context.Learners)
             .Where(m =>
@@ -167,9 +167,9 @@ internal static class QuorumGateChecks
     }
 
     /// <summary>
-    /// Returns whether a rolling restart may continue without the settle time. The rollout waits only before the first member and while
-    /// that member runs the new template, because crashes occur within seconds. After that, the current observation is sufficient. etcd
-    /// requires a period of stability only for membership changes.
+    /// Returns whether a rolling restart may continue without waiting for the cluster to stabilize. The rollout waits before and after the
+    /// first restart, because a bad pod template causes a crash within seconds. For later restarts, one healthy observation is sufficient.
+    /// etcd requires a period of stability only for membership changes.
     /// </summary>
     private static bool IsRollingOn(EtcdPlanningContext context, IGatedStep step) =>
         step.Effect is GatedEffect.Restarts or GatedEffect.MovesLeader

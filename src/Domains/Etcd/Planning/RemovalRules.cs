@@ -7,8 +7,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Completes the member removal in the record before any other change starts. Progress is derived from etcd's member list and the
-/// Kubernetes objects, never from the record, so the operator can resume after a restart at any point.
+/// Finishes removing a member before any other change starts. The cluster record identifies the member, but progress is derived from the
+/// etcd member list and the Kubernetes objects. The operator can therefore restart at any point and resume the removal.
 /// </summary>
 internal static class RemovalRules
 {
@@ -107,7 +107,7 @@ internal static class RemovalRules
             );
         }
 
-        // Check the gate first, so that clients and leadership are moved only if the member can then be removed.
+        // Check the quorum gate first, so that clients and leadership are moved only if the member can then be removed.
         return Gated(context, new EtcdStep.RemoveMember(member.Index, remove.MemberId), () => NextStepOfRemoval(context, member, remove));
     }
 
@@ -132,7 +132,9 @@ internal static class RemovalRules
             : new EtcdStep.RemoveMember(member.Index, remove.MemberId);
     }
 
-    /// <summary>Returns whether an abandoned learner now responds and cannot receive corrupt data from any member.</summary>
+    /// <summary>
+    /// Returns whether a learner that is being removed may join after all. The learner must respond, and no member may be corrupt.
+    /// </summary>
     private static bool MayJoinAfterAll(EtcdPlanningContext context, MemberLive member) =>
         member.Entry is { IsLearner: true }
         && !MemberHealth.IsSilent(member)
@@ -140,8 +142,8 @@ internal static class RemovalRules
         && !AlarmRules.IsSomebodyCorrupt(context);
 
     /// <summary>
-    /// Checks again whether a voter still has to be replaced. The problem may have been resolved, and a freshly started operator has not
-    /// yet observed the voter for a full grace period. Returns null if the replacement should proceed.
+    /// Checks again whether a voter still has to be replaced. The voter may have recovered, or a restarted operator may not yet have
+    /// observed the voter for a full grace period. Returns null if the replacement should proceed.
     /// </summary>
     private static Decision<EtcdStep>? StillThere(EtcdPlanningContext context, MemberLive member, RemovalReason reason)
     {

@@ -7,8 +7,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Replaces a broken member by removing it before adding a new member. Many etcd releases reject an addition while a member is down, and a
-/// dead member counts against quorum as long as it is listed.
+/// Replaces a broken member by removing it before adding a new member. Many etcd releases reject an addition while a member is down. A dead
+/// member also makes quorum harder to reach while it remains in the etcd member list.
 /// </summary>
 internal static class RepairRules
 {
@@ -29,10 +29,10 @@ internal static class RepairRules
             ? Replace(context, wiped, RemovalReason.Wiped, "has lost its data")
             : null;
 
-    // Only a single unresponsive member is replaced automatically. Several at the same time suggest a temporary network problem. A member
-    // that the operator just restarted is not replaced, because a new member with the same settings would also fail. A member that its
-    // kubelet reports as ready still has its data and is unreachable only for the operator. A member that Kubernetes does not run has had
-    // no chance to respond, so replacing it requires an approval.
+    // The operator replaces an unresponsive member automatically only if all other members respond. Several unresponsive members suggest a
+    // temporary network problem. A member that the operator just restarted is not replaced, because a new member with the same settings
+    // would also fail. If the member's pod is ready, the member still has its data and only the operator cannot reach it. If Kubernetes
+    // cannot run the pod, the member has had no chance to respond, so a replacement requires an approval.
     public static Decision<EtcdStep>? ReplaceLost(EtcdPlanningContext context)
     {
         if (context.Hindered is { IsEmpty: false } hindered)
@@ -59,7 +59,8 @@ internal static class RepairRules
         bool isGivenUp = false
     )
     {
-        // Finish one removal before starting the next. If several broken members kept overwriting the intent, no removal would complete.
+        // Finish one removal before starting the next. If several broken members kept replacing each other in the cluster record, no
+        // removal would complete.
         var inFlight =
             context.Intent
                 is EtcdIntent.Remove

@@ -7,14 +7,12 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>
-/// Validates a restore that <c>spec.restore</c> requests for a running cluster, and computes the approval that it requires.
-/// </summary>
+/// <summary>Validates <c>spec.restore</c> for a running cluster, and computes the approval that the restore requires.</summary>
 internal static class RestoreRequest
 {
     /// <summary>
-    /// Returns the restore that the manifest requests. Returns null if no restore is requested or this incarnation already started from
-    /// that data.
+    /// Returns the restore that the manifest requests. Returns null if no restore is requested or the current cluster was already restored
+    /// from the requested data.
     /// </summary>
     public static EtcdRestore? Asked(EtcdPlanningContext context) =>
         context.Record is { Accepted: { } accepted } and ({ ClusterId: not null } or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true } })
@@ -25,8 +23,8 @@ internal static class RestoreRequest
             : null;
 
     /// <summary>
-    /// Returns the reason that a requested restore is rejected, or null if no restore is requested or it may start. A restore requires an
-    /// approval, because a user who adds the field to a running cluster may have intended a new cluster.
+    /// Returns the reason that a requested restore is rejected. Returns null if no restore is requested or the restore may start. A restore
+    /// requires an approval, because a user who adds <c>spec.restore</c> to a running cluster may have intended a new cluster.
     /// </summary>
     public static Refused? RestoreRefused(EtcdPlanningContext context)
     {
@@ -61,8 +59,8 @@ internal static class RestoreRequest
     }
 
     /// <summary>
-    /// Returns a message suffix that warns if the record does not list the file on the cluster's own snapshot PVC. The restore is still
-    /// allowed, because a user may have copied the file there.
+    /// Returns a warning to append to a message if the cluster record does not list the requested file on the cluster's snapshot PVC. The
+    /// restore is still allowed, because a user may have copied the file to the PVC.
     /// </summary>
     private static string Unlisted(EtcdPlanningContext context, EtcdRestore from)
     {
@@ -79,8 +77,8 @@ internal static class RestoreRequest
         from is { Store: null, Etcd: null } && (from.Claim is null || from.Claim == context.Names.SnapshotClaim);
 
     /// <summary>
-    /// Returns a blocker if the new incarnation could not start or would reject clients even after a successful restore. Otherwise returns
-    /// null. This must be checked in advance, because the current members are stopped before the new incarnation starts.
+    /// Returns a blocker if the restored cluster could not start or would reject clients. Otherwise returns null. The check must run before
+    /// the restore, because the current members are stopped before the restored cluster starts.
     /// </summary>
     public static Blocker? Unfit(EtcdPlanningContext context, EtcdRestore from)
     {

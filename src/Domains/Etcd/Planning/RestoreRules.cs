@@ -7,12 +7,12 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Restores a snapshot to the volume of a seed, which has never run and is the only member of a new cluster.</summary>
+/// <summary>Restores a snapshot to the volume of a new cluster's first member, before that member has ever run.</summary>
 internal static class RestoreRules
 {
-    /// <param name="seed">The index of the seed.</param>
-    /// <param name="incarnation">The incarnation of the new cluster.</param>
-    /// <param name="or">An alternative action if the restore fails, as a clause that completes the remedy.</param>
+    /// <param name="seed">The index of the new cluster's first member.</param>
+    /// <param name="incarnation">The UID of the new cluster.</param>
+    /// <param name="or">The last clause of the remedy if the restore fails, such as "or name another one in spec.restore".</param>
     /// <param name="done">Returns the decision that follows a successful restore.</param>
     public static Decision<EtcdStep> Restore(
         EtcdPlanningContext context,
@@ -49,8 +49,8 @@ internal static class RestoreRules
                 new EtcdStep.EndRestore(uid)
             ),
 
-            // Restore again if the image has changed. A release cannot start on data that a newer release has served, and the new image may
-            // be able to read a snapshot that the old image could not.
+            // Restore again if the image has changed. etcd cannot start on data that a newer release has opened. The new image may also be
+            // able to read a snapshot that the old image could not.
             { RestoredBy: { } image, Uid: var uid } when image != Begun(context).Spec.Image => new Act(new EtcdStep.EndRestore(uid)),
 
             // Retry with a newer manifest, which may specify a different node, volume or credential.
@@ -80,8 +80,8 @@ internal static class RestoreRules
     }
 
     /// <summary>
-    /// Returns a blocker if the target version cannot start from the snapshot. Returns null if it can, or if the snapshot's version is
-    /// unknown.
+    /// Returns a blocker if the target etcd version cannot start from the snapshot. Returns null if the versions are compatible or the
+    /// snapshot's version is unknown.
     /// </summary>
     private static Blocker? Unfit(EtcdPlanningContext context, EtcdRestore from) =>
         KeptSnapshots.Find(context, from) is { Of: var of } ? EtcdVersionRules.CheckSnapshot(of, Begun(context).Spec.Version) : null;

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Retains the volume of a replaced voter until the replacement has become a voter.</summary>
 internal static class RetentionRules
 {
-    /// <summary>Returns the record with the replaced member's volume marked as retained.</summary>
+    /// <summary>Returns the cluster record with the replaced member's volume marked as retained.</summary>
     public static EtcdRecord Retaining(EtcdRecord record, MemberLive replaced) =>
         replaced.Claim is not { Uid: var uid }
             ? record
@@ -22,7 +22,8 @@ internal static class RetentionRules
             };
 
     /// <summary>
-    /// Returns the record without the member's retention entry. Used when a replacement is canceled and the member keeps its volume.
+    /// Returns the cluster record with the member's volume no longer marked as retained. Used when a replacement is canceled and the member
+    /// keeps its volume.
     /// </summary>
     public static EtcdRecord NoLonger(EtcdRecord record, int index) =>
         record.Retained?.Members.Where(volume => volume.Index != index).ToArray() is not { } left

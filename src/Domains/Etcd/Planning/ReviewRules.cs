@@ -9,8 +9,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Accepts a reviewed change only if its current plan is no worse than the reviewed plan. Until then, the previous manifest remains active
-/// and repairs continue. After the repairs, the plan often matches the reviewed plan again.
+/// Postpones a reviewed change while its current plan is worse than the plan that reviewers saw. In the meantime, the previous manifest
+/// remains active and repairs continue. After the repairs, the current plan often matches the reviewed plan again.
 /// </summary>
 internal static class ReviewRules
 {
@@ -21,7 +21,8 @@ internal static class ReviewRules
         Reviewed(context) is { } reviewed && context.WorseThanReviewed is { } worse ? new(PlanReview.Blocks(reviewed, worse)) : null;
 
     /// <summary>
-    /// Returns the plan that reviewers saw for the pending change. Returns null if the change was not reviewed or the spec is unchanged.
+    /// Returns the plan that reviewers saw for the pending change. Returns null if the change was not reviewed or the spec in Git equals
+    /// the accepted spec.
     /// </summary>
     public static ReviewedPlan? Reviewed(EtcdPlanningContext context)
     {

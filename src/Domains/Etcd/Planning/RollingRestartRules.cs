@@ -42,7 +42,7 @@ internal static class RollingRestartRules
             return Exchange(context, moving);
         }
 
-        // Two members are both needed for quorum, so scale down to one member before restarting.
+        // In a two-member cluster, any restart loses quorum. Scale down to one member before restarting.
         if (context.Voters.Length == 2 && context.Size == 1)
         {
             return null;
@@ -77,7 +77,9 @@ internal static class RollingRestartRules
     private static bool IsGrownFirst(EtcdPlanningContext context) =>
         context.Voters.Length < context.Size && (context.Voters.Length <= 2 || context.Voters.Length % 2 == 0);
 
-    /// <summary>Returns whether members that keep their volumes must restart before the cluster grows.</summary>
+    /// <summary>
+    /// Returns whether a rolling restart must finish before the cluster grows. This applies only if the members keep their volumes.
+    /// </summary>
     public static bool IsDueBeforeGrowth(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent
         && context.Voters.Length < context.Size
@@ -86,8 +88,8 @@ internal static class RollingRestartRules
         && !context.Voters.Any(voter => VolumeRules.IsOfOtherStorage(context, voter));
 
     /// <summary>
-    /// Replaces members instead of restarting them. This is needed because ephemeral data is lost with its pod and the storage class of a
-    /// PVC is immutable. A new member joins before an old member leaves, so the cluster never drops below its desired size.
+    /// Replaces members if a restart cannot apply the change. Ephemeral storage loses its data on a restart, and the storage class of a PVC
+    /// is immutable. A new member joins before an old member leaves, so the cluster never drops below its desired size.
     /// </summary>
     private static Decision<EtcdStep>? Exchange(EtcdPlanningContext context, MemberLive[] outdated)
     {
@@ -155,15 +157,15 @@ internal static class RollingRestartRules
         );
 
     /// <summary>
-    /// Handles a member that became the leader after its restart was recorded. The member has not been stopped yet, so another member can
-    /// restart first.
+    /// Handles a member that became the leader after the operator recorded the decision to restart it. The member has not been stopped yet,
+    /// so another member can restart first.
     /// </summary>
     private static Decision<EtcdStep> LeadsNow(EtcdPlanningContext context, MemberLive member) =>
         Updated(context, member) is { Entry: { } to } successor
             ? Gated(context, new EtcdStep.MoveLeader(member.Index, member.Entry!.Id, successor.Index, to.Id))
             : Write(context, context.Record with { Intent = null }, $"{context.Name(member.Index)} leads now, so its turn comes later");
 
-    /// <summary>Returns whether the member is outdated, or the intent requests a restart of its current pod.</summary>
+    /// <summary>Returns whether the member is outdated, or the cluster record requests a restart of the member's current pod.</summary>
     public static bool IsToRestart(EtcdPlanningContext context, MemberLive member) =>
         context.IsOutdated(member)
         || (context.Intent is EtcdIntent.Update { Pod: { } uid } && member.Pod is { Terminating: false } pod && pod.Uid == uid);

@@ -9,8 +9,8 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class RuleAnswers
 {
     /// <summary>
-    /// Checks <paramref name="step"/> against the quorum gate. If the gate is open, acts on the result of <paramref name="then"/>, which
-    /// defaults to the step itself.
+    /// Checks <paramref name="step"/> against the quorum gate. If all checks pass, the decision is to run the step that
+    /// <paramref name="then"/> returns. By default, the checked step runs.
     /// </summary>
     public static Decision<EtcdStep> Gated<TGated>(EtcdPlanningContext context, TGated step, Func<EtcdStep>? then = null)
         where TGated : EtcdStep, IGatedStep
@@ -59,9 +59,9 @@ internal static class RuleAnswers
         );
 
     /// <summary>
-    /// Returns the step that writes the record. Every write also updates the log position, which never decreases, the suspended flag, and
-    /// the list of encrypted peer addresses. It also records whether a started change is complete and which members still await the
-    /// accepted manifest.
+    /// Returns the step that writes the cluster record. Every write also updates the suspended flag, the list of encrypted peer addresses
+    /// and the Raft log position. The recorded position never decreases. The write also records whether a started change is complete and
+    /// which members do not run the accepted manifest yet.
     /// </summary>
     public static Decision<EtcdStep> Write(EtcdPlanningContext context, EtcdRecord record, string why)
     {

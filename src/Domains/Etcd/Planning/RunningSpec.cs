@@ -3,12 +3,14 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Infers the spec of a running cluster from its members and the manifest when the record is missing.</summary>
+/// <summary>
+/// Infers the spec of a running cluster from its members and the manifest when the cluster's record ConfigMap is missing.
+/// </summary>
 internal static class RunningSpec
 {
     /// <summary>
-    /// Returns the manifest's spec, adjusted to match the live members. Any difference then becomes a normal change with all of the usual
-    /// checks, so a rejected change remains rejected.
+    /// Returns the manifest's spec, adjusted to match the live members. Any difference between this spec and the manifest is then validated
+    /// as a normal change, so a rejected change remains rejected.
     /// </summary>
     public static EtcdSpec Read(EtcdPlanningContext context, MemberLive[] left) =>
         WithReleaseOf(left, context.Desired.Spec) with
@@ -20,8 +22,9 @@ internal static class RunningSpec
         };
 
     /// <summary>
-    /// Returns the spec with the version and image of the oldest member, if that version differs from the spec. Flags that this version
-    /// does not support are dropped, because they would prevent a member from starting.
+    /// Returns the spec with the lowest etcd version that any member runs, and with that member's image. Flags that this version does not
+    /// support are dropped, because they would prevent a member from starting. If the spec already has this version, the spec is returned
+    /// unchanged.
     /// </summary>
     private static EtcdSpec WithReleaseOf(MemberLive[] left, EtcdSpec asked)
     {
@@ -47,8 +50,8 @@ internal static class RunningSpec
     }
 
     /// <summary>
-    /// Returns the members' storage. Members can differ during a migration, so persistent storage is preferred, and then the storage that
-    /// the manifest requests.
+    /// Returns the storage settings that the members use. If members differ during a migration, persistent storage is preferred. Ties are
+    /// resolved in favor of the storage that the manifest requests.
     /// </summary>
     private static EtcdStorage StorageOf(MemberLive[] left, EtcdStorage asked) =>
         left.Select(m => m.StatefulSet?.Storage)
@@ -58,8 +61,8 @@ internal static class RunningSpec
             .FirstOrDefault(asked);
 
     /// <summary>
-    /// Returns the TLS settings to record. If clients still connect in plain text, TLS is not recorded as required, so that they get the
-    /// usual time to migrate.
+    /// Returns the TLS settings to record. If clients still connect in plain text, TLS is not recorded as required, so that the clients get
+    /// the usual time to migrate.
     /// </summary>
     private static EtcdTls? TlsOf(MemberLive[] left, EtcdTls? asked)
     {

@@ -9,7 +9,8 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Verifies that the operator owns the cluster and that the cluster matches its record. No change is made until both are certain.
+/// Verifies that the operator owns the cluster and that the cluster matches its record ConfigMap. The operator makes no change until both
+/// checks pass.
 /// </summary>
 internal static class SafetyRules
 {
@@ -18,8 +19,9 @@ internal static class SafetyRules
         + "resources), correct it in git: those that do not run are restarted with it";
 
     /// <summary>
-    /// Rejects a manifest of another operator's kind if that operator still runs the cluster. A second cluster would be empty, and clients
-    /// could reach either cluster. Once a record exists, this operator owns the name and treats a Service with that name as an alias.
+    /// Rejects a manifest that was written for another operator if that operator still runs the cluster. A second cluster would be empty,
+    /// and clients could reach either cluster. Once a cluster record exists, this operator owns the cluster's name and treats a Service
+    /// with that name as an alias.
     /// </summary>
     public static Refused? ClusterOfOtherOperator(EtcdPlanningContext context)
     {
@@ -85,8 +87,8 @@ internal static class SafetyRules
     }
 
     /// <summary>
-    /// Blocks if another operator instance writes the same record. The operator that detects the conflict stops writing, so it must first
-    /// flag the conflict for the other operator. The record is the only object that both operators read.
+    /// Blocks if another operator instance writes the same cluster record. The operator that detects the conflict stops writing, so it must
+    /// first flag the conflict for the other operator. The record is the only object that both operators read.
     /// </summary>
     public static Decision<EtcdStep>? OtherOperator(EtcdPlanningContext context)
     {
@@ -116,8 +118,8 @@ internal static class SafetyRules
     }
 
     /// <summary>
-    /// Blocks while <c>spec.suspend</c> is set. The field is read from Git instead of the accepted manifest, so that it also works during a
-    /// change. The record stores the value in case the operator restarts while the manifest is unusable.
+    /// Blocks while <c>spec.suspend</c> is set. The field is read from Git instead of the accepted manifest, so that a user can also
+    /// suspend a change in progress. The cluster record stores the value in case the operator restarts while the manifest is unusable.
     /// </summary>
     public static Decision<EtcdStep>? Suspended(EtcdPlanningContext context)
     {
@@ -177,8 +179,9 @@ internal static class SafetyRules
     }
 
     /// <summary>
-    /// Restores the accepted spec from Git if it was edited in the record. Anyone who can edit ConfigMaps could otherwise start members
-    /// with an image or flags that bypass the policy. If no change is in progress, the normal acceptance rule overwrites the edit instead.
+    /// Reverts edits to the accepted spec in the cluster's record ConfigMap by restoring the spec from Git. Otherwise anyone who can edit
+    /// ConfigMaps could start members with an image or flags that bypass the policy. If no change is in progress, the normal acceptance
+    /// rule overwrites the edit instead.
     /// </summary>
     public static Decision<EtcdStep>? AcceptedEdited(EtcdPlanningContext context) =>
         context.Intent is not null
@@ -195,7 +198,8 @@ internal static class SafetyRules
             )
             : null;
 
-    // An unknown member that never started has no data and only counts against quorum. A running one may have been added on purpose.
+    // An unknown member that never started has no data and only makes quorum harder to reach. A running member may have been added on
+    // purpose.
     public static Decision<EtcdStep>? UnknownMembers(EtcdPlanningContext context)
     {
         var unknown = context.Live.UnknownEntries;
@@ -265,7 +269,7 @@ internal static class SafetyRules
             return gone;
         }
 
-        // An election takes less than the settle time, so it cannot explain the missing member list.
+        // The cluster has been stable for longer than an election takes, so an election cannot explain the missing etcd member list.
         if (context.Live.Settled && !context.Live.Members.Any(MemberHealth.IsSilent))
         {
             return LostQuorumRules.Approved(context)

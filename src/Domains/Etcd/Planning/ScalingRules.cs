@@ -47,7 +47,7 @@ internal static class ScalingRules
     }
 
     /// <summary>
-    /// Updates the recorded voter count if the cluster reached a smaller size by losing members instead of removing them.
+    /// Updates the voter count in the cluster record if member failures have already reduced the cluster to the requested size.
     /// </summary>
     public static Decision<EtcdStep>? SizeReached(EtcdPlanningContext context) =>
         context.Record is { Intent: null, Import: null } && context.Voters.Length == context.Size && context.Record.Voters > context.Size

@@ -75,7 +75,7 @@ internal static class SnapshotRules
             );
     }
 
-    /// <summary>Retakes the snapshot for a version change if it has become stale before the first restart.</summary>
+    /// <summary>Retakes the snapshot for a version change if the snapshot becomes stale before the first member restarts.</summary>
     public static Act? TakeAgainBeforeVersion(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent
         && context.Record is { SnapshotDue: false, HasBegun: false }
@@ -84,7 +84,7 @@ internal static class SnapshotRules
             : null;
 
     /// <summary>
-    /// Retakes a snapshot that became stale while the next step was waiting, such as for a maintenance window. A stale snapshot lacks
+    /// Retakes a snapshot that became stale while the next step was waiting, for example for a maintenance window. A stale snapshot lacks
     /// recent writes. Returns null if the snapshot is recent.
     /// </summary>
     public static Act? TakeAgain(EtcdPlanningContext context)
@@ -94,7 +94,7 @@ internal static class SnapshotRules
             return null;
         }
 
-        // Delete the old snapshot's pod first, or it would be mistaken for the new snapshot's pod.
+        // Delete the pod of the old snapshot first, or the planner would mistake it for the pod of the new snapshot.
         if (context.Live.Snapshot is { State: SnapshotState.Verified, Terminating: false, Uid: var uid })
         {
             return new(new EtcdStep.EndSnapshot(uid));
@@ -105,8 +105,8 @@ internal static class SnapshotRules
     }
 
     /// <summary>
-    /// Checks the trial run of the requested image on a copy of the data, which reveals problems before any member is changed. Returns null
-    /// if no problem was found.
+    /// Checks whether the requested image ran correctly on a copy of the data. This test reveals problems before any member is changed.
+    /// Returns null if no problem was found.
     /// </summary>
     private static Blocked? Unfit(EtcdPlanningContext context, EtcdSpec asked, SnapshotLive taken)
     {

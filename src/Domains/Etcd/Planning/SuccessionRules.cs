@@ -9,13 +9,17 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Replaces a cluster with a new incarnation that starts from a snapshot, after a permanent loss of quorum or to return to earlier data.
-/// This always requires a user's approval. The new incarnation has its own etcd IDs and volumes. The operator restores the data, stops all
-/// old members, and only then starts the new seed, so two incarnations never serve clients at the same time.
+/// Replaces a cluster with a new cluster that is restored from a snapshot, either to recover from a permanent loss of quorum or to return
+/// to earlier data. The replacement always requires a user's approval. The restored cluster has its own etcd IDs and volumes. The operator
+/// restores the data, stops all old members, and only then starts the first new member. The two clusters therefore never serve clients at
+/// the same time.
 /// </summary>
 internal static class SuccessionRules
 {
-    /// <summary>Continues the restore in the record, or records a new restore once the manifest requests and approves it.</summary>
+    /// <summary>
+    /// Continues the restore that the cluster record shows as in progress. Otherwise records a new restore if the manifest requests and
+    /// approves one.
+    /// </summary>
     public static Decision<EtcdStep>? Succeed(EtcdPlanningContext context)
     {
         if (context.Record.Successor is not { } successor)
@@ -46,8 +50,8 @@ internal static class SuccessionRules
     }
 
     /// <summary>
-    /// Accepts a newer manifest for the successor, because it may fix a failing restore. Returns null if there is no newer manifest or the
-    /// new incarnation could not start with it.
+    /// Accepts a newer manifest for the restored cluster, because the newer manifest may fix a failing restore. Returns null if there is no
+    /// newer manifest or the restored cluster could not start with it.
     /// </summary>
     private static Decision<EtcdStep>? Correct(EtcdPlanningContext context, SuccessorCluster successor)
     {
@@ -60,7 +64,8 @@ internal static class SuccessionRules
         var newest = context.Desired.Source;
         var isSame = from.IsSameDataAs(newest.Spec.Restore);
 
-        // Without quorum, a version change can be checked only against the snapshot. Unfit has done that if the record lists the snapshot.
+        // Without quorum, a new version can be checked only against the snapshot's version. RestoreRequest.Unfit has made that check if the
+        // cluster record lists the snapshot.
         var isVersionJudged = !successor.OnlyWithoutQuorum || KeptSnapshots.Find(context, from) is not null;
         var spec = isVersionJudged ? newest.Spec : AcceptanceRules.WithVersion(context, was.Version);
 
@@ -106,7 +111,7 @@ internal static class SuccessionRules
             () => PutInPlace(context, successor, from)
         );
 
-        // The snapshot PVC may be attachable to only one node at a time, so a backup continues only while the restore is not reading it.
+        // The snapshot PVC may be limited to one node at a time, so a backup continues only while the restore is not reading the PVC.
         var isReading = next is Progress or Act { Step: EtcdStep.RestoreSnapshot };
         var isBackup = AskedSnapshotRules.IsAsked(context) && context.Live.Snapshot?.File == context.Live.AskedSnapshot;
         return isBackup && !isReading && !successor.OnlyWithoutQuorum ? next : EndSnapshot(context) ?? next;
@@ -122,7 +127,7 @@ internal static class SuccessionRules
             return refused;
         }
 
-        // The source etcd has kept accepting writes while the copy was waiting, so copy the data again.
+        // The source etcd has kept accepting writes while the restore was waiting, so copy the data again.
         if (from.Etcd is not null && context.Live is { IsRestoreOld: true, Restore.Uid: var old })
         {
             return new Act(new EtcdStep.EndRestore(old) { PrecedesDisruption = true });
@@ -160,8 +165,8 @@ internal static class SuccessionRules
         );
 
     /// <summary>
-    /// Returns the reason to cancel the restore, or null if it should continue. Members that were already stopped still have their volumes
-    /// and are restarted.
+    /// Returns the reason to cancel the restore, or null if the restore should continue. After a cancellation, any stopped members restart
+    /// with their existing volumes.
     /// </summary>
     private static string? Obsolete(EtcdPlanningContext context, SuccessorCluster successor)
     {
@@ -184,8 +189,8 @@ internal static class SuccessionRules
     }
 
     /// <summary>
-    /// Returns whether the manifest no longer requests the restore, even if it still contains the approval. If the manifest cannot be read,
-    /// the approved restore continues, because the record does not show the current request.
+    /// Returns whether the manifest no longer requests the restore. A leftover approval annotation does not count as a request. If the
+    /// manifest cannot be read, the approved restore continues, because the cluster record does not show the current request.
     /// </summary>
     private static bool IsAskedNoMore(EtcdPlanningContext context, SuccessorCluster successor) =>
         context.Desired.IsFromGit
@@ -193,8 +198,8 @@ internal static class SuccessionRules
         && !from.IsSameDataAs(context.Desired.Spec.Restore);
 
     /// <summary>
-    /// Returns whether the snapshot file was overwritten after the approval. This can happen because another cluster keeps writing
-    /// snapshots to its own PVC. A file without a recorded time is assumed to be unchanged.
+    /// Returns whether the snapshot file was overwritten after the approval. This can happen if the file belongs to another cluster that
+    /// keeps taking snapshots. A file without a recorded time is assumed to be unchanged.
     /// </summary>
     private static bool IsOtherFile(EtcdPlanningContext context, SuccessorCluster successor) =>
         successor is { OnlyWithoutQuorum: false, IsRestored: false, From: { } from }

@@ -7,25 +7,30 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Keeps repairing and backing up a cluster while a restore that will replace its data is blocked or postponed. This can last for days,
-/// during which the cluster serves clients with the accepted manifest.
+/// Continues repairs and backups while a restore of the cluster is blocked or postponed. The restore can wait for days. Meanwhile, the
+/// cluster serves clients and runs the accepted manifest.
 /// </summary>
 internal static class UpkeepRules
 {
     /// <summary>
-    /// The rules that roll out a change. They are skipped, because there is no benefit in disrupting members that the restore will stop.
+    /// The rules that roll out a change. They are skipped while a restore is pending, because the restore will stop the current members
+    /// anyway.
     /// </summary>
     internal static readonly ImmutableHashSet<string> Changing = ["hibernate", "roll", "shrink", "reached", "hibernation-awaited"];
 
-    /// <summary>Returns the decisions of the rules after the successor rule, in rule order.</summary>
+    /// <summary>
+    /// Returns the decisions of all rules that follow the <c>successor</c> rule, which performs restores. The decisions are in rule order.
+    /// </summary>
     public delegate IEnumerable<(Decision<EtcdStep> Decision, string Rule)> LaterRules(EtcdPlanningContext context);
 
     /// <summary>
-    /// Returns a step or wait that takes precedence over the restore's decision, or null if the restore's decision applies.
+    /// Returns a step or wait that the running cluster needs before the restore continues. Returns null if the restore's own decision
+    /// applies.
     /// </summary>
     public static Decision<EtcdStep>? Before(EtcdPlanningContext context, Decision<EtcdStep> restoring, LaterRules rules)
     {
-        // A started change may continue outside the maintenance window. Finish it first, or stopping all members would be admitted as well.
+        // A restart or removal in progress may continue outside the maintenance window. Finish that change first. Otherwise the restore
+        // would inherit the exemption and stop all members outside the window.
         var wouldSlipIn =
             restoring is Act { Step: var step }
             && context.Intent is EtcdIntent.Update or EtcdIntent.Remove
@@ -44,7 +49,8 @@ internal static class UpkeepRules
     }
 
     /// <summary>
-    /// Returns the next decision for the running cluster. Returns null if it needs no action, or if no cluster runs during the restore.
+    /// Returns the next decision for the running cluster while a restore is pending. Returns null if the cluster needs no action or is not
+    /// running.
     /// </summary>
     public static (Decision<EtcdStep> Decision, string Rule)? Next(EtcdPlanningContext context, LaterRules rules)
     {
@@ -61,7 +67,10 @@ internal static class UpkeepRules
         return next.Decision is null || isAnotherLife ? null : next;
     }
 
-    /// <summary>Returns a context in which Git still contains the accepted manifest and the successor's seed does not exist.</summary>
+    /// <summary>
+    /// Returns a planning context without the pending restore. In that context, Git contains the accepted manifest and the first member of
+    /// the restored cluster does not exist.
+    /// </summary>
     private static EtcdPlanningContext WithoutRestore(EtcdPlanningContext context, SuccessorCluster successor) =>
         new(
             context.Desired with

@@ -32,7 +32,8 @@ internal static class VersionChangeRules
             : null;
 
     /// <summary>
-    /// Rejects a feature that the operator is not configured to manage. A running cluster keeps its settings and is still repaired.
+    /// Rejects a manifest that enables a feature that the operator is not configured to manage. A running cluster keeps its current
+    /// settings, and repairs continue.
     /// </summary>
     private static Refused? NotManaged(EtcdPlanningContext context, EtcdSpec was, EtcdSpec desired)
     {
@@ -63,7 +64,7 @@ internal static class VersionChangeRules
             return null;
         }
 
-        // The restarts for the accepted manifest can be postponed for days, so check the settings that the members actually run.
+        // The restarts for the accepted manifest can be postponed for days, so check the settings that the members actually use.
         var opposite = desired == TlsMode.Required ? TlsMode.Disabled : TlsMode.Required;
         if (!Listed(context).Select(member => ClientsOf(context, member)).DefaultIfEmpty(accepted).Contains(opposite))
         {
@@ -129,7 +130,7 @@ internal static class VersionChangeRules
             ? []
             : [.. Listed(context).Where(m => VersionOfData(context, m) is null)];
 
-    /// <summary>Returns the voters, or every member that has objects if the member list is unavailable.</summary>
+    /// <summary>Returns the voters. If the etcd member list is unavailable, returns every member that has Kubernetes objects.</summary>
     public static ImmutableArray<MemberLive> Listed(EtcdPlanningContext context) =>
         context.Live.Membership is null ? context.Live.Members : context.Voters;
 
@@ -139,7 +140,8 @@ internal static class VersionChangeRules
             : null;
 
     /// <summary>
-    /// Returns the known versions of the members. Before the seed of a new incarnation has started, returns the version of its snapshot.
+    /// Returns the known etcd versions of the members. While a restored cluster is bootstrapping, returns the version of its snapshot
+    /// instead.
     /// </summary>
     public static EtcdVersion[] Versions(EtcdPlanningContext context) =>
         context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } from }
@@ -154,9 +156,9 @@ internal static class VersionChangeRules
             : [.. Listed(context).Select(m => VersionOfData(context, m)).OfType<EtcdVersion>()];
 
     /// <summary>
-    /// Returns the version that the member runs. For a restarted member that does not respond yet, returns its previous version. If another
-    /// member's data already has a newer minor version, returns the accepted version, because the cluster version rises only after every
-    /// member has run it.
+    /// Returns the etcd version that the member runs. For a restarted member that does not respond yet, returns the version from before the
+    /// restart. However, a newer storage version on any member proves that every member has run the accepted version. In that case, returns
+    /// the accepted version.
     /// </summary>
     public static EtcdVersion? VersionOfData(EtcdPlanningContext context, MemberLive member)
     {
@@ -174,14 +176,17 @@ internal static class VersionChangeRules
         return hasBeenBack ? context.Accepted.Spec.Version : from;
     }
 
-    /// <summary>Returns the version that the member reports, or else the version of its image. Returns null if both are unknown.</summary>
+    /// <summary>
+    /// Returns the etcd version that the member reports, falling back to the version of the member's image. Returns null if both are
+    /// unknown.
+    /// </summary>
     public static EtcdVersion? LastVersionOf(EtcdPlanningContext context, MemberLive member) =>
         MemberHealth.VersionOf(member)
         ?? (member.StatefulSet?.Image is { } image ? EtcdImage.VersionOf(image) ?? VersionByDocument(context, member, image) : null);
 
     /// <summary>
-    /// Returns the version that a manifest specifies for an image whose tag contains no version. Returns null if no known manifest uses the
-    /// image.
+    /// Looks up the etcd version of an image in the known manifests, for an image tag that contains no version. Returns null if no known
+    /// manifest uses the image.
     /// </summary>
     private static EtcdVersion? VersionByDocument(EtcdPlanningContext context, MemberLive member, string image)
     {

@@ -9,13 +9,13 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.E
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>
-/// Expands volumes in place. The operator expands each PVC and then recreates the StatefulSet without deleting its pod, because the PVC
-/// template is immutable. A normal rolling restart follows, which some storage classes need to grow the file system. A smaller size or a
-/// different storage class requires replacing the members.
+/// Expands volumes in place. The operator first expands each PVC. The PVC template is immutable, so the operator then recreates the
+/// StatefulSet without deleting its pod. A normal rolling restart follows, because some storage classes grow the file system only on a
+/// restart. A smaller size or a different storage class requires replacing the members.
 /// </summary>
 internal static class VolumeRules
 {
-    /// <summary>Expands a PVC that is too small. This stops no member, and a stopped member may need the space to start.</summary>
+    /// <summary>Expands a PVC that is too small. The expansion stops no member, and a stopped member may need the space to start.</summary>
     public static Act? Grow(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent { Size: var wanted }
         && context.Live.Members.FirstOrDefault(m =>
@@ -29,8 +29,8 @@ internal static class VolumeRules
             : null;
 
     /// <summary>
-    /// Recreates the StatefulSet of a member that keeps its volume, without deleting the pod. If a member needs a different volume, cancels
-    /// its pending restart so that the member is replaced instead.
+    /// Recreates a StatefulSet that has an outdated PVC template, without deleting the pod or the volume. If the member needs a different
+    /// volume, cancels the member's pending restart so that the member is replaced instead.
     /// </summary>
     public static Decision<EtcdStep>? OtherTemplate(EtcdPlanningContext context)
     {
@@ -61,8 +61,8 @@ internal static class VolumeRules
     }
 
     /// <summary>
-    /// Waits for volume expansion or reports its failure. This rule runs late, so that a storage class without expansion support does not
-    /// block other changes.
+    /// Waits for a volume expansion, or reports that the expansion failed. This rule runs late, so that a storage class without expansion
+    /// support does not block other changes.
     /// </summary>
     public static Decision<EtcdStep>? Grown(EtcdPlanningContext context)
     {

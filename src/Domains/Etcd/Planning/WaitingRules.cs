@@ -3,10 +3,12 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
-/// <summary>Tracks the members that do not run the accepted manifest yet. Every record write updates this list.</summary>
+/// <summary>
+/// Tracks the members that do not run the accepted manifest yet. The list is updated whenever the cluster record is written.
+/// </summary>
 internal static class WaitingRules
 {
-    /// <summary>Returns the next record with an updated list of waiting members.</summary>
+    /// <summary>Returns the given cluster record with an updated list of the members that do not run the accepted manifest yet.</summary>
     public static EtcdRecord Note(EtcdPlanningContext context, EtcdRecord next)
     {
         if (context.Live.Record is not { Accepted: { } before } record || next is not { ClusterId: not null, Accepted: { } accepted })
@@ -26,7 +28,7 @@ internal static class WaitingRules
             return next with { Waiting = null };
         }
 
-        // Keep the oldest manifest in use. A member on an intermediate manifest can safely revert to it, because all members have run it.
+        // Record the oldest manifest that is still in use. All members have run that manifest, so any of them can safely revert to it.
         var run = indexes.Any(index => RunsFormer(context, index)) ? record.Waiting!.Run : before;
         var waiting = new WaitingMembers(run, indexes);
         return waiting == record.Waiting ? next : next with { Waiting = waiting };
@@ -39,7 +41,7 @@ internal static class WaitingRules
             return OutdatedMember.Is(desired, member, context.Hashes);
         }
 
-        // The StatefulSet was removed by hibernation or by a user, so only the record shows which manifest the member ran.
+        // The StatefulSet was removed by hibernation or by a user, so only the cluster record shows which manifest the member ran.
         var runs = RunsFormer(context, member.Index) ? context.Desired.Under(context.Record.Waiting!.Run, context.Live) : context.Accepted;
         return context.Hashes.Desired(runs, member.Index) != context.Hashes.Desired(desired, member.Index);
     }
@@ -50,7 +52,7 @@ internal static class WaitingRules
         && context.Member(index) switch
         {
             { StatefulSet.Terminating: false } member => context.IsOutdated(member),
-            // The member may have been updated before its StatefulSet was deleted. The pod's hash shows which manifest it received.
+            // The member may have been updated before its StatefulSet was deleted. The pod's hash shows which manifest the pod runs.
             { Pod.DesiredHash: { } made } => made != context.Hashes.Desired(context.Accepted, index),
             _ => true,
         };

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Adds a learner with the member's peer URL by calling MemberAdd. The step rereads the member list first, so it does not repeat a
+    /// Adds a learner with the member's peer URL by calling MemberAdd. The step rereads the etcd member list first, to avoid repeating a
     /// request that was sent before an operator restart. If two operators race, etcd rejects the duplicate peer URL.
     /// </summary>
     public sealed record AddLearner(int Index) : EtcdStep, IGatedStep
@@ -30,7 +30,9 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        /// <summary>Returns whether the cluster has fewer voters than the record expects, which means that a voter was lost.</summary>
+        /// <summary>
+        /// Returns whether the cluster has fewer voters than the cluster record expects, which means that a voter was lost.
+        /// </summary>
         private static bool IsReplacement(EtcdLive before) =>
             before is { Record.Voters: var had, Membership: { } members } && members.Entries.Count(entry => !entry.IsLearner) < had;
 

@@ -12,10 +12,10 @@ public abstract partial record EtcdStep
     /// </param>
     public sealed record ApplyShared(int? MinAvailable) : EtcdStep
     {
-        /// <summary>The desired type of the client Service if this step changes an existing Service, or null otherwise.</summary>
+        /// <summary>The desired type of the client Service. Null unless this step changes an existing client Service.</summary>
         public string? ClientServiceType { get; init; }
 
-        /// <summary>Whether the step skips the client Service because the repository's policy rejects it.</summary>
+        /// <summary>Whether the step skips the client Service because the repository's policy forbids that Service.</summary>
         internal bool SkipsClientService { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>
@@ -61,7 +61,7 @@ public abstract partial record EtcdStep
                 return Done;
             }
 
-            // Apply the client Service last. The API server may permanently reject a load balancer, which must not block the other objects.
+            // Apply the client Service last, so that the other objects are applied even if the API server rejects a load balancer.
             await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.ClientService(execution.Desired), cancellationToken);
             return Done;
         }

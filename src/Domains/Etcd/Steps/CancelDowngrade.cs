@@ -28,8 +28,8 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            // Choose a voter that reports the downgrade, which may not be the leader. An etcd 3.5 member executes this request but never
-            // responds (https://github.com/etcd-io/etcd/issues/15878).
+            // Choose a voter that reports the downgrade, even if that voter is not the leader. An etcd 3.5 member executes this request but
+            // never responds (https://github.com/etcd-io/etcd/issues/15878).
             if (
                 execution.Live.Members.FirstOrDefault(m =>
                     MemberHealth.IsHealthyVoter(m) && MemberHealth.Status(m)!.DowngradeTarget is not null

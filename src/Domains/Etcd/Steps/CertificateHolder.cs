@@ -20,7 +20,7 @@ public abstract record CertificateHolder
     /// <summary>Returns the holder's current certificate, or null if the holder has no certificate.</summary>
     internal abstract CertificateLive? Has(CertificatesLive certificates);
 
-    /// <summary>Returns the state with the holder's certificate replaced.</summary>
+    /// <summary>Returns a copy of the certificate state in which this holder has the given certificate.</summary>
     /// <param name="issued">The new certificate, or null to remove the certificate.</param>
     internal abstract CertificatesLive Give(CertificatesLive certificates, CertificateLive? issued);
 

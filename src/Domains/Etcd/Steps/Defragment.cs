@@ -11,7 +11,8 @@ public abstract partial record EtcdStep
     public sealed record Defragment(int Index) : EtcdStep, IStep<EtcdLive>, IGatedStep
     {
         /// <summary>
-        /// The step's time limit. It slightly exceeds the deadline of the etcd call, so that the call's own error is reported.
+        /// The step's time limit. The limit slightly exceeds the deadline of the etcd call, so that a timeout is reported with the error
+        /// from that call.
         /// </summary>
         private static readonly TimeSpan Limit = EtcdEndpoint.LongDeadline + TimeSpan.FromSeconds(10);
 
@@ -37,7 +38,7 @@ public abstract partial record EtcdStep
             };
 
         /// <remarks>
-        /// The step notes the defragmentation in the record. If another operator instance takes over, it then knows that the unresponsive
+        /// The step notes the defragmentation in the cluster record. An operator instance that takes over then knows that the unresponsive
         /// member still has its data.
         /// </remarks>
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)

@@ -6,7 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Deletes a member's PVC after its pod has terminated. The member has been removed from etcd, or its cluster is being deleted.
+    /// Deletes a member's PVC after the member's pod has terminated. This step runs if the member has been removed from etcd or the cluster
+    /// is being deleted.
     /// </summary>
     public sealed record DeleteClaim(int Index, string ClaimUid) : EtcdStep
     {
@@ -24,7 +25,8 @@ public abstract partial record EtcdStep
             };
 
         /// <summary>
-        /// Returns whether the PVC belongs to a seed member that never started. At most, such a PVC holds data that can be restored again.
+        /// Returns whether the PVC belongs to a new cluster's first member and that member never started. Such a PVC is empty or holds only
+        /// data that can be restored again.
         /// </summary>
         private bool IsEmpty(EtcdLive before) =>
             before.Record switch

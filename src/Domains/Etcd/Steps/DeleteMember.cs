@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Deletes the StatefulSet and boot ConfigMap of a member that has been removed from etcd or whose cluster is being deleted. The
-    /// StatefulSet is deleted in the foreground with a UID precondition.
+    /// Deletes a member's StatefulSet and boot ConfigMap. This step runs if the member has been removed from etcd or the cluster is being
+    /// deleted. The StatefulSet is deleted with foreground propagation and a UID precondition.
     /// </summary>
     public sealed record DeleteMember(int Index, string? StatefulSetUid) : EtcdStep
     {

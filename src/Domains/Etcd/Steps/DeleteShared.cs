@@ -71,7 +71,9 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        /// <summary>Deletes the certificates. This happens after the last member is deleted, when the keys are no longer needed.</summary>
+        /// <summary>
+        /// Deletes the certificate Secrets. This method runs after the last member is deleted, when the private keys are no longer needed.
+        /// </summary>
         private static async Task DeleteCertificatesAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             if (execution.Live.Certificates is not { } certificates)

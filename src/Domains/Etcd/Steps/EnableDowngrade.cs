@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Enables an etcd downgrade, which converts each member's data for the previous minor release. That release cannot start on
-    /// unconverted data. The step waits for a maintenance window, because no member can join until the subsequent restarts are complete.
+    /// Enables an etcd downgrade, which converts each member's data to the format of the previous minor release. That release cannot start
+    /// on unconverted data. The step waits for a maintenance window, because no member can join until the subsequent restarts are complete.
     /// </summary>
     /// <param name="From">The version that the members currently run.</param>
     public sealed record EnableDowngrade(EtcdVersion From, EtcdVersion To) : EtcdStep

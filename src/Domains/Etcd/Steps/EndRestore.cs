@@ -9,7 +9,7 @@ public abstract partial record EtcdStep
     public sealed record EndRestore(string PodUid) : EtcdStep
     {
         /// <summary>
-        /// Whether the restored copy is outdated and must be taken again right before it replaces the cluster's data. If so, this step
+        /// True if the pod is deleted in order to repeat an outdated restore right before the cluster's data is replaced. This step then
         /// waits for the same maintenance window as the replacement.
         /// </summary>
         public bool PrecedesDisruption { get; init; }

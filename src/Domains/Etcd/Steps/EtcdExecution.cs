@@ -41,8 +41,8 @@ internal sealed record EtcdExecution(
     public string Authority => Desired.Spec.Tls?.Issuer ?? Names.Authority;
 
     /// <summary>
-    /// Returns the previous CA from the operator-managed Secret. After a switch to external certificates or an external CA, the Secret's
-    /// main key pair is the previous CA.
+    /// Returns the key pair of the previous CA from the operator-managed Secret. If the cluster has switched to external certificates or an
+    /// external CA, the Secret's main key pair counts as the previous CA.
     /// </summary>
     public KeyPair? FormerIn(V1Secret authority) =>
         Desired.Spec.Tls is { Outside: null } ? CertificateSecret.FormerIn(authority) : CertificateSecret.PairIn(authority);
@@ -69,7 +69,8 @@ internal sealed record EtcdExecution(
             .Concat(Live.ForeignVoters.Where(member => member.IsHealthy).Select(member => Endpoints.At(member.Url)));
 
     /// <summary>
-    /// Returns whether the record is unchanged since the observation. The check rewrites the record with the observed resource version.
+    /// Returns whether the cluster record is unchanged since it was observed. To check this, the method rewrites the record with the
+    /// observed resource version.
     /// </summary>
     public async Task<bool> IsRecordCurrentAsync(CancellationToken cancellationToken)
     {
@@ -138,8 +139,9 @@ internal sealed record EtcdExecution(
     }
 
     /// <summary>
-    /// Patches only the role label, because applying the full rendered object could introduce unrelated changes. The template is patched
-    /// before the pod, so that a pod that is created in between gets the new label.
+    /// Sets the role label on a member's pod template and pod. Only the label is patched, because applying the full rendered object could
+    /// introduce unrelated changes. The template is patched first, so that a pod that is created between the two patches gets the new
+    /// label.
     /// </summary>
     /// <param name="role">The label's value, or null to remove the label.</param>
     public async Task SetVoterRoleAsync(int index, string? role, CancellationToken cancellationToken)

@@ -8,12 +8,12 @@ public sealed record EtcdExecutorOptions
     /// <inheritdoc cref="EtcdManagement.Image"/>
     public string? Image { get; init; }
 
-    /// <summary>The name that identifies this operator instance as a writer of records.</summary>
+    /// <summary>The name that identifies this operator instance when it writes a cluster record.</summary>
     public string Writer { get; init; } = RecordWriters.NewName();
 
     /// <summary>
-    /// The maximum age of the observation on which an etcd change is based, checked right before the request is sent. Observing a cluster
-    /// with unresponsive members takes up to three timeouts of 2 seconds. The default is 10 seconds.
+    /// The maximum age of an observation that the operator may use to change etcd. The age is checked right before the request is sent.
+    /// Observing a cluster with unresponsive members takes up to three timeouts of 2 seconds. The default is 10 seconds.
     /// </summary>
     public TimeSpan Freshness { get; init; } = TimeSpan.FromSeconds(10);
 

@@ -8,13 +8,13 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public sealed partial record EtcdModel
 {
     /// <summary>
-    /// The log length of a newly created cluster in the model. The log is long enough that a new member needs time to catch up.
+    /// The Raft log length of a newly created cluster in the model. The log is long enough that a new member needs time to catch up.
     /// </summary>
     internal const ulong FirstLog = 1000;
 
     /// <summary>
     /// Advances every ongoing process by one step, assuming no failures. Pods start, briefly unresponsive members reconnect, learners catch
-    /// up, and a leader is elected. Returns the same state if the cluster is idle.
+    /// up, and a leader is elected. Returns the input state if the cluster is idle.
     /// </summary>
     public EtcdLive Advance(EtcdLive live)
     {
@@ -29,7 +29,7 @@ public sealed partial record EtcdModel
             && live.Voters.All(SaysWhoIsKnown)
         )
         {
-            // The observer queries etcd's users only after the manifest or the record mentions authentication.
+            // The observer queries etcd's users only if the manifest or the cluster record refers to authentication.
             return live with { Auth = AuthLive.Untouched };
         }
 
@@ -70,7 +70,9 @@ public sealed partial record EtcdModel
     private static bool SaysWhoIsKnown(MemberLive member) =>
         MemberHealth.VersionOf(member) is not { } version || EtcdReleases.Find(version) is not { FirstWithAuth: null };
 
-    /// <summary>Advances the snapshot or restore pod by one step. Returns the same state if no such pod is in progress.</summary>
+    /// <summary>
+    /// Advances the snapshot or restore pod by one step. Returns the input state if no snapshot or restore is in progress.
+    /// </summary>
     internal static EtcdLive AdvanceSnapshot(EtcdLive live) =>
         live.Restore is { State: SnapshotState.UnderWay } restoring
             ? live with
@@ -85,7 +87,7 @@ public sealed partial record EtcdModel
                 _ => live,
             };
 
-    /// <summary>Advances one member by one step. Returns the same state if the member is idle.</summary>
+    /// <summary>Advances one member by one step. Returns the input state if the member is idle.</summary>
     internal EtcdLive AdvanceMember(EtcdLive live, int index) =>
         live.Members.First(m => m.Index == index) switch
         {
@@ -209,7 +211,7 @@ public sealed partial record EtcdModel
             .Max();
 
     /// <summary>
-    /// Returns the Raft term for a starting member: the highest term that the members report or that the record contains.
+    /// Returns the Raft term for a starting member, which is the highest term in the members' status or the cluster record.
     /// </summary>
     private static ulong TermOf(EtcdLive live) =>
         live
@@ -223,7 +225,7 @@ public sealed partial record EtcdModel
     private MemberLive CreatePod(EtcdLive live, MemberLive member)
     {
         var persistent = Accepted(live).Spec.Storage is EtcdStorage.Persistent;
-        // A sealed member exits immediately on a new volume, whereas a member that has never run starts normally.
+        // On an empty volume, a member with a sealed boot ConfigMap exits immediately. A member that has never run starts normally.
         var dataLost = member.Boot is { Sealed: true } && member.Claim is null;
         return member with
         {
@@ -250,14 +252,17 @@ public sealed partial record EtcdModel
         };
     }
 
-    /// <summary>Returns the UID for a new pod, which must differ from the UID of the pod that it replaces.</summary>
+    /// <summary>Returns the UID for a new pod. The UID must differ from the UID of the member's previous pod.</summary>
     private static string PodUid(EtcdLive live, int index)
     {
         var uid = string.Create(CultureInfo.InvariantCulture, $"pod-{index}");
         return live.Record?.Intent is EtcdIntent.Update { Pod: { } gone } && gone == uid ? $"{uid}-again" : uid;
     }
 
-    /// <summary>Returns an image's version: from the manifest if it names this image, otherwise from the tag.</summary>
+    /// <summary>
+    /// Returns the etcd version of an image. The version comes from the manifest if the manifest uses this image, and otherwise from the
+    /// image tag.
+    /// </summary>
     private EtcdVersion VersionIn(EtcdLive live, string? image)
     {
         var spec = Accepted(live).Spec;

@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>Models which CAs are trusted and which holders have loaded their certificates.</summary>
+/// <summary>Models which CAs are trusted, and which members and clients have loaded their certificates.</summary>
 public sealed partial record EtcdModel
 {
     /// <summary>The key ID of the first CA that the model creates.</summary>
@@ -86,8 +86,8 @@ public sealed partial record EtcdModel
     }
 
     /// <summary>
-    /// Returns the CAs whose overlap period has ended. The model has no clock, so an overlap ends within a plan only if its duration is
-    /// zero.
+    /// Returns the previous CAs that no longer have to be trusted alongside the current CA. The model has no clock, so the overlap period
+    /// ends within a plan only if its duration is zero.
     /// </summary>
     private static string? Leaving(AuthorityLive authority, EtcdTls? tls) =>
         tls is { TimeToChangeOver.Ticks: 0 } && !authority.Replaced.IsEmpty ? string.Join(',', authority.Replaced.Keys) : authority.Leaving;
@@ -109,7 +109,7 @@ public sealed partial record EtcdModel
     private static string CertificateOf(string key) => $"-----BEGIN CERTIFICATE-----\n{key}\n{AuthorityLive.EndOfCertificate}";
 
     /// <summary>
-    /// Marks all new certificates as loaded by their holders. Returns the same state if all certificates are already loaded.
+    /// Marks all new certificates as loaded by their members and clients. Returns the input state if all certificates are already loaded.
     /// </summary>
     private static CertificatesLive? TakenUp(CertificatesLive? certificates) =>
         certificates is null || certificates.Members.Values.Concat(certificates.Others).All(one => one.IsTakenUp)

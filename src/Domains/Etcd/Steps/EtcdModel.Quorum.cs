@@ -17,10 +17,12 @@ public sealed partial record EtcdModel
         return voters > 0 && up >= Quorum.Majority(voters);
     }
 
-    /// <summary>Returns the state as the operator would observe it. Without quorum, the member list cannot be read.</summary>
+    /// <summary>
+    /// Returns the cluster state as the operator would observe it. Without quorum, the operator cannot read the etcd member list.
+    /// </summary>
     internal static EtcdLive Observed(EtcdLive truth) => HasQuorum(truth) || truth.Membership is null ? truth : Blind(truth);
 
-    /// <summary>Returns the state as it appears when the member list cannot be read.</summary>
+    /// <summary>Returns the cluster state as the operator observes it when the etcd member list cannot be read.</summary>
     internal static EtcdLive Blind(EtcdLive truth) =>
         truth with
         {

@@ -30,8 +30,8 @@ public sealed partial record EtcdModel
         };
 
     /// <summary>
-    /// Returns the cluster version, which is the downgrade target or else the oldest running minor version. Returns null if any member's
-    /// version is unknown, because that member might be the oldest.
+    /// Returns the etcd cluster version. During a downgrade, this is the downgrade target. Otherwise it is the lowest minor version that
+    /// any member runs. Returns null if any member's version is unknown, because that version might be the lowest.
     /// </summary>
     private static EtcdVersion? ClusterRelease(EtcdLive live)
     {
@@ -56,8 +56,8 @@ public sealed partial record EtcdModel
             && (member.Entry is not { Started: false } || DowngradeTarget(live) is null);
 
     /// <summary>
-    /// Adds the storage version and downgrade target that a newly started member reports. If no other member responds, the data may still
-    /// have the previous minor version. The storage version advances when the versions of all members are known.
+    /// Adds the storage version and downgrade target to the status of a newly started member. If no other member responds, the storage
+    /// version may still be the previous minor version. etcd raises the storage version once it knows the versions of all members.
     /// </summary>
     private static EndpointStatus OnData(EtcdLive live, EndpointStatus status, EtcdVersion runs) =>
         runs is { Major: 3, Minor: < FirstWithDowngrade }

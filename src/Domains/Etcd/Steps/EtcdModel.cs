@@ -5,8 +5,8 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>
-/// A pure model of the effect of each step and of the normal reaction of Kubernetes and etcd. The model is used to compute plans, to run
-/// model checks and to verify real runs.
+/// Simulates the effect of each step and the normal reaction of Kubernetes and etcd, without side effects. The model is used to compute
+/// plans, to run model checks and to verify real runs.
 /// </summary>
 public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
 {
@@ -145,7 +145,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         };
 
     /// <summary>
-    /// Returns the state after the grace period of every unresponsive member has expired. Returns the same instance if no member is within
+    /// Returns the state after the grace period of every unresponsive member has expired. Returns the input instance if no member is within
     /// its grace period.
     /// </summary>
     internal static EtcdLive PastGrace(EtcdLive live) =>

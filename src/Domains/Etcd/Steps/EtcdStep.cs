@@ -5,9 +5,9 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>
-/// A single change to a cluster. Each step has its own file with its data, its description, its execution and its effect on the model.
-/// Steps are idempotent, so an interrupted step can be repeated. A step does not reevaluate the planner's decision, but it changes etcd
-/// only while the observation is still fresh.
+/// A single change to a cluster. Each step has its own file, which defines the step's data, description, execution and effect on the model.
+/// Steps are idempotent, so an interrupted step can be repeated. A step does not reevaluate the planner's decision. However, a step changes
+/// etcd only if the observation behind that decision is recent.
 /// </summary>
 public abstract partial record EtcdStep : IStep<EtcdLive>
 {

@@ -6,9 +6,9 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Force-deletes the pod of a removed member after a user has confirmed that its node is permanently lost
+    /// Force-deletes the pod of a removed member after a user has confirmed that the pod's node is permanently lost
     /// (https://kubernetes.io/docs/tasks/run-application/force-delete-stateful-set-pod/). This is safe even if the node returns, because
-    /// etcd no longer lists the member and its name is never reused.
+    /// the member has been removed from etcd and member names are never reused.
     /// </summary>
     public sealed record GiveUpPod(int Index, string PodUid) : EtcdStep
     {

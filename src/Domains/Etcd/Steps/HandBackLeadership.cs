@@ -5,7 +5,10 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Transfers leadership from a managed member back to a member of the original cluster when an import is reverted.</summary>
+    /// <summary>
+    /// Transfers leadership from one of the operator's members back to an original member of the imported cluster. This step runs when an
+    /// import is reverted.
+    /// </summary>
     public sealed record HandBackLeadership(int FromIndex, ulong FromId, ForeignMember To) : EtcdStep, IGatedStep
     {
         int? IGatedStep.Subject => FromIndex;

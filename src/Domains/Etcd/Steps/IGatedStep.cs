@@ -24,7 +24,7 @@ internal enum GatedEffect
     /// <summary>Removes a member that the operator did not add and that has never started.</summary>
     RemovesUnknown,
 
-    /// <summary>Removes a member of the imported cluster.</summary>
+    /// <summary>Removes an original member of a cluster that is being imported.</summary>
     RemovesForeign,
     MovesLeader,
     Restarts,

@@ -9,13 +9,13 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Issues a certificate with a new key from the cluster's CA and stores both in the holder's Secret. Members load the new certificate
-    /// without a restart.
+    /// Generates a key, issues a certificate from the cluster's CA, and stores both in the holder's Secret. Members load the new
+    /// certificate without a restart.
     /// </summary>
     /// <param name="Holder">The owner of the certificate.</param>
     public sealed record IssueCertificate(CertificateHolder Holder) : EtcdStep
     {
-        /// <summary>Whether the previous CA signs the certificate, because some members do not trust the new CA yet.</summary>
+        /// <summary>True if the previous CA must sign the certificate because some members do not trust the new CA yet.</summary>
         public bool ByFormer { get; init; }
 
         /// <summary>
@@ -89,7 +89,9 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        /// <summary>Returns the name of the Secret that holds the key pair to copy or the CA to sign with.</summary>
+        /// <summary>
+        /// Returns the name of the source Secret. The Secret holds either the certificate and key to copy, or the signing CA.
+        /// </summary>
         private string GetSourceSecret(EtcdExecution execution)
         {
             if (TrustAlone)

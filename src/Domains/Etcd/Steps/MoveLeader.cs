@@ -25,7 +25,7 @@ public abstract partial record EtcdStep
                 Risk = RiskClass.Availability,
                 Undo = "leadership moves again",
                 IsMinor = false,
-                // As for the defragmentation, the maintenance schedule counts as a maintenance window.
+                // The manifest's maintenance schedule counts as a maintenance window, as it does for the defragmentation itself.
                 IsDisruptive = !IsMaintenance,
             };
 

@@ -4,8 +4,9 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>
-/// Gives DNS time to publish the name of a joining member's pod. The operator does not query DNS, because it may run outside the cluster
-/// and because an early query would cache a negative response for the peers. An operator restart only repeats the wait.
+/// Gives DNS time to publish the name of a joining member's pod. The operator does not query DNS, because the operator may run outside the
+/// Kubernetes cluster. An early query would also cache a negative response, which the member's peers would then receive. If the operator
+/// restarts, the wait simply starts again.
 /// </summary>
 internal sealed class NewPodNames(TimeProvider time)
 {
@@ -15,7 +16,9 @@ internal sealed class NewPodNames(TimeProvider time)
     // A cluster has one joining member at a time.
     private readonly ConcurrentDictionary<ClusterKey, (string PodUid, long Since)> _addressed = new();
 
-    /// <summary>Notes that the pod has an address, and returns whether it has had one for <see cref="TimeToPublish"/>.</summary>
+    /// <summary>
+    /// Records when the pod was first seen with an IP address, and returns whether <see cref="TimeToPublish"/> has passed since then.
+    /// </summary>
     public bool HasHadTime(ClusterKey cluster, string podUid)
     {
         if (!_addressed.TryGetValue(cluster, out var seen) || seen.PodUid != podUid)

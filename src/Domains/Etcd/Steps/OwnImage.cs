@@ -19,7 +19,8 @@ public sealed class OwnImage(IKubernetes client, string? configured)
     private string? _known = configured;
 
     /// <summary>
-    /// Returns the image. Returns null if no image is configured and the operator runs outside a pod or cannot read its own pod.
+    /// Returns the configured image, or else the image of the operator's pod. Returns null if no image is configured and the operator
+    /// cannot read its own pod, for example because it runs outside Kubernetes.
     /// </summary>
     public async Task<string?> ReadAsync(CancellationToken cancellationToken)
     {

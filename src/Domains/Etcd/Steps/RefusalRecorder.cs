@@ -67,7 +67,7 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Rememb
                 refusals?.NoteClientService(hashes.ClientServiceHash!, why);
                 return null;
             case EtcdStep.RestoreMember restore:
-                // The next attempt uses the latest manifest in Git.
+                // The operator's next attempt to recreate the StatefulSet uses the latest manifest in Git.
                 refusals?.NoteSet(restore.Index);
                 return null;
             default:

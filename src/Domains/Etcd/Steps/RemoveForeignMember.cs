@@ -6,8 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Removes a member of the imported cluster by calling MemberRemove. The operator does not manage that member's process, which exits
-    /// after the removal.
+    /// Removes an original member of the imported cluster by calling MemberRemove. The operator does not manage that member's process. The
+    /// process exits on its own after the removal.
     /// </summary>
     public sealed record RemoveForeignMember(ForeignMember Member) : EtcdStep, IGatedStep
     {

@@ -6,8 +6,9 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Removes a member that the operator did not add and that has never started. If its peer URL matches the cluster's naming scheme, the
-    /// step first verifies that the record is unchanged. This check protects a member that another operator instance has just added.
+    /// Removes a member that the operator did not add and that has never started. If the member's peer URL matches the cluster's naming
+    /// scheme, the step first verifies that the cluster record has not changed since the observation. This check protects a member that
+    /// another operator instance has just added.
     /// </summary>
     public sealed record RemoveUnknownMember(ulong MemberId, string PeerUrl) : EtcdStep, IGatedStep
     {

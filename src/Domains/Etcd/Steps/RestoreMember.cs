@@ -12,7 +12,7 @@ public abstract partial record EtcdStep
     /// </summary>
     public sealed record RestoreMember(int Index, bool VoterRole) : EtcdStep
     {
-        /// <summary>The cluster's incarnation ID if the record is missing. Null if the record provides the ID.</summary>
+        /// <summary>The cluster's UID, for use when the cluster record is missing. Null if the record provides the UID.</summary>
         public string? Incarnation { get; init; }
 
         public override StepDescription Describe(EtcdLive before) =>

@@ -7,9 +7,9 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Creates the PVC of a cluster's first member and starts the pod that restores a snapshot to it.</summary>
+    /// <summary>Creates the PVC of a cluster's first member and starts the pod that restores a snapshot to that PVC.</summary>
     /// <param name="Index">The index of the first member.</param>
-    /// <param name="Incarnation">The incarnation ID of the restored cluster.</param>
+    /// <param name="Incarnation">The UID of the restored cluster.</param>
     public sealed record RestoreSnapshot(int Index, string Incarnation, EtcdRestore From) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
@@ -48,7 +48,9 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        /// <summary>Returns the UID for the modeled PVC, which must differ from the UID of an earlier PVC with the same name.</summary>
+        /// <summary>
+        /// Returns the UID for the simulated PVC. The UID must differ from the UID of any earlier PVC with the same name.
+        /// </summary>
         private string ClaimUid(EtcdLive live)
         {
             var uid = $"claim-{Index}";

@@ -10,8 +10,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Removes previous CAs from the trust bundle, which causes another restart of each member. This step runs after the overlap period
-    /// ends and no active certificate is signed by those CAs.
+    /// Removes previous CAs from the trust bundle, which causes another restart of each member. This step runs once no certificate from
+    /// those CAs is in use and the period for trusting both old and new CAs has ended.
     /// </summary>
     /// <param name="Keys">The key IDs of the CAs, in the format of <see cref="AuthorityLive.Leaving"/>.</param>
     public sealed record RetireAuthority(string Keys) : EtcdStep

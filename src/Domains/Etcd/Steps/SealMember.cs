@@ -5,7 +5,10 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Seals the boot ConfigMap by setting the cluster state to <c>existing</c> and listing only this member.</summary>
+    /// <summary>
+    /// Seals a member's boot ConfigMap, so that the member can start only from its existing data. A sealed ConfigMap sets the initial
+    /// cluster state to <c>existing</c> and lists only this member.
+    /// </summary>
     public sealed record SealMember(int Index) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>

@@ -9,13 +9,13 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Starts a learner for the first time. Applies a boot ConfigMap with the state <c>existing</c> and the current member list, and then
-    /// the StatefulSet.
+    /// Starts a learner for the first time. The step applies the boot ConfigMap and then the StatefulSet. The ConfigMap sets the initial
+    /// cluster state to <c>existing</c> and contains the current etcd member list.
     /// </summary>
     /// <remarks>
-    /// With TLS, the order is reversed. Peers reject a certificate until its DNS name resolves to the caller's address, and a joining
-    /// member exits after one failed attempt. While the boot ConfigMap is missing, the pod gets an address and a DNS name, but the kubelet
-    /// does not start etcd.
+    /// With TLS, the StatefulSet is applied first. Peers reject the learner's certificate until the certificate's DNS name resolves to the
+    /// learner's address, and a joining member exits after one failed attempt. While the boot ConfigMap is missing, the pod gets an address
+    /// and a DNS name, but the kubelet does not start etcd.
     /// </remarks>
     public sealed record StartMember(int Index, ImmutableArray<MemberEntry> InitialCluster) : EtcdStep
     {
@@ -50,7 +50,7 @@ public abstract partial record EtcdStep
                 await execution.ApplyFirstStatefulSetAsync(Index, cancellationToken);
             }
 
-            // Stop waiting after the grace period. The planner can report why the pod does not start only after the boot ConfigMap exists.
+            // Stop waiting after the grace period. Until the boot ConfigMap exists, the planner cannot report why the pod fails to start.
             if (!MemberHealth.IsSilentForLong(member) && await FindWaitReasonAsync(member, execution, cancellationToken) is { } reason)
             {
                 return new StepOutcome.NotYet(reason);

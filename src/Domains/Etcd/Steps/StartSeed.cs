@@ -7,14 +7,14 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Starts the seed, which is the first member of a cluster. Applies a boot ConfigMap with the state <c>new</c> that lists only the
-    /// seed, and then the StatefulSet.
+    /// Starts the seed, which is the first member of a cluster. The step applies the boot ConfigMap and then the StatefulSet. The ConfigMap
+    /// sets the initial cluster state to <c>new</c> and lists only the seed.
     /// </summary>
     public sealed record StartSeed(int Index) : EtcdStep
     {
         /// <summary>
-        /// Whether the seed starts from restored data. Its boot ConfigMap is then sealed from the start, so that the seed can never create
-        /// an empty cluster.
+        /// True if the cluster's first member starts from restored data. The boot ConfigMap is then sealed immediately, so that the member
+        /// can never create an empty cluster.
         /// </summary>
         public bool IsRestored { get; init; }
 

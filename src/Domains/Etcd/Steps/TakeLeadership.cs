@@ -6,7 +6,8 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Transfers leadership from a member of the imported cluster to a managed member by calling MoveLeader on the current leader.
+    /// Transfers leadership from an original member of the imported cluster to one of the operator's members. The step calls MoveLeader on
+    /// the current leader.
     /// </summary>
     /// <param name="Url">The client URL of the current leader.</param>
     public sealed record TakeLeadership(ForeignMember From, string Url, int ToIndex, ulong ToId) : EtcdStep, IGatedStep

@@ -17,8 +17,8 @@ public abstract partial record EtcdStep
     public sealed record TakeSnapshot(string File, string Place, int Index, EtcdVersion Of, string Image) : EtcdStep
     {
         /// <summary>
-        /// The image of the target version, which is tested on a copy of the snapshot before any member runs it. Null if the member's own
-        /// image serves the copy.
+        /// The image of the target etcd version. The pod tests this image on a copy of the snapshot before any member runs the image. If
+        /// null, the pod tests the copy with the member's current image.
         /// </summary>
         public string? ServedBy { get; init; }
 
@@ -56,7 +56,8 @@ public abstract partial record EtcdStep
                     }
                     catch (KubernetesCallException refused) when (RefusedWrite.By(refused, key.Namespace) is not null)
                     {
-                        // The snapshot may still fit on the PVC. Otherwise, the snapshot pod reports the error.
+                        // Ignore the rejected expansion. The snapshot may still fit on the PVC, and the snapshot pod reports an error if it
+                        // does not.
                     }
                 }
             }

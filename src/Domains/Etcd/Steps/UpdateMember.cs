@@ -12,13 +12,13 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>
-    /// Restarts a member with its existing data by applying the desired StatefulSet and then terminating the old pod. A healthy voter in a
-    /// cluster of three or more is evicted, so that the PodDisruptionBudget can block the restart during a concurrent node drain. In all
-    /// other cases, the pod is deleted directly.
+    /// Restarts a member with its existing data by applying the desired StatefulSet and then terminating the old pod. If the member is a
+    /// healthy voter in a cluster of three or more, the pod is evicted. The PodDisruptionBudget can then block the restart during a
+    /// concurrent node drain. In all other cases, the pod is deleted directly.
     /// </summary>
     /// <param name="From">The version that the member reports. Null if the member does not respond.</param>
     /// <param name="NoReturn">
-    /// Whether this is the last member on the older minor version, and its restart raises the cluster version irreversibly.
+    /// True if this restart raises the cluster version irreversibly, because no other member runs the older minor version.
     /// </param>
     public sealed record UpdateMember(int Index, EtcdVersion? From, EtcdVersion To, bool NoReturn) : EtcdStep, IGatedStep
     {
@@ -133,8 +133,8 @@ public abstract partial record EtcdStep
         }
 
         /// <summary>
-        /// Returns the rendered StatefulSet with manual changes preserved. This applies in report mode, where the restart only updates the
-        /// trusted CAs.
+        /// Returns the rendered StatefulSet with manual changes preserved. This method is used in <c>report</c> mode, where a restart only
+        /// updates the trusted CAs.
         /// </summary>
         private async Task<V1StatefulSet> KeepChangesAsync(
             V1StatefulSet rendered,
@@ -173,8 +173,8 @@ public abstract partial record EtcdStep
             };
 
         /// <summary>
-        /// Returns whether the member's data may be too new for the target version. The storage version may have changed since the
-        /// observation, and it was unknown if the member was unresponsive.
+        /// Returns whether the member's data may be too new for the target version. The planner's check is not sufficient, because the
+        /// storage version may have changed since the observation. The member may also have been unresponsive at that time.
         /// </summary>
         private bool IsTooNew(EndpointStatus now, bool wasSilent) =>
             now.StorageVersion?.IsOfNewerMinorThan(To) == true

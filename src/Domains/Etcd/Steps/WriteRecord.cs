@@ -6,23 +6,25 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Creates or replaces the record, using compare-and-swap on the observed resource version.</summary>
+    /// <summary>Creates or replaces the cluster's record ConfigMap, using compare-and-swap on the observed resource version.</summary>
     /// <param name="Why">A description of the change to the record.</param>
     public sealed record WriteRecord(EtcdRecord Record, string Why) : EtcdStep
     {
         /// <summary>
-        /// The name of a conflicting operator instance, which this write notifies of the conflict. Null if no conflict exists.
+        /// The name of another operator instance that also writes this cluster record. This write flags the conflict for that instance.
+        /// Null if no conflict exists.
         /// </summary>
         public string? Contender { get; init; }
 
         /// <summary>
-        /// Whether this write requests a fresh snapshot before a disruptive step. If so, it waits for the same maintenance window as that
-        /// step.
+        /// True if this write requests a fresh snapshot before a disruptive step. The write then waits for the same maintenance window as
+        /// the disruptive step.
         /// </summary>
         public bool PrecedesDisruption { get; init; }
 
         /// <summary>
-        /// Whether this write announces a member's restart with another version, or the snapshot right before that restart.
+        /// Whether this write records the decision to restart a member with a different etcd version, or requests the snapshot right before
+        /// that restart.
         /// </summary>
         internal bool BeginsAnotherVersion =>
             PrecedesDisruption || (Record is { Intent: EtcdIntent.Update { From: { } from }, Accepted.Spec.Version: var to } && from != to);
@@ -39,7 +41,7 @@ public abstract partial record EtcdStep
                 return StopMembers(before);
             }
 
-            // After a restart is announced, the planner does not treat the unresponsive member as lost.
+            // Once a restart is recorded, the planner no longer treats the member as lost if it is unresponsive.
             var announced = Announced(before);
             return new()
             {
@@ -50,7 +52,7 @@ public abstract partial record EtcdStep
                 Risk = RiskClass.None,
                 Undo = "the former objects are applied again",
                 IsMinor = true,
-                // An announcement takes effect before the announced step runs, so it must wait for the same maintenance window.
+                // A restart or removal counts as started once it is recorded, so this write must wait for the maintenance window.
                 IsDisruptive = announced is not null || BeginsDeletion(before) || PrecedesDisruption,
             };
         }
@@ -59,7 +61,9 @@ public abstract partial record EtcdStep
         internal bool StopsCluster(EtcdLive before) =>
             before.Membership is not null && (BeginsDeletion(before) || PutsInPlace(before) is not null);
 
-        /// <summary>Returns the member restart or removal that this write newly announces, or null otherwise.</summary>
+        /// <summary>
+        /// Returns the member restart or removal that this write adds to the cluster record, or null if the write adds neither.
+        /// </summary>
         private EtcdIntent? Announced(EtcdLive before) =>
             before.Record is { } record
             && record.Intent != Record.Intent
@@ -68,13 +72,15 @@ public abstract partial record EtcdStep
                 : null;
 
         /// <summary>
-        /// Returns whether this write starts the deletion of a cluster. A cluster that was never bootstrapped has no clients and is
-        /// ignored.
+        /// Returns whether this write starts the deletion of a cluster. Returns false for a cluster that was never bootstrapped, because
+        /// such a cluster has no clients.
         /// </summary>
         private bool BeginsDeletion(EtcdLive before) =>
             before.Record is { ClusterId: not null, Deleted: null } && Record.Deleted is not null;
 
-        /// <summary>Returns the snapshot that replaces all of the cluster's data as a result of this write, or null otherwise.</summary>
+        /// <summary>
+        /// If this write starts replacing the cluster's data with a restored snapshot, returns that snapshot. Otherwise returns null.
+        /// </summary>
         private EtcdRestore? PutsInPlace(EtcdLive before) =>
             before.Record?.Successor is { IsRestored: false } && Record.Successor is { IsRestored: true } successor ? successor.From : null;
 
@@ -128,8 +134,8 @@ public abstract partial record EtcdStep
         }
 
         /// <summary>
-        /// Clears the etcd observations if this write starts a new incarnation or ends a reverted import. In both cases, the observer stops
-        /// querying the previous members.
+        /// Clears the observed etcd state if this write replaces the cluster with a new one or finishes reverting an import. In both cases,
+        /// the observer stops querying the previous members.
         /// </summary>
         private EtcdLive Unasked(EtcdLive live) =>
             live.Record is null
@@ -143,8 +149,9 @@ public abstract partial record EtcdStep
                 };
 
         /// <summary>
-        /// Returns the snapshot that is pending after this write. A manual request is pending until its result is recorded, and a scheduled
-        /// one until backups are disabled. The first backup is due immediately. Later backups depend on the clock, which is not modeled.
+        /// Returns the snapshot that is pending after this write. An on-demand snapshot is pending until its result is recorded. A
+        /// scheduled snapshot is pending until backups are disabled. The first backup is due immediately. Later backups are not simulated,
+        /// because the model has no clock.
         /// </summary>
         private string? Asked(EtcdLive live)
         {
