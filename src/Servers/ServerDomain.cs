@@ -11,7 +11,9 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Servers;
 
-/// <summary>The base class for domains whose clusters consist of servers that load configuration files.</summary>
+/// <summary>
+/// The base class for workloads that consist of servers that load configuration files, such as Prometheus and Alertmanager.
+/// </summary>
 /// <typeparam name="TDesired">The desired state of a cluster, built from its manifest.</typeparam>
 /// <typeparam name="TLive">The observed state of a cluster.</typeparam>
 public abstract class ServerDomain<TDesired, TLive>(DomainServices services, KubernetesView view)
@@ -22,7 +24,10 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
     /// <summary>Returns the name of the Secret that stores the last known good state.</summary>
     protected abstract string GetConfirmedName(ClusterKey cluster);
 
-    /// <summary>Restores a stored manifest, which uses the last known good versions of its selected resources.</summary>
+    /// <summary>
+    /// Rebuilds a manifest from the copy that is stored in Kubernetes. The rebuilt manifest uses the last known good versions of its
+    /// selected resources.
+    /// </summary>
     protected abstract ClusterDocument Recall(ClusterKey cluster, FollowedDocument followed);
 
     /// <inheritdoc/>
@@ -36,8 +41,8 @@ public abstract class ServerDomain<TDesired, TLive>(DomainServices services, Kub
 
         var document = Recall(cluster, accepted) with { Policy = source.Policy };
 
-        // The operator writes no state for a paused cluster, so only the status branch records the pause. If the status cannot be read,
-        // assume that the cluster is paused.
+        // The operator writes no state to Kubernetes for a paused cluster, so only the cluster's status in Git records the pause. If the
+        // status cannot be read, assume that the cluster is paused.
         return DesiredOf(document, new(source.Repository, accepted.Commit, source.Mode), before: null) with
         {
             WasPaused = source.StatusUnread is not null || source.Written()?.Phase == ClusterPhase.Suspended,

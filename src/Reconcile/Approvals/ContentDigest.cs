@@ -9,7 +9,8 @@ public static class ContentDigest
     private const int Length = 16;
 
     /// <summary>
-    /// Computes the digest. The length of each part is included, so that moving text from one part to the next changes the digest.
+    /// Computes the digest of a list of strings. The digest includes the length of each string, so moving text from one string to the next
+    /// changes the digest.
     /// </summary>
     public static string Compute(IEnumerable<string> parts)
     {

@@ -14,8 +14,8 @@ namespace GitOpsOperator.Reconcile.Approvals;
 public sealed record DataEffect(string Name, string Before, string Loss);
 
 /// <summary>
-/// Computes the digest that approves specific effects on a specific cluster. The digest does not depend on health, leadership or time, so a
-/// digest from a pull request is still valid after the merge.
+/// Computes the digest that a user adds to a manifest to approve specific data losses on one cluster. The digest does not depend on the
+/// cluster's health, its leader or the time. A digest shown in a pull request is therefore still valid after the merge.
 /// </summary>
 public static class ApprovalDigest
 {

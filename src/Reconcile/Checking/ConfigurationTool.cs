@@ -8,8 +8,8 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Reconcile.Checking;
 
 /// <summary>
-/// The resource limits for parsing a configuration. The operator rejects a configuration that exceeds them, because the server would pay
-/// the same cost on every reload.
+/// The CPU and memory limits for parsing a server configuration. The operator rejects a configuration that exceeds these limits, because
+/// the server would need the same resources on every reload.
 /// </summary>
 /// <param name="Memory">The memory limit in bytes.</param>
 public sealed record ReadingCost(TimeSpan ProcessorTime, long Memory);
@@ -21,8 +21,8 @@ public sealed record ReadingCost(TimeSpan ProcessorTime, long Memory);
 public static partial class ConfigurationTool
 {
     /// <summary>
-    /// The maximum input size of one run, in bytes. The input files are written to <c>/tmp</c>. The manifests in <c>deploy/</c> provide
-    /// several times this much space there.
+    /// The maximum input size of one tool run, in bytes. The operator writes the input files to <c>/tmp</c>. The manifests in
+    /// <c>deploy/</c> make the <c>/tmp</c> volume several times larger than this limit.
     /// </summary>
     public const int MaxTextBytes = 64 << 20;
 
@@ -36,12 +36,15 @@ public static partial class ConfigurationTool
     private static readonly SemaphoreSlim Runs = new(MaxRuns);
 
     /// <summary>
-    /// One queue for each service account. A run waits in its account's queue before it enters the global queue, so other teams do not wait
-    /// for one team's entire backlog.
+    /// One queue of tool runs for each service account. A run waits in its account's queue before it enters the global queue. A team with
+    /// many pending runs therefore cannot delay other teams for long.
     /// </summary>
     private static readonly ConcurrentDictionary<string, SemaphoreSlim> RunsByAccount = [];
 
-    /// <summary>The wall-clock timeout of a run. A timeout means that the machine is overloaded, so the result is inconclusive.</summary>
+    /// <summary>
+    /// The wall-clock timeout of a tool run. A timeout means that the machine is overloaded, so it does not show whether the configuration
+    /// is valid.
+    /// </summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
@@ -193,7 +196,8 @@ public static partial class ConfigurationTool
 
     private static string OneLine(string said, string[] files)
     {
-        // Remove the tool's log lines. They start with a timestamp, so the same error would produce a different message on every run.
+        // Remove the tool's log lines from the error message. Log lines start with a timestamp, so they would make the message differ on
+        // every run.
         var words = files
             .Aggregate(LogLine().Replace(said, ""), (words, file) => words.Replace(file, "the file", StringComparison.Ordinal))
             .Replace("FAILED:", "", StringComparison.Ordinal)

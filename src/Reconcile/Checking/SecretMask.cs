@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Reconcile.Checking;
 
 /// <summary>
-/// Redacts secrets from a program's messages about its configuration. Programs often quote, escape or truncate a value that they reject, so
-/// these forms are redacted too.
+/// Redacts secrets from the error messages that a program prints about its configuration. Programs often quote, escape or truncate a
+/// rejected value, so quoted, escaped and truncated secrets are also redacted.
 /// </summary>
 public static partial class SecretMask
 {
@@ -23,7 +23,8 @@ public static partial class SecretMask
     /// <param name="words">The message, which <see cref="Shorten"/> may have truncated.</param>
     public static string Hide(string words, IReadOnlyCollection<string> secrets)
     {
-        // A value of the wrong type may be a secret that was put in the wrong field, so it may be missing from the known secrets.
+        // Redact every value in a type mismatch error. The value may be a secret in the wrong field, and the list of known secrets would
+        // not contain it.
         words = OfWrongType().Replace(words, Mark);
         var all = secrets.Where(secret => secret.Length >= Shortest).ToList();
         var forms = all.SelectMany(Forms).Where(form => form.Length >= Shortest).Distinct().OrderByDescending(form => form.Length).ToList();
@@ -51,9 +52,7 @@ public static partial class SecretMask
         return words[..(space > length / 2 ? space : length)] + CutOff;
     }
 
-    /// <summary>
-    /// Redacts the end of a truncated message, which may be a prefix of a secret or a fragment without its closing quote.
-    /// </summary>
+    /// <summary>Redacts the end of a truncated message. The message may end in the middle of a secret or of a quoted value.</summary>
     private static string HideAtEnd(string words, List<string> secrets, List<string> forms)
     {
         var quoted = words.LastIndexOfAny(['"', '\'', '`']) + 1;
@@ -67,7 +66,8 @@ public static partial class SecretMask
     }
 
     /// <summary>
-    /// Returns the index of a prefix of the secret at the end of the message, or the message's length if there is no such prefix.
+    /// If the message ends with the first characters of the secret, returns the index where those characters start. Otherwise, returns the
+    /// length of the message.
     /// </summary>
     private static int BeginningAtEnd(string words, string secret)
     {

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Commands;
 
-/// <summary>The services that the program provides to domain-specific commands.</summary>
+/// <summary>The services that are available to the CLI commands for etcd, Prometheus and Alertmanager.</summary>
 /// <param name="Connect">
 /// Connects to the API server that <c>--kubeconfig</c> and <c>--context</c> select. Pass null for a flag that is not set. The caller
 /// disposes of the connection.

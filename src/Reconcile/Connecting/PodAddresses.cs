@@ -8,7 +8,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Connecting;
 
-/// <summary>A port of a pod.</summary>
 internal readonly record struct PodPort(ObjectKey Pod, int Port);
 
 /// <summary>Resolves an in-cluster network address to a pod.</summary>

@@ -8,13 +8,15 @@ using k8s;
 namespace GitOpsOperator.Reconcile.Connecting;
 
 /// <summary>
-/// Opens connections to members. Connections are direct inside the Kubernetes network, and use port forwarding through the API server from
-/// outside. Host names, certificates and protocols work the same on both routes. The route is detected on first use and cached.
+/// Opens connections to the pods of managed clusters. Inside the Kubernetes network, the operator connects directly. From outside, it uses
+/// port forwarding through the API server. Host names, certificates and protocols work the same on both routes. The first connection
+/// detects which route to use, and later connections reuse the result.
 /// </summary>
 public sealed class PodConnections : IDisposable
 {
     /// <summary>
-    /// The timeout for a member's response. It allows for the several round trips that a first request needs on a high-latency link.
+    /// The timeout for a member's response. The timeout is long enough for a first request over a high-latency link, which needs several
+    /// round trips.
     /// </summary>
     public static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
 
@@ -37,16 +39,18 @@ public sealed class PodConnections : IDisposable
     private Task<bool?>? _isInside;
     private volatile bool _hasReachedDirectly;
 
-    /// <param name="serverName">The name in the API server's certificate, or null if it matches the host in the server's URL.</param>
+    /// <param name="serverName">
+    /// The name in the API server's certificate, or null if that name matches the host in the server's URL.
+    /// </param>
     /// <param name="isInPod">Whether the program runs in a pod of the Kubernetes cluster that it connects to.</param>
     /// <param name="goesOn">
-    /// Whether the program observes the cluster repeatedly, and can therefore wait for a ready pod to detect the route. A CLI command
-    /// observes only once, even if no member is ready.
+    /// True if the program observes the cluster repeatedly. Such a program can wait until a pod is ready before it chooses between direct
+    /// connections and port forwarding. A CLI command cannot wait, because it observes the cluster only once.
     /// </param>
     public PodConnections(Kubernetes client, string? serverName, bool isInPod, TimeProvider time, bool goesOn = false) =>
         (_addresses, _forwarding, _isInPod, _time, _goesOn) = (new(client), new(client, serverName), isInPod, time, goesOn);
 
-    /// <summary>Registers the pod for a host name that does not contain the pod's name.</summary>
+    /// <summary>Maps a host name to a pod. Use this method if the host name does not contain the pod's name.</summary>
     public void Add(string host, ObjectKey pod) => _addresses.Add(host, pod);
 
     /// <summary>Opens a connection for <see cref="SocketsHttpHandler.ConnectCallback"/>.</summary>
@@ -64,7 +68,8 @@ public sealed class PodConnections : IDisposable
             return await ForwardAsync(address, found, cancellationToken);
         }
 
-        // The route is still unknown. If the program runs in a different Kubernetes cluster, the name could resolve to a member there.
+        // The program may be running in a different Kubernetes cluster. In that case, the host name could resolve to a pod of the wrong
+        // cluster.
         if (isInside is null && !IPAddress.TryParse(address.Host, out _))
         {
             throw new IOException($"pod {found.Pod} is not there yet, or not ready");
@@ -78,7 +83,7 @@ public sealed class PodConnections : IDisposable
             _hasReachedDirectly = true;
             if (isInside == true)
             {
-                // Discard the port forwarding attempts that were made before the route was known.
+                // A direct connection works, so discard the results of earlier port forwarding attempts.
                 _forwarded.Clear();
             }
 
@@ -92,8 +97,8 @@ public sealed class PodConnections : IDisposable
     }
 
     /// <summary>
-    /// A variant of <see cref="EnsureReached"/> for a program that observes repeatedly. Throws only if the route to all members is broken,
-    /// for example because a permission is missing.
+    /// Throws only if port forwarding fails for all members, for example because a permission is missing. Programs that observe a cluster
+    /// repeatedly call this method instead of <see cref="EnsureReached"/>.
     /// </summary>
     /// <exception cref="CommandException">No member has been reached, and the cause is not specific to one pod.</exception>
     public void EnsureWay()
@@ -124,8 +129,8 @@ public sealed class PodConnections : IDisposable
     }
 
     /// <summary>
-    /// Returns a note that members were unresponsive through port forwarding. Returns null if the list is empty or the connections were
-    /// direct.
+    /// Returns a message that names the members that did not respond through port forwarding. Returns null if <c>members</c> is empty or
+    /// the connections were direct.
     /// </summary>
     public string? NoteOnSilent(IReadOnlyCollection<string> members) =>
         members.Count == 0 || _forwarded.IsEmpty
@@ -168,10 +173,10 @@ public sealed class PodConnections : IDisposable
     }
 
     /// <summary>
-    /// Clears the cached route so that the next connection detects it again. DNS records appear and disappear with their pods, so an
-    /// earlier result can be outdated.
+    /// Clears the cached choice between direct connections and port forwarding, so that the next connection chooses again. The choice can
+    /// become outdated because it depends on DNS records, which appear and disappear with their pods.
     /// </summary>
-    /// <param name="answer">The detection result to clear. A newer result is kept.</param>
+    /// <param name="answer">The cached result to clear. If another result has replaced it, the cache is not cleared.</param>
     private void Forget(Task<bool?>? answer)
     {
         lock (_gate)
@@ -187,7 +192,7 @@ public sealed class PodConnections : IDisposable
     {
         var key = $"{address.Host}:{address.Port}";
 
-        // Record a pending failure first, because the caller may cancel before the API server responds.
+        // Record the attempt as failed until it succeeds, because the caller may cancel before the API server responds.
         _forwarded.TryAdd(key, PortForwardException.Pending(found.Pod));
         try
         {

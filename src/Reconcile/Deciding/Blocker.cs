@@ -15,18 +15,23 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
         : this(kind, reason, remedy.ToString()) => Cures = remedy.Cures;
 
     /// <summary>
-    /// The annotations and commands in <see cref="Remediation"/>, as structured data. Empty if the remediation contains neither.
+    /// The annotations and commands that <see cref="Remediation"/> mentions, as structured data. Empty if the remediation mentions no
+    /// annotation or command.
     /// </summary>
-    /// <remarks>Recordings omit the cures. No decision depends on them, and <see cref="Remediation"/> contains their text.</remarks>
+    /// <remarks>
+    /// Recordings of reconcile passes omit this property. No decision depends on it, and <see cref="Remediation"/> contains the same text.
+    /// </remarks>
     [JsonIgnore]
     public ImmutableArray<Cure> Cures { get; init; } = [];
 
-    /// <summary>The digest that the manifest must approve, or null if an approval would not unblock the change.</summary>
+    /// <summary>
+    /// The digest that the user must add to the manifest to approve the change. Null if an approval would not unblock the change.
+    /// </summary>
     public string? Approval { get; init; }
 
     /// <summary>
-    /// Returns whether only an approval or a changed manifest can clear this blocker. Also checks the rule, because reports from older
-    /// operator releases do not contain the digest.
+    /// Returns true if the only way to clear this blocker is to approve the change or edit the manifest. The method checks the rule as well
+    /// as the approval digest, because reports from older operator releases contain no digest.
     /// </summary>
     public bool NeedsApproval() => Approval is not null || Kind == ReconcileBlockers.NeedsApproval;
 
@@ -36,14 +41,15 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     /// </summary>
     public bool OffersApproval() => NeedsApproval() || Remediation.Contains(ClusterDocument.ApprovalAnnotation, StringComparison.Ordinal);
 
-    /// <summary>Whether the operator rejected the newest manifest in Git, so that only a new commit can clear this blocker.</summary>
+    /// <summary>True if the operator rejected the newest manifest in Git. In that case, only a new commit can clear this blocker.</summary>
     public bool RefusesDocument { get; init; }
 
     /// <summary>The stable ID of the rule, in kebab-case.</summary>
     public string Rule => Kind.Id;
 
     /// <summary>
-    /// Compares two blockers without their cures. The remediation text already contains the cures, and arrays compare by reference.
+    /// Compares two blockers, ignoring <c>Cures</c>. That array would be compared by reference, and the remediation text already contains
+    /// the same information.
     /// </summary>
     public bool Equals(Blocker? other) =>
         other is not null && (Kind, Reason, Remediation, Approval) == (other.Kind, other.Reason, other.Remediation, other.Approval);

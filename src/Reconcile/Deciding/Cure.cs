@@ -18,14 +18,17 @@ public abstract record Cure
     /// <param name="Digest">One or more digests, separated by commas.</param>
     public sealed record Approve(string Digest) : Cure
     {
-        /// <summary>The members whose data is lost. Empty if the loss affects all members or no member.</summary>
+        /// <summary>The members that would lose their data. Empty if the loss affects all members or no member.</summary>
         public ImmutableArray<string> Members { get; init; } = [];
 
         /// <inheritdoc/>
         public override string Text => $"{ClusterDocument.ApprovalAnnotation}: \"{Digest}\"";
     }
 
-    /// <summary>A manifest annotation that deletes one specific incarnation of a cluster.</summary>
+    /// <summary>
+    /// A manifest annotation that makes the operator delete the cluster with a specific UID. The annotation does not apply to a recreated
+    /// cluster with the same name.
+    /// </summary>
     /// <param name="Uid">The UID of the cluster.</param>
     public sealed record DeleteCluster(string Uid) : Cure
     {

@@ -1,8 +1,8 @@
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>
-/// A planner's decision about the next step. Reconcile passes, plans and model checks all use this type. <c>ClusterDomain</c> documents how
-/// the engine handles each kind of decision.
+/// A planner's decision about the next step for a cluster. Reconcile passes, plans and model checks all use this type. <c>ClusterDomain</c>
+/// documents how the reconcile loop handles each kind of decision.
 /// </summary>
 public abstract record Decision<TStep>
 {

@@ -1,9 +1,8 @@
 namespace GitOpsOperator.Reconcile.Deciding;
 
-/// <summary>Describes decisions as text.</summary>
 public static class DecisionText
 {
-    /// <summary>Formats a decision as one line, including the reason if the decision is not a step.</summary>
+    /// <summary>Formats a decision as one line. If the decision is not to execute a step, the line includes the reason.</summary>
     /// <param name="sentence">Returns the step as an imperative sentence without a period.</param>
     public static string Format<TStep>(Decision<TStep> decision, Func<TStep, string> sentence) =>
         decision switch

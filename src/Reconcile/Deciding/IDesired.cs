@@ -2,7 +2,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Deciding;
 
-/// <summary>The desired state of one cluster, of any domain.</summary>
+/// <summary>The desired state of one etcd, Prometheus or Alertmanager cluster.</summary>
 public interface IDesired
 {
     ClusterKey Cluster { get; }

@@ -55,7 +55,8 @@ public static class ReconcileBlockers
     public static readonly BlockerRule ForeignObjects = new("foreign-objects");
 
     /// <summary>
-    /// The remediation for foreign objects. It starts with the case in which this operator created them under a previous <c>operatorId</c>.
+    /// The remediation for objects that belong to another owner. The text first covers the case in which this operator created the objects
+    /// under a previous <c>operatorId</c>.
     /// </summary>
     public const string ForeignObjectsRemediation =
         "Delete nothing that runs. If this operator had another operatorId before, give it back in its configuration; if another operator "
@@ -109,8 +110,8 @@ public static class ReconcileBlockers
     public static readonly BlockerRule PassFailed = new("pass-failed");
 
     /// <summary>
-    /// Extends a blocker with the repairs that the policy forbids for the last accepted manifest. This warns the user before such a repair
-    /// is needed.
+    /// Extends a blocker with the repairs that the repository's policy forbids while the cluster uses its last accepted manifest. The user
+    /// is therefore warned before such a repair is needed.
     /// </summary>
     /// <param name="held">The reason why the manifest in Git is not active.</param>
     public static Blocker WithForbiddenRepairs(Blocker held, PolicyViolations violations)
@@ -129,7 +130,9 @@ public static class ReconcileBlockers
         };
     }
 
-    /// <summary>Returns the blocker for a step or object that the policy forbids for the last accepted manifest.</summary>
+    /// <summary>
+    /// Returns the blocker for a step or object that the repository's policy forbids while the cluster uses its last accepted manifest.
+    /// </summary>
     /// <param name="what">A description of the step or object.</param>
     public static Blocker NotAllowed(string what, Finding violation) =>
         new(

@@ -21,7 +21,7 @@ public sealed class Remedy
     /// <summary>Called by the compiler for each interpolated string that becomes a remedy.</summary>
     public Remedy(int literalLength, int formattedCount) => _text = new(literalLength + (formattedCount * 16));
 
-    /// <summary>The embedded cures, in the order in which they appear in the text.</summary>
+    /// <summary>The annotations and commands that the remediation contains, in the order in which they appear in the text.</summary>
     public ImmutableArray<Cure> Cures => _cures.ToImmutable();
 
     public static Remedy operator +(Remedy first, Remedy second) => $"{first}{second}";

@@ -5,8 +5,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Loop;
 
 /// <summary>
-/// Decides whether a step may run now. A planner considers only one cluster, whereas admission also considers other clusters, maintenance
-/// windows and the stop switch.
+/// Decides whether a step may run now. A planner considers only one cluster. This check also considers changes to other clusters,
+/// maintenance windows, and whether a user has stopped all changes.
 /// </summary>
 public interface IAdmission
 {
@@ -16,10 +16,16 @@ public interface IAdmission
     /// <returns>The reason why the step must wait, or null if it may run.</returns>
     Denied? Ask(StepRequest step);
 
-    /// <summary>Extends the cluster's slot after a completed step.</summary>
+    /// <summary>
+    /// Extends the cluster's disruption slot after a completed step. The slots limit how many clusters undergo a disruptive change at the
+    /// same time.
+    /// </summary>
     void Renew(ClusterKey cluster);
 
-    /// <summary>Releases the slot of a cluster that has finished or cannot continue.</summary>
+    /// <summary>
+    /// Releases the disruption slot of a cluster that has finished its change or cannot continue, so that another cluster can start a
+    /// change.
+    /// </summary>
     void Release(ClusterKey cluster);
 }
 

@@ -18,29 +18,32 @@ internal sealed class PassSchedule(
     private bool _isPostponed;
     private (long Requests, long Cluster, long Admission) _seen;
 
-    /// <summary>The number of consecutive failed passes.</summary>
+    /// <summary>The number of consecutive failed reconcile passes.</summary>
     public int Failures { get; private set; }
 
     /// <summary>Whether consecutive failures have increased the backoff to its maximum.</summary>
     public bool HasFailedForLong => Failures > 0 && Pause >= timing.Failure.Max;
 
-    /// <summary>The maximum delay before the next pass.</summary>
+    /// <summary>The maximum delay before the next reconcile pass.</summary>
     public TimeSpan Pause { get; private set; }
 
     /// <summary>
-    /// Marks the start of a pass. Call this method before reading any state, so that every later change triggers another pass.
+    /// Marks the start of a reconcile pass. Call this method before reading any state, so that every change after the read triggers another
+    /// pass.
     /// </summary>
     public void Begin() => _seen = (requests.Count, cluster.Count, admission.Count);
 
-    /// <summary>Waits for a manifest or request that arrives after the last call to <see cref="Begin"/>.</summary>
+    /// <summary>
+    /// Waits until a new manifest arrives or a reconcile pass is requested. Only events after the last call to <see cref="Begin"/> count.
+    /// </summary>
     public Task WaitForRequestAsync(CancellationToken cancellationToken) => requests.WaitAsync(_seen.Requests, cancellationToken);
 
-    /// <summary>Schedules the next pass immediately after a completed step.</summary>
+    /// <summary>Schedules the next reconcile pass without a delay, because a step has completed.</summary>
     public void AfterStep() => Set(TimeSpan.Zero, waits: 0, isPostponed: false);
 
-    /// <summary>Schedules the next pass with backoff while the cluster waits for an expected event.</summary>
-    /// <param name="due">The time until a timeout changes the observation, or null if no timeout is pending.</param>
-    /// <param name="isPostponed">Whether the step is waiting for admission.</param>
+    /// <summary>Schedules the next reconcile pass with backoff while the cluster waits for an expected event.</summary>
+    /// <param name="due">The time until a pending timeout expires and changes the observed state, or null if no timeout is pending.</param>
+    /// <param name="isPostponed">True if <c>IAdmission</c> has postponed the step.</param>
     public void AfterWaiting(TimeSpan? due, bool isPostponed)
     {
         var waits = _waits + 1;
@@ -53,11 +56,13 @@ internal sealed class PassSchedule(
         Set(pause, waits, isPostponed);
     }
 
-    /// <summary>Schedules the next pass at the resync interval for a cluster that is converged, blocked or refused.</summary>
-    /// <param name="isPostponed">Whether the step is waiting for admission.</param>
+    /// <summary>
+    /// Schedules the next reconcile pass after the resync interval. Used when the cluster is converged, blocked or refused.
+    /// </summary>
+    /// <param name="isPostponed">True if <c>IAdmission</c> has postponed the step.</param>
     public void AfterRest(bool isPostponed) => Set(timing.Resync, waits: 0, isPostponed);
 
-    /// <summary>Schedules a retry of a failed pass with backoff.</summary>
+    /// <summary>Schedules a retry of a failed reconcile pass with backoff.</summary>
     public void AfterFailure()
     {
         Failures++;
@@ -65,7 +70,7 @@ internal sealed class PassSchedule(
         Pause = timing.Failure.After(Failures);
     }
 
-    /// <summary>Waits until the next pass is due.</summary>
+    /// <summary>Waits until the next reconcile pass is due.</summary>
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
         if (Pause == TimeSpan.Zero)
@@ -77,7 +82,8 @@ internal sealed class PassSchedule(
         var pause = Task.Delay(Pause, time, stop.Token);
         List<Task> wakers = [pause, requests.WaitAsync(_seen.Requests, stop.Token)];
 
-        // Ignore object changes after a failure. If each failed pass changed an object, the loop would otherwise bypass the backoff.
+        // Ignore changes to Kubernetes objects after a failed pass. Otherwise, a pass that changes an object and then fails would trigger
+        // its own retry and bypass the backoff.
         if (Failures == 0)
         {
             wakers.Add(cluster.WaitAsync(_seen.Cluster, stop.Token));

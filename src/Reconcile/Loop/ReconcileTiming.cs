@@ -6,18 +6,20 @@ namespace GitOpsOperator.Reconcile.Loop;
 public sealed record ReconcileTiming
 {
     /// <summary>
-    /// The maximum delay between passes for an idle cluster. Changes in Kubernetes trigger a pass earlier, so the resync serves to detect
-    /// changes inside the cluster's own processes. Default: 15 s.
+    /// The maximum delay between reconcile passes for an idle cluster. A change to a Kubernetes object triggers a pass sooner. The periodic
+    /// pass detects changes inside the cluster's processes, which Kubernetes does not report. Default: 15 s.
     /// </summary>
     public TimeSpan Resync { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>The delay between passes while the cluster waits for an expected event. Default: 0.5 s, doubling up to 4 s.</summary>
+    /// <summary>
+    /// The delay between reconcile passes while the cluster waits for an expected event. Default: 0.5 s, doubling up to 4 s.
+    /// </summary>
     public Backoff Progress { get; init; } = new(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(4));
 
-    /// <summary>The delay after a failed pass. Default: 1 s, doubling up to 1 min.</summary>
+    /// <summary>The delay after a failed reconcile pass. Default: 1 s, doubling up to 1 min.</summary>
     public Backoff Failure { get; init; } = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
-    /// <summary>The minimum delay before a pass that a change triggers. Default: 0.25 s.</summary>
+    /// <summary>The minimum delay between a change and the reconcile pass that the change triggers. Default: 0.25 s.</summary>
     public TimeSpan MinInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
     /// <summary>The timeout for steps that do not define their own limit. Default: 30 s.</summary>

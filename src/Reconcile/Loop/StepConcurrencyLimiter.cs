@@ -5,7 +5,9 @@ namespace GitOpsOperator.Reconcile.Loop;
 /// lag, and every decision would use an outdated observation.
 /// </summary>
 /// <param name="most">The maximum number of concurrent steps.</param>
-/// <param name="time">The clock that expires the turns of slow steps. If null, a step keeps its turn until it finishes.</param>
+/// <param name="time">
+/// The clock that determines when a slow step stops counting against the limit. If null, every step counts until it finishes.
+/// </param>
 #pragma warning disable CA1001 // SemaphoreSlim needs disposal only if its wait handle is used.
 public sealed class StepConcurrencyLimiter(int most, TimeProvider? time = null)
 #pragma warning restore CA1001
@@ -16,18 +18,21 @@ public sealed class StepConcurrencyLimiter(int most, TimeProvider? time = null)
     public const int Usual = 64;
 
     /// <summary>
-    /// The time after which a running step releases its turn. A slower step is usually waiting for a managed server, for example to load a
-    /// large configuration. Such a step puts no load on the API server.
+    /// The time after which a running step stops counting against the concurrency limit. A step that takes longer is usually waiting for a
+    /// managed server, for example while the server loads a large configuration. Such a step puts no load on the API server.
     /// </summary>
     public static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
 
     private readonly SemaphoreSlim _free = new(most);
     private int _waiting;
 
-    /// <summary>The number of clusters that wait for their turn.</summary>
+    /// <summary>The number of clusters that are waiting for permission to execute a step.</summary>
     internal int Waiting => Volatile.Read(ref _waiting);
 
-    /// <summary>Waits for a free turn, in the order of arrival. Dispose of the turn to free it.</summary>
+    /// <summary>
+    /// Waits for permission to execute a step. Callers are served in the order of arrival. Dispose of the result when the step has
+    /// finished.
+    /// </summary>
     public async Task<Turn> TakeAsync(CancellationToken cancellationToken)
     {
         var free = _free.WaitAsync(cancellationToken);
@@ -62,7 +67,9 @@ public sealed class StepConcurrencyLimiter(int most, TimeProvider? time = null)
             _end = time?.CreateTimer(_ => End(), state: null, Longest, Timeout.InfiniteTimeSpan);
         }
 
-        /// <summary>Whether the caller had to wait for this turn. If so, the caller's observation is outdated.</summary>
+        /// <summary>
+        /// True if the caller had to wait for permission. In that case, the caller's observation of the cluster is outdated.
+        /// </summary>
         public bool HasWaited { get; }
 
         public void Dispose()

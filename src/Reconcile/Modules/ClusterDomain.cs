@@ -89,18 +89,20 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <inheritdoc/>
     public virtual ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [];
 
-    /// <summary>The cached view of the Kubernetes objects that belong to the domain's clusters.</summary>
+    /// <summary>The cached Kubernetes objects of all clusters of this workload type.</summary>
     protected internal KubernetesView View { get; } = view;
 
     protected internal DomainServices Services { get; } = services;
 
-    /// <param name="before">The previous desired state in this operator process, or null if this is the first.</param>
+    /// <param name="before">
+    /// The cluster's previous desired state, or null if this operator process has not built a desired state for the cluster yet.
+    /// </param>
     protected internal abstract TDesired DesiredOf(ClusterDocument document, DocumentSource source, TDesired? before);
 
     /// <summary>
-    /// Rebuilds the last accepted desired state from the copy stored in Kubernetes. The engine calls this method if the manifest has been
-    /// unusable since the operator started. A cluster that was suspended in Git remains suspended. Returns null if the domain has no stored
-    /// copy.
+    /// Rebuilds the desired state from the last accepted manifest, which is stored in Kubernetes. The reconcile loop calls this method if
+    /// the manifest in Git has been unusable ever since the operator started. A cluster that was suspended in Git remains suspended.
+    /// Returns null if no manifest is stored.
     /// </summary>
     /// <param name="source">The information about the cluster that is available without the manifest.</param>
     protected internal virtual TDesired? Accepted(ClusterKey cluster, DocumentSource source) => null;
@@ -111,22 +113,28 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// </summary>
     protected internal virtual Finding? FindViolation(DocumentPolicy policy, TDesired recalled, TLive live, TStep step) => null;
 
-    /// <summary>Returns all policy violations of the last accepted manifest, or null if the domain does not store that manifest.</summary>
+    /// <summary>
+    /// Checks the last accepted manifest against the repository's policy and returns all violations. Returns null if this workload type
+    /// does not store accepted manifests.
+    /// </summary>
     protected internal virtual PolicyViolations? JudgeRecalled(DocumentPolicy policy, TDesired recalled, TLive live) => null;
 
     /// <summary>
-    /// Adds the policy violations of the last accepted manifest to the live state, so that the planner avoids forbidden steps.
+    /// Checks the last accepted manifest against the repository's policy and adds the violations to the live state. The planner can then
+    /// avoid forbidden steps.
     /// </summary>
     protected internal virtual TLive MarkRefused(DocumentPolicy policy, TDesired recalled, TLive live) => live;
 
     /// <summary>
-    /// Observes the cluster without changing it. The drift in the result has no timestamps yet, because the engine adds them later.
+    /// Observes the cluster without changing it. Drift entries in the result have no timestamps, because the reconcile loop adds them
+    /// later.
     /// </summary>
     protected internal abstract Task<TLive> ObserveAsync(TDesired desired, CancellationToken cancellationToken);
 
-    /// <summary>Observes the cluster for a plan. The default implementation calls <see cref="ObserveAsync"/>.</summary>
+    /// <summary>Observes the cluster in order to compute a plan. The default implementation calls <see cref="ObserveAsync"/>.</summary>
     /// <param name="seen">
-    /// The last observation of the cluster's reconcile loop, which is at most one resync interval old. Null if the loop has no observation.
+    /// The last observation that the cluster's reconcile loop made, which is at most one resync interval old. Null if the loop has no
+    /// observation.
     /// </param>
     protected virtual Task<TLive> ObserveForPlanAsync(TDesired desired, TLive? seen, CancellationToken cancellationToken) =>
         ObserveAsync(desired, cancellationToken);
@@ -139,10 +147,10 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal abstract (Decision<TStep> Decision, string Rule) Decide(TDesired desired, TLive live);
 
     /// <summary>
-    /// Makes an alternative decision while a disruptive step is postponed, for example until a maintenance window. Returns an independent
-    /// step that may run now, a further blocker, or null if neither exists.
+    /// Makes an alternative decision while a disruptive step is postponed, for example until a maintenance window opens. The result is
+    /// either an independent step that may run now, or an additional blocker. Returns null if there is no such step or blocker.
     /// </summary>
-    /// <param name="mayRun">Returns whether admission allows a step to run now.</param>
+    /// <param name="mayRun">Returns true if <c>IAdmission</c> allows a step to run now.</param>
     protected internal virtual (Decision<TStep> Decision, string Rule)? DecideMeanwhile(
         TDesired desired,
         TLive live,
@@ -166,18 +174,20 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal virtual bool IsUrgent(TLive live, TStep step) => IsUrgent(live);
 
     /// <summary>
-    /// Returns whether the live state shows that the step continues a change in progress. The operator completes such a change even outside
-    /// maintenance windows, and even if a different operator process started it.
+    /// Returns true if the step continues a change that is already in progress, according to the live state. The operator completes such a
+    /// change even outside maintenance windows, and even if a different operator process started the change.
     /// </summary>
     protected internal virtual bool HasBegun(TLive live, TStep step) => false;
 
-    /// <summary>Returns the time until a timeout changes this observation, or null if no timeout is pending.</summary>
+    /// <summary>
+    /// Returns the time until a pending timeout expires and changes the observed state. Returns null if no timeout is pending.
+    /// </summary>
     protected internal virtual TimeSpan? DueIn(TLive live) => null;
 
     /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>
     protected internal abstract ClusterReport Report(TDesired desired, TLive live, Decision<TStep> decision, string? note);
 
-    /// <summary>Annotates each drift entry with the action that the operator takes in the cluster's drift mode.</summary>
+    /// <summary>Adds to each drift entry the action that the operator takes. The action depends on the cluster's drift mode.</summary>
     protected internal abstract ImmutableArray<DriftEntry> ExplainDrift(TDesired desired, ImmutableArray<DriftEntry> entries);
 
     protected abstract PlanForecast Plan(TDesired desired, TLive live);
@@ -185,19 +195,21 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <summary>Returns the names of members that are running but unresponsive.</summary>
     protected virtual IEnumerable<string> Silent(TLive live) => [];
 
-    /// <summary>Returns the inputs of a decision for the pass recording. The result must not contain secrets.</summary>
+    /// <summary>
+    /// Returns the inputs of a decision, which are written to the recording of the reconcile pass. The result must not contain secrets.
+    /// </summary>
     protected internal abstract object Facts(TDesired desired, TLive live, Decision<TStep> decision);
 
     /// <summary>
-    /// Watches the additional objects that the desired state references, until the result is disposed of. Returns null if no watch is
-    /// needed.
+    /// Starts watching the additional objects that the desired state references. Dispose of the result to stop watching. Returns null if no
+    /// watch is needed.
     /// </summary>
     protected internal virtual IDisposable? WatchReferences(TDesired desired) => null;
 
     /// <inheritdoc/>
     public virtual Task WaitSyncedAsync(CancellationToken cancellationToken) => View.WaitSyncedAsync(cancellationToken);
 
-    /// <summary>The measured durations of this domain's steps.</summary>
+    /// <summary>The measured step durations for this workload type.</summary>
     internal StepTimes Times { get; } = new(services.Time);
 
     /// <exception cref="UnreadableObjectException">One of the cluster's objects cannot be deserialized.</exception>
@@ -205,7 +217,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     private ClusterOrigins Origins => field ??= new(Services, View, Domain, Application);
 
-    /// <summary>The value of the <c>app.kubernetes.io/name</c> label on the domain's objects.</summary>
+    /// <summary>The value of the <c>app.kubernetes.io/name</c> label on the objects of this workload type.</summary>
     protected virtual string Application => Domain;
 
     /// <inheritdoc/>
@@ -261,7 +273,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     }
 
     /// <summary>
-    /// Returns one plan for each member, node or zone that could be lost. The result is empty if the domain does not support these plans.
+    /// Returns one recovery plan for each member, node or zone that the cluster could lose. The result is empty if this workload type does
+    /// not support recovery plans.
     /// </summary>
     protected virtual Task<ImmutableArray<PlanForecast>> PlanAfterAsync(
         Loss loss,
@@ -300,14 +313,14 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal virtual string Explain(TDesired desired, TLive live) => PlanText.Write(PlanWithNote(desired, live));
 
     /// <summary>
-    /// Marks the live state as stable. A single observation cannot measure how long the cluster has been unchanged, so commands assume that
-    /// it has settled.
+    /// Marks the live state as stable. A CLI command observes the cluster only once, so it cannot measure how long the cluster has been
+    /// unchanged. The command therefore assumes that the cluster is stable.
     /// </summary>
     protected virtual TLive Steady(TLive live) => live;
 
     /// <summary>
-    /// Calls <see cref="ObserveAsync"/> for a CLI command. Throws if the command cannot reach a member, instead of reporting that member as
-    /// unresponsive.
+    /// Calls <see cref="ObserveAsync"/> for a CLI command. If the command cannot connect to a member, this method throws instead of
+    /// reporting that member as unresponsive.
     /// </summary>
     /// <exception cref="Commands.CommandException">Some members cannot be reached.</exception>
     protected async Task<TLive> ObserveForPeopleAsync(TDesired desired, CancellationToken cancellationToken)
@@ -317,7 +330,9 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         return live;
     }
 
-    /// <summary>Returns a note about members that were unresponsive through port forwarding, or null if no note is needed.</summary>
+    /// <summary>
+    /// Returns a message that names the members that did not respond through port forwarding. Returns null if there are no such members.
+    /// </summary>
     protected string? NoteOnSilent(TLive live) => Services.Connections?.NoteOnSilent([.. Silent(live)]);
 
     /// <summary>Returns the plan, with <see cref="NoteOnSilent"/> added as a warning.</summary>
@@ -327,14 +342,16 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         return NoteOnSilent(live) is { } note ? plan with { Warnings = plan.Warnings.Add(note) } : plan;
     }
 
-    /// <summary>Releases the domain's resources. Called once, after the last loop has ended.</summary>
+    /// <summary>Releases this instance's resources. Called once, after the last reconcile loop has ended.</summary>
     public virtual ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Discards the state of a loop that has ended, unless a new loop for the same cluster has already replaced it.</summary>
+    /// <summary>
+    /// Discards the state of a reconcile loop that has ended. Has no effect if a new loop has already started for the same cluster.
+    /// </summary>
     internal void End(ClusterKey cluster, ClusterLoop<TDesired, TLive, TStep> control)
     {
         lock (_gate)
@@ -350,12 +367,12 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         Reset(cluster);
     }
 
-    /// <summary>Discards the state that the domain keeps between observations of a cluster. Called when the cluster's loop ends.</summary>
+    /// <summary>Discards the state that is kept between observations of a cluster. Called when the cluster's reconcile loop ends.</summary>
     protected virtual void Reset(ClusterKey cluster) { }
 
     /// <summary>
-    /// Returns the desired state that the cluster's loop would use if this manifest were in Git. Like the loop, it keeps the last known
-    /// good version of each selected resource that cannot be read.
+    /// Returns the desired state that the cluster's reconcile loop would use if this manifest were in Git. If a selected resource, such as
+    /// a monitor, cannot be read, the result contains the last known good version of that resource.
     /// </summary>
     private TDesired DesiredAfterCurrent(ClusterDocument document, DocumentSource source) =>
         DesiredOf(document, source, FindControl(document.Key)?.Desired);

@@ -34,16 +34,17 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     private bool _hasEnded;
 
     /// <summary>
-    /// The manifest and source that <see cref="_target"/> was built from. Null if the target was rebuilt from the cluster's record.
+    /// The manifest and source that <see cref="_target"/> was built from. Null if the target was rebuilt from the last accepted manifest
+    /// that is stored in Kubernetes.
     /// </summary>
     private (ClusterDocument Document, DocumentSource Source)? _applied;
 
-    /// <summary>The source that was current when <see cref="_target"/> was rebuilt from the cluster's record.</summary>
+    /// <summary>The Git source that was current when <see cref="_target"/> was rebuilt from the last accepted manifest.</summary>
     private DocumentSource? _kept;
     private volatile PassTarget<TDesired>? _target;
     private volatile PassTarget<TDesired>? _reported;
 
-    /// <summary>The last pass. Null before the first pass, after a failed pass and after the loop has ended.</summary>
+    /// <summary>The last reconcile pass. Null before the first pass, after a failed pass and after the loop has ended.</summary>
     private volatile Pass<TDesired, TLive, TStep>? _last;
     private TaskCompletionSource? _requestedPass;
 
@@ -76,13 +77,17 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// <summary>The active desired state, or null if it has not been set yet.</summary>
     public TDesired? Desired => _target?.Desired;
 
-    /// <summary>The last observation, which is reused to plan proposed manifests. Null if there is no reliable observation.</summary>
+    /// <summary>
+    /// The last observation of the cluster, which is reused to compute plans for proposed manifests. Null if there is no reliable
+    /// observation.
+    /// </summary>
     public TLive? Observed => _last?.Observed;
 
     /// <inheritdoc/>
     public bool Desire(ClusterDocument document, DocumentSource source)
     {
-        // Most commits affect only other clusters, so skip the pass. Do not skip it after a failure, because the cause may have been fixed.
+        // Skip the reconcile pass if the commit does not affect this cluster, which is the usual case. After a failed pass, run a pass
+        // anyway, because the cause of the failure may have been fixed.
         if (
             IsCurrent
             && _last is not null
@@ -106,7 +111,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     {
         ResumeStatus(source);
 
-        // The last valid manifest is in memory unless the operator has restarted. After a restart, read it from the cluster's record.
+        // The last valid manifest is in memory unless the operator has restarted. After a restart, read the copy that is stored in
+        // Kubernetes.
         var desired = _target?.Desired;
         if (_applied is null && _kept?.LeadsToSameDecisions(source) != true)
         {
@@ -141,10 +147,10 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         return requested.Task;
     }
 
-    /// <summary>Explains the cluster's state as of the last pass. Returns null if no pass is available.</summary>
+    /// <summary>Explains the cluster's state as of the last reconcile pass. Returns null if no pass is available.</summary>
     public string? Explain() => _target is { } target && _last is { } last ? _explainer.Explain(target, last) : null;
 
-    /// <summary>Plans the remaining steps as of the last pass. Returns null if no pass is available.</summary>
+    /// <summary>Plans the remaining steps as of the last reconcile pass. Returns null if no pass is available.</summary>
     public PlanView? Plan() =>
         _target is { } target && _last is { } last ? _explainer.Plan(target, last, _applied?.Source ?? new DocumentSource("", "")) : null;
 
@@ -196,7 +202,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     }
 
     /// <summary>
-    /// Runs one pass, which observes the cluster, makes a decision, checks admission, executes the step and reports the result.
+    /// Runs one reconcile pass. The pass observes the cluster, chooses a step, checks that the step may run now, executes the step and
+    /// reports the result.
     /// </summary>
     private async Task<Pass<TDesired, TLive, TStep>> PassAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
     {
@@ -205,7 +212,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         {
             if (turn is { HasWaited: true })
             {
-                // The observation became outdated during the wait, and a newer manifest may have arrived.
+                // Observe the cluster again. The cluster or its manifest may have changed while the pass waited for the concurrency
+                // limiter.
                 pass = await ObserveAndDecideAsync(_target ?? target, cancellationToken);
             }
 
@@ -278,8 +286,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         _schedule.AfterFailure();
         if (_schedule.HasFailedForLong)
         {
-            // Release the slot only after repeated failures. After a single failure, the cluster keeps the slot to finish its current
-            // change.
+            // Let another cluster use the disruption slot only after repeated failures. After a single failure, this cluster keeps the slot
+            // so that it can finish its change.
             _services.Admission.Release(_cluster);
         }
 
@@ -287,7 +295,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     }
 
     /// <summary>
-    /// Initializes the status from the last status in Git, so that the cluster keeps its identity even if no pass succeeds.
+    /// Initializes the status from the last status in Git, so that the cluster's UID is preserved even if no reconcile pass succeeds.
     /// </summary>
     private void ResumeStatus(DocumentSource source)
     {

@@ -9,16 +9,16 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>Reads and writes the annotations that link a live cluster to its manifest.</summary>
-/// <param name="application">The value of the <c>app.kubernetes.io/name</c> label on the domain's objects.</param>
+/// <param name="application">The value of the <c>app.kubernetes.io/name</c> label on the clusters' objects.</param>
 internal sealed partial class ClusterOrigins(DomainServices services, KubernetesView view, string domain, string application)
 {
     private readonly OwnedObjects _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
     private readonly ILogger _logger = services.Loggers.CreateLogger<ClusterOrigins>();
 
-    /// <summary>The origins of the clusters that have a StatefulSet or a DaemonSet.</summary>
+    /// <summary>The manifest location of each cluster that has a StatefulSet or a DaemonSet.</summary>
     public IReadOnlyDictionary<ClusterKey, ClusterOrigin> Running => Read(view.Sets);
 
-    /// <summary>The origins of all clusters that have at least one object.</summary>
+    /// <summary>The manifest location of each cluster that has at least one Kubernetes object.</summary>
     public IReadOnlyDictionary<ClusterKey, ClusterOrigin> All => Read(view.Sets.Concat(view.Lasting));
 
     private Dictionary<ClusterKey, ClusterOrigin> Read(IEnumerable<IKubernetesObject<V1ObjectMeta>> items)
@@ -41,9 +41,9 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
     }
 
     /// <summary>
-    /// Writes a new origin to a cluster's objects, retrying until it succeeds. Waits while a user has stopped the operator's changes.
-    /// Without this write, the objects would keep the old origin until their next update, and a restarted operator would assign the cluster
-    /// to the previous repository.
+    /// Writes a new manifest location to the annotations of a cluster's objects, and retries until the write succeeds. If a user has
+    /// stopped the operator's changes, this method waits. Without this write, the objects would keep the old location until their next
+    /// update. A restarted operator would then assign the cluster to the previous repository.
     /// </summary>
     public async Task WriteAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken)
     {

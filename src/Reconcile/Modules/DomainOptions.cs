@@ -16,8 +16,8 @@ public sealed record DomainOptions(string Section, object Values)
     public Func<IEnumerable<string>> FurtherRoles { get; init; } = () => [];
 
     /// <summary>
-    /// The options that a plan assumes to be true if neither a configuration file nor a running operator is available. In that case, the
-    /// plan assumes that every manifest is meant to be applied.
+    /// The Boolean options that a plan treats as enabled if neither a configuration file nor a running operator is available. In that case,
+    /// the plan assumes that the user intends to apply every manifest.
     /// </summary>
     public ImmutableArray<string> Assumed { get; init; } = [];
 }

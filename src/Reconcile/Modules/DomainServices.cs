@@ -10,7 +10,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>The services that the program provides to every domain.</summary>
+/// <summary>The services that the code for etcd, Prometheus and Alertmanager shares.</summary>
 public sealed record DomainServices(
     IKubernetes Kubernetes,
     KubernetesCache Cache,
@@ -36,7 +36,7 @@ public sealed record DomainServices(
     /// <summary>Limits how many clusters execute a step at the same time.</summary>
     public StepConcurrencyLimiter Turns { get; init; } = new(StepConcurrencyLimiter.Usual);
 
-    /// <summary>Connects to members from outside the cluster's network. Null if they are reached directly.</summary>
+    /// <summary>Connects to members from outside the Kubernetes network. Null if the operator connects to members directly.</summary>
     public PodConnections? Connections { get; init; }
 
     /// <summary>
@@ -46,13 +46,15 @@ public sealed record DomainServices(
     public string? Namespace { get; init; }
 
     /// <summary>
-    /// The reason why this process cannot read Secrets, as a sentence without a period. Null if it has permission to read them.
+    /// The reason why this process cannot read Secrets, as a sentence without a period. Null if the process has permission to read Secrets.
     /// </summary>
     public string? SecretsDenied { get; init; }
 
-    /// <summary>Records each pass. Null if recording is off.</summary>
+    /// <summary>Records each reconcile pass in a file. Null if recording is off.</summary>
     public PassRecorder? Recorder { get; init; }
 
-    /// <summary>Receives the events of all clusters, from any thread. It must neither block nor throw.</summary>
+    /// <summary>
+    /// Receives the events of all clusters. The callback can be called from any thread, and must neither block nor throw.
+    /// </summary>
     public Action<ClusterEvent> Notify { get; init; } = _ => { };
 }

@@ -9,15 +9,15 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>A kind of stateful system that the operator manages, such as a database.</summary>
+/// <summary>A type of stateful workload that the operator manages, such as etcd, Prometheus or Alertmanager.</summary>
 public interface IClusterDomain
 {
-    /// <summary>The domain's name, which is the first segment of its cluster keys.</summary>
+    /// <summary>The name of the workload type. This name is the first segment of each cluster's key.</summary>
     string Domain { get; }
 
     /// <summary>
-    /// Waits until the watches have completed their initial list of the domain's objects. Start cluster loops only after this task
-    /// completes.
+    /// Waits until the watches have loaded all existing Kubernetes objects of this workload type. Start reconcile loops only after this
+    /// task completes.
     /// </summary>
     Task WaitSyncedAsync(CancellationToken cancellationToken);
 
@@ -26,30 +26,35 @@ public interface IClusterDomain
     /// </summary>
     ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [];
 
-    /// <summary>The cached state that is too stale for making decisions, or null if the entire cache is fresh.</summary>
+    /// <summary>Identifies the part of the watch cache that is too stale for making decisions. Null if the entire cache is fresh.</summary>
     ViewAge? Stale { get; }
 
     /// <param name="changed">Called from any thread when the cluster's report may have changed.</param>
     IClusterControl Control(ClusterKey cluster, Action changed);
 
     /// <summary>
-    /// The running clusters that this operator created, with their origins. Includes clusters that no longer have a manifest.
+    /// The running clusters that this operator created, each with the location of its manifest. Includes clusters whose manifest has been
+    /// removed.
     /// </summary>
     IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters { get; }
 
-    /// <summary>The <see cref="ManagedClusters"/>, plus the clusters that have only leftover objects.</summary>
+    /// <summary>The <see cref="ManagedClusters"/>, plus the clusters that no longer run but still have Kubernetes objects.</summary>
     IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins { get; }
 
-    /// <summary>Writes a new origin to a cluster's objects, retrying until it succeeds.</summary>
+    /// <summary>Writes a new manifest location to the annotations of a cluster's objects, and retries until the write succeeds.</summary>
     Task TakeOverAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken);
 
-    /// <summary>Renews the certificates of an orphaned cluster according to its last accepted manifest. Makes no other changes.</summary>
+    /// <summary>
+    /// Renews the certificates of a cluster whose manifest was removed from Git. The method uses the last accepted manifest and makes no
+    /// other changes.
+    /// </summary>
     /// <returns>The cluster's certificates, which may be an empty list.</returns>
     Task<ImmutableArray<CertificateReport>> RenewAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
         Task.FromResult(ImmutableArray<CertificateReport>.Empty);
 
     /// <summary>
-    /// Returns whether the manifest changes the last accepted spec of a live cluster. Returns false if the domain does not store that spec.
+    /// Returns true if the manifest's spec differs from the last accepted spec of the live cluster. Returns false if this workload type
+    /// does not store the accepted spec.
     /// </summary>
     bool IsChange(ClusterDocument document) => false;
 
@@ -60,8 +65,8 @@ public interface IClusterDomain
     Task<PlanView> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Returns one recovery plan for each member, node or zone that the live cluster could lose. The result is empty if the domain does not
-    /// support these plans.
+    /// Returns one recovery plan for each member, node or zone that the live cluster could lose. The result is empty if this workload type
+    /// does not support recovery plans.
     /// </summary>
     Task<ImmutableArray<PlanView>> PlanAfterAsync(
         Loss loss,
@@ -89,22 +94,23 @@ public interface IClusterDomain
 /// <summary>Reconciles one cluster continuously with its desired state.</summary>
 public interface IClusterControl
 {
-    /// <summary>The cluster's last report. Null before the first pass.</summary>
+    /// <summary>The cluster's last report. Null before the first reconcile pass.</summary>
     ClusterReport? Report { get; }
 
     /// <summary>Whether <see cref="Report"/> describes the currently active manifest.</summary>
     bool IsCurrent { get; }
 
     /// <summary>
-    /// Requests an immediate pass, even during the backoff after a failure. The task completes when that pass or the loop ends. No pass
-    /// runs until the cluster has a desired state.
+    /// Requests an immediate reconcile pass, even during the backoff after a failure. The task completes when that pass has finished or the
+    /// reconcile loop has ended. No pass runs until the cluster has a desired state.
     /// </summary>
     Task LookAgainAsync();
 
     /// <summary>
-    /// Sets the desired state, which takes effect between steps. If this method is called several times, the last call wins.
+    /// Sets the desired state. A step that is already running is not interrupted. If this method is called several times, the last call
+    /// wins.
     /// </summary>
-    /// <returns>False if the manifest is unchanged and a pass has already processed it. In that case, no pass is requested.</returns>
+    /// <returns>False if a reconcile pass has already processed the same manifest. In that case, no new pass is requested.</returns>
     bool Desire(ClusterDocument document, DocumentSource source);
 
     /// <summary>Continues to reconcile the cluster with its last valid manifest, because the current manifest is unusable.</summary>
@@ -115,7 +121,8 @@ public interface IClusterControl
     bool KeepAccepted(DocumentSource source);
 
     /// <summary>
-    /// Runs reconcile passes until canceled. A step in progress runs to completion, unless the step defines its own time limit.
+    /// Runs reconcile passes until canceled. On cancellation, a running step finishes first. The exception is a step that defines its own
+    /// time limit, which is canceled immediately.
     /// </summary>
     Task RunAsync(CancellationToken cancellationToken);
 }
@@ -128,22 +135,24 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     private static readonly Func<ClusterReport?> Nothing = () => null;
 
     /// <summary>
-    /// Whether the manifest is uncommitted. If so, a cluster that already matches the manifest needs no step to record the commit.
+    /// True if the manifest is not committed to Git. In that case, a plan omits the step that would only record the commit on an otherwise
+    /// matching cluster.
     /// </summary>
     public bool IsDraft { get; init; }
 
     /// <summary>
-    /// Whether the manifest comes from an unmerged pull request. If so, the operator contacts only the endpoints that its configuration
-    /// lists.
+    /// True if the manifest comes from an unmerged pull request. In that case, the operator contacts only the endpoints that are listed in
+    /// the operator's configuration.
     /// </summary>
     public bool IsProposal { get; init; }
 
     /// <summary>
-    /// The policy that restricts the repository's manifests. It also applies to a last accepted manifest that is read from Kubernetes.
+    /// The policy that restricts the repository's manifests. The policy also applies when the operator reads the last accepted manifest
+    /// from Kubernetes.
     /// </summary>
     public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
 
-    /// <summary>The reviewed plan of the change. Null if it was not reviewed.</summary>
+    /// <summary>The plan that reviewers saw for this change. Null if the change was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
 
     /// <summary>The cluster's identity from its last status in Git, or null if no identity is recorded there.</summary>
@@ -155,10 +164,12 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     /// <summary>The reason why the status in Git could not be read, or null if reading succeeded.</summary>
     public string? StatusUnread { get; init; }
 
-    /// <summary>The digests that are approved by any manifest in the revision.</summary>
+    /// <summary>The approval digests from all manifests in this Git revision.</summary>
     public ImmutableArray<string> Approvals { get; init; } = [];
 
-    /// <summary>The last commit of each file that contains one of the cluster's selected resources, keyed by path.</summary>
+    /// <summary>
+    /// Maps the path of each file that contains a selected resource, such as a monitor or rule, to the last commit that changed the file.
+    /// </summary>
     public ImmutableDictionary<string, string> PartCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>The reason why a newer manifest in Git is not active yet, or null if this manifest is the newest.</summary>
@@ -167,10 +178,12 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     /// <summary>An optional note for readers of the plan, as a sentence without a period.</summary>
     public string? Note { get; init; }
 
-    /// <summary>A copy of this source without the fields that change on every status write. No decision depends on those fields.</summary>
+    /// <summary>
+    /// A copy of this source without the fields that change whenever the operator writes the status. No decision depends on those fields.
+    /// </summary>
     internal DocumentSource Decisive => this with { Written = Nothing, Known = Known is null ? null : new(Known.Uid, Known.NextMember) };
 
-    /// <summary>Returns whether two sources lead to the same decisions. Their lists are compared by content.</summary>
+    /// <summary>Returns true if the planner would make the same decisions for both sources. Collections are compared by content.</summary>
     internal bool LeadsToSameDecisions(DocumentSource other) =>
         Decisive == other.Decisive with { Approvals = Approvals, PartCommits = PartCommits }
         && Approvals.SequenceEqual(other.Approvals)
@@ -179,8 +192,8 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
 }
 
 /// <summary>The identity of a cluster, as recorded in its status in Git.</summary>
-/// <param name="Uid">The UID of the cluster's incarnation.</param>
-/// <param name="NextMember">The name for the next new member, or null if the status does not contain it.</param>
+/// <param name="Uid">The cluster's UID, which changes if the cluster is recreated.</param>
+/// <param name="NextMember">The name for the next new member, or null if the status does not contain that name.</param>
 public sealed record RecordedClusterStatus(string Uid, string? NextMember)
 {
     /// <summary>The last commit that changed the cluster's active manifest.</summary>
@@ -194,7 +207,7 @@ public sealed record RecordedClusterStatus(string Uid, string? NextMember)
 /// <param name="Forecast">The plan itself.</param>
 public sealed record PlanView(PlanForecast Forecast, string Text, string Markdown, string Json)
 {
-    /// <summary>Renders a plan, including the source's note.</summary>
+    /// <summary>Renders a plan. If the source has a note and the plan has steps, the note is added to the plan's assumptions.</summary>
     public static PlanView Create(PlanForecast plan, DocumentSource source)
     {
         var noted = source.Note is { } note && !plan.Steps.IsEmpty ? plan with { Assumptions = plan.Assumptions.Add(note) } : plan;

@@ -5,12 +5,12 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>
-/// Runs a domain's external tool on manifests for the <c>validate</c> command. The tool finds errors that the manifest reader cannot
-/// detect, and does not need a live cluster.
+/// Checks manifests with an external tool, such as promtool, for the <c>validate</c> command. The tool finds errors that the operator's own
+/// validation cannot detect. The check does not need a live cluster.
 /// </summary>
 public interface IDocumentCheck
 {
-    /// <summary>The domain-specific flags of <c>validate</c>.</summary>
+    /// <summary>The flags that this check adds to the <c>validate</c> command.</summary>
     ImmutableArray<Option> Options { get; }
 
     /// <param name="parsed">The parsed command line, which contains the values of <see cref="Options"/>.</param>

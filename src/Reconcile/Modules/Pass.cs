@@ -9,10 +9,10 @@ internal sealed record Pass<TDesired, TLive, TStep>(PassTarget<TDesired> Target,
     where TLive : class
     where TStep : class, IStep<TLive>
 {
-    /// <summary>The live state as observed, before the manifest's policy violations were added to it.</summary>
+    /// <summary>The live state exactly as observed, without the policy violations that are added later in the reconcile pass.</summary>
     public required TLive Observed { get; init; }
 
-    /// <summary>The step that admission or the policy postponed, or null if no step was postponed.</summary>
+    /// <summary>The step that <c>IAdmission</c> or the repository's policy postponed, or null if no step was postponed.</summary>
     public TStep? Postponed { get; init; }
 
     public bool IsPostponed => Postponed is not null;

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Turns the passes of one cluster into its status, log lines and Events.</summary>
+/// <summary>Reports the reconcile passes of one cluster in the cluster's status, in the log and as Kubernetes Events.</summary>
 internal sealed class PassReporter<TDesired, TLive, TStep>(
     ClusterDomain<TDesired, TLive, TStep> domain,
     ClusterKey cluster,
@@ -25,7 +25,9 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
 {
     private readonly DecisionReporter<TStep> _decisions = new(cluster, status.Add, logger);
 
-    /// <summary>Logs the pass's decision, adds it to the history and returns the report to publish.</summary>
+    /// <summary>
+    /// Logs the decision of a reconcile pass, adds the decision to the cluster's history and returns the report to publish.
+    /// </summary>
     public ClusterReport Report(Pass<TDesired, TLive, TStep> pass)
     {
         _decisions.Report(pass.Decision, step => step.Describe(pass.Live), pass.NotYet, pass.Target.Desired.Commit);
@@ -63,8 +65,8 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     }
 
     /// <summary>
-    /// Returns the reason why the newest manifest is not active, including any repairs that are forbidden in the meantime. Returns null if
-    /// the newest manifest is active.
+    /// Returns the reason why the newest manifest is not active, or null if that manifest is active. The reason also lists the repairs that
+    /// the repository's policy forbids while the cluster uses its last accepted manifest.
     /// </summary>
     private Blocker? ExplainNewer(Pass<TDesired, TLive, TStep> pass) =>
         pass.Target is { Newer: { } newer, Policy: { } policy }
@@ -72,7 +74,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             ? ReconcileBlockers.WithForbiddenRepairs(newer, violations)
             : pass.Target.Newer;
 
-    /// <summary>Returns the work that remains when the postponed step is allowed to run.</summary>
+    /// <summary>Returns the steps that are planned for when the postponed step is allowed to run.</summary>
     private ImmutableArray<string> Remaining(Pass<TDesired, TLive, TStep> pass, TStep postponed) =>
         domain.Report(pass.Target.Desired, pass.Live, new Decision<TStep>.Act(postponed), note: null).Remaining;
 
@@ -84,7 +86,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             : entries;
     }
 
-    /// <summary>Records step durations and the members that steps disrupt.</summary>
+    /// <summary>Records the duration of each step, and which members the step disrupts.</summary>
     private void NoteStep(Pass<TDesired, TLive, TStep> pass, ClusterReport report)
     {
         switch (pass.Decision)

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>
-/// Tracks the restarts that users request in a manifest or directly from the running operator. A request applies only to pods that were
-/// created before it. Each pod therefore restarts once, even if the request is never removed.
+/// Tracks requests to restart pods. Users make these requests in a manifest or send them directly to the running operator. A request
+/// applies only to pods that are older than the request. Each pod therefore restarts once, even if the request is never removed.
 /// </summary>
 /// <param name="asked">Returns the direct requests in the format of <see cref="Add"/>, or null if there are no requests.</param>
 public sealed class RestartRequests(Func<string?> asked, TimeProvider time)

@@ -6,7 +6,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Checks whether the repository's policy and the operator's admission allow a cluster's step to run now.</summary>
+/// <summary>Checks whether a cluster's step may run now. Both the repository's policy and <c>IAdmission</c> must allow the step.</summary>
 /// <param name="record">Records a decision that replaces the original decision, together with its rule ID.</param>
 internal sealed class StepAdmission<TDesired, TLive, TStep>(
     ClusterDomain<TDesired, TLive, TStep> domain,
@@ -21,13 +21,14 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     private readonly DomainServices _services = domain.Services;
 
     /// <summary>
-    /// Returns the pass with its original step if that step may run. Otherwise, the returned pass has an alternative step or the reason for
-    /// waiting.
+    /// Returns the reconcile pass with its original step if that step may run. Otherwise, the returned pass contains an alternative step or
+    /// the reason for waiting.
     /// </summary>
     public Pass<TDesired, TLive, TStep> Ask(Pass<TDesired, TLive, TStep> pass) => AskAdmission(AskPolicy(pass));
 
     /// <summary>
-    /// Renews the cluster's slot after a completed step. Releases the slot if the cluster is converged, blocked or refused.
+    /// Renews the cluster's disruption slot after a completed step. The slots limit how many clusters undergo a disruptive change at the
+    /// same time. Releases the slot if the cluster is converged, blocked or refused.
     /// </summary>
     public void UpdateSlot(Pass<TDesired, TLive, TStep> pass)
     {
@@ -42,7 +43,8 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     }
 
     /// <summary>
-    /// Blocks a step that the policy forbids. Independent steps, such as renewing a certificate, run before the cluster is blocked.
+    /// Blocks a step that the repository's policy forbids. Independent steps, such as renewing a certificate, run before the cluster is
+    /// reported as blocked.
     /// </summary>
     private Pass<TDesired, TLive, TStep> AskPolicy(Pass<TDesired, TLive, TStep> pass)
     {
@@ -74,7 +76,10 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
             ? domain.FindViolation(policy, pass.Target.Desired, pass.Live, step)
             : null;
 
-    /// <summary>Checks admission for the step. If the step is postponed, the pass runs an alternative step, waits or is blocked.</summary>
+    /// <summary>
+    /// Checks whether <c>IAdmission</c> allows the step now. If the step is postponed, the reconcile pass runs an alternative step, waits
+    /// or is blocked.
+    /// </summary>
     private Pass<TDesired, TLive, TStep> AskAdmission(Pass<TDesired, TLive, TStep> pass)
     {
         if (pass.Decision is Decision<TStep>.Act(var step) && _services.Admission.Ask(Request(pass.Live, step)) is { } denied)
@@ -110,7 +115,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     private StepRequest Request(TLive live, TStep step) =>
         new(cluster, step.Describe(live).IsDisruptive, domain.IsUrgent(live, step)) { HasBegun = domain.HasBegun(live, step) };
 
-    /// <param name="beside">An additional blocker that the wait would otherwise hide, or null if there is no such blocker.</param>
+    /// <param name="beside">A second blocker to report together with the reason for waiting, or null if there is no second blocker.</param>
     private static Decision<TStep> WaitFor(Denied denied, Blocker? beside)
     {
         if (denied.Remediation is not { } remediation)

@@ -19,7 +19,9 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
 {
     private readonly DomainServices _services = domain.Services;
 
-    /// <summary>Executes the pass's step, if it has one. If the API server rejects a write, the returned pass is blocked.</summary>
+    /// <summary>
+    /// Executes the step that a reconcile pass chose, if any. If the API server rejects a write, the returned pass contains a blocker.
+    /// </summary>
     public async Task<Pass<TDesired, TLive, TStep>> ExecuteAsync(Pass<TDesired, TLive, TStep> pass, CancellationToken cancellationToken)
     {
         if (pass.Decision is not Decision<TStep>.Act(var step))
@@ -27,7 +29,8 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
             return pass;
         }
 
-        // Cancellation takes effect between steps. A running step is canceled only if it has its own time limit for waiting on a server.
+        // Cancellation normally takes effect between steps. A running step is canceled only if it waits for a server and defines its own
+        // time limit.
         cancellationToken.ThrowIfCancellationRequested();
         try
         {

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Reconcile.Plans;
 /// The steps that result from running a planner repeatedly against a model of the cluster. The reconcile loop uses the same planner
 /// function, so a plan and its execution cannot disagree.
 /// </summary>
-/// <param name="Steps">The steps as text, each with the figures before and after it.</param>
+/// <param name="Steps">The description of each step, with values such as the quorum size before and after the step.</param>
 /// <param name="Actions">The steps as data.</param>
 /// <param name="End">The state after the last step.</param>
 /// <param name="Stop">The reason why the plan does not reach the desired state, or null if it does.</param>
@@ -27,19 +27,22 @@ public sealed record Forecast<TLive, TStep>(
 public static class Forecast
 {
     /// <summary>
-    /// The base limit on decisions in one plan. A change to a cluster with 1 to 7 members takes about 100 decisions, so exceeding the limit
-    /// indicates a planner defect.
+    /// The base limit on the number of decisions in one plan. A change to a cluster with 1 to 7 members takes about 100 decisions, so
+    /// exceeding the limit indicates a planner defect.
     /// </summary>
     private const int MaxDecisions = 5000;
 
-    /// <summary>The additional decisions allowed for each member of a large cluster, enough for one restart and several waits.</summary>
+    /// <summary>
+    /// The number of additional decisions that a plan may make for each member of a large cluster. This number is enough for one restart
+    /// and several waits.
+    /// </summary>
     private const int MaxDecisionsForEach = 20;
 
     /// <param name="apply">Returns the state immediately after a step.</param>
     /// <param name="advance">
     /// Returns the state after the next change that occurs without the operator, or the same instance if no such change is pending.
     /// </param>
-    /// <param name="figures">Returns the domain's figures before and after a step.</param>
+    /// <param name="figures">Returns the values to show before and after a step, such as the quorum size.</param>
     /// <param name="size">The number of members or replicas. Set this parameter if a cluster can have thousands of them.</param>
     /// <exception cref="InvalidOperationException">The planner exceeded the limit on decisions.</exception>
     public static Forecast<TLive, TStep> Unfold<TLive, TStep>(
@@ -79,8 +82,8 @@ public static class Forecast
                 case Decision<TStep>.Refused refused:
                     return End(PlanVerdict.Refused, refused.By);
                 case Decision<TStep>.Converged:
-                    // A cluster that converges without steps may still have had to wait. Report that wait, because the real cluster has not
-                    // converged yet.
+                    // The simulated cluster may have converged only by waiting, without any step. In that case, report the wait, because
+                    // the real cluster has not converged yet.
                     if (steps.Count > 0)
                     {
                         return End(PlanVerdict.Changes, null);

@@ -4,7 +4,7 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>The plan for one cluster, computed with the same planner that executes it.</summary>
+/// <summary>The plan for one cluster. The reconcile loop chooses its steps with the same planner that computed this plan.</summary>
 /// <param name="Change">The changed fields of the manifest, such as <c>size 3 -> 5</c>. Empty if no field has changed.</param>
 /// <param name="Assumptions">The conditions that the plan relies on.</param>
 /// <param name="Stop">The reason why the plan does not reach the desired state, or null if it does.</param>
@@ -24,7 +24,7 @@ public sealed record PlanForecast(
     public ImmutableArray<TextDiff> Diffs { get; init; } = [];
 
     /// <summary>
-    /// A summary that combines identical steps, as sentences without periods. Empty if the domain does not provide a summary.
+    /// A summary that combines identical steps, as sentences without periods. Empty if this workload type does not provide a summary.
     /// </summary>
     public ImmutableArray<string> Outline { get; init; } = [];
 
@@ -40,7 +40,9 @@ public sealed record PlanForecast(
     /// <summary>Whether the change needs another commit, because a manifest is rejected or an approval is missing.</summary>
     public bool NeedsCommit => Verdict == PlanVerdict.Refused || Stop?.Approval is not null || !LeftOut.IsEmpty;
 
-    /// <summary>The result of simulating a single fault. Null if the domain does not simulate faults or the plan has no steps.</summary>
+    /// <summary>
+    /// The result of simulating a single fault. Null if this workload type does not simulate faults or the plan has no steps.
+    /// </summary>
     public FaultCheck? Faults { get; init; }
 
     /// <summary>Whether the number of restarted pods depends on the number of nodes, which can change without a commit.</summary>
@@ -52,8 +54,8 @@ public sealed record PlanForecast(
     public IEnumerable<PlannedStep> MajorSteps => Steps.Where(s => !s.Minor);
 
     /// <summary>
-    /// Adjusts the plan of a cluster that uses an older commit while the newest commit is postponed. The steps for the older commit come
-    /// first. If there are no such steps, the plan reports a wait instead of reporting no changes.
+    /// Adjusts the plan of a cluster that uses an older commit because the newest commit is postponed. Any steps for the older commit
+    /// remain in the plan. If there are no such steps, the plan reports that the cluster is waiting, instead of reporting no changes.
     /// </summary>
     internal PlanForecast NotNewest(Blocker newer) =>
         Verdict == PlanVerdict.NothingToDo

@@ -87,7 +87,8 @@ public static class PlanText
         foreach (var step in shown)
         {
             text.Append($"  {step.Symbol} {++number, 2}. {Printable(step.Sentence)}\n");
-            // If any figure changes, show the before and after values of all figures, so that the reader can see which are unchanged.
+            // If the step changes any value, such as the quorum size, show all values before and after the step. The reader can then see
+            // which values do not change.
             var changes = step.Figures.Any(f => f.Before != f.After);
             var figures = step.Figures.Select(f => changes ? $"{f.Name} {f.Before} -> {f.After}" : $"{f.Name} {f.Before}");
             text.Append($"        {string.Join(", ", figures)}\n");
@@ -109,7 +110,9 @@ public static class PlanText
         }
     }
 
-    /// <summary>Shortens a commit hash to eight characters. Descriptions that contain a space are returned unchanged.</summary>
+    /// <summary>
+    /// Shortens a commit hash to eight characters. Text that contains a space is a description instead of a hash, and is not shortened.
+    /// </summary>
     public static string ShortCommit(string commit) =>
         commit.Length > 8 && !commit.Contains(' ', StringComparison.Ordinal) ? commit[..8] : commit;
 }

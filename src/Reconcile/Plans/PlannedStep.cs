@@ -3,12 +3,12 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>One step of a plan, as text and figures.</summary>
+/// <summary>The description of one step in a plan.</summary>
 /// <param name="Symbol"><c>+</c> for an addition, <c>~</c> for a change or <c>-</c> for a removal.</param>
 /// <param name="Kind">The step's kind, such as <c>PromoteLearner</c>.</param>
 /// <param name="Subject">The target of the step, such as <c>orders-3</c> or the cluster's name.</param>
 /// <param name="Sentence">The step as an imperative sentence without a period.</param>
-/// <param name="Figures">The domain's figures before and after the step, in display order.</param>
+/// <param name="Figures">Values such as the quorum size before and after the step, in display order.</param>
 /// <param name="ClientImpact">The step's effect on clients.</param>
 /// <param name="WayBack">The way to undo the step, or null if the step is irreversible.</param>
 /// <param name="Minor">Whether the step only supports another step. Minor steps are counted but not listed.</param>
@@ -25,13 +25,13 @@ public sealed record PlannedStep(
 )
 {
     /// <summary>
-    /// The recent duration of steps of this kind, including the wait that follows them. Null if no such step has been executed.
+    /// How long steps of this kind have recently taken, including the wait after each step. Null if no such step has been executed.
     /// </summary>
     public TimeSpan? Takes { get; init; }
 
     public bool Reversible => WayBack is not null;
 
-    /// <param name="figures">Figures before and after the step.</param>
+    /// <param name="figures">Values such as the quorum size before and after the step.</param>
     public static PlannedStep FromStep<TLive>(IStep<TLive> step, TLive before, ImmutableArray<PlanFigure> figures)
     {
         var description = step.Describe(before);

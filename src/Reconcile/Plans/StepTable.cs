@@ -4,7 +4,9 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>Renders steps as a Markdown table that shows each step's figures, its client impact and how to undo it.</summary>
+/// <summary>
+/// Renders steps as a Markdown table. Each row shows values such as the quorum size, the effect on clients and how to undo the step.
+/// </summary>
 public static class StepTable
 {
     public static void Write(StringBuilder text, ImmutableArray<PlannedStep> steps)

@@ -1,16 +1,19 @@
 namespace GitOpsOperator.Reconcile.Recording;
 
-/// <summary>Splits an observation into named parts, to compare recorded passes with the model.</summary>
+/// <summary>
+/// Splits an observation of a cluster into named parts, so that recorded reconcile passes can be compared with the planner's model.
+/// </summary>
 public static class PassParts
 {
     /// <summary>The value that represents a missing part of an observation.</summary>
     public const string Nothing = "nothing";
 
-    /// <summary>The prefix that marks the value of a part that is being deleted.</summary>
+    /// <summary>The prefix that is added to the value of an observed object while the object is being deleted.</summary>
     public const string Going = "going ";
 
     /// <summary>
-    /// Returns a state followed by the states that the model reaches without any step. The sequence ends when the state stops changing.
+    /// Returns the given state, followed by the states that the simulated cluster reaches if the operator takes no step. The sequence ends
+    /// when the state stops changing.
     /// </summary>
     /// <param name="advance">Returns the next state, or the same instance if the state does not change.</param>
     /// <param name="rounds">The maximum number of states to return.</param>

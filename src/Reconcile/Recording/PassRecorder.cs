@@ -8,16 +8,16 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Reconcile.Recording;
 
 /// <summary>
-/// Records the desired state, observation and decision of each pass as a line of JSON. Planners are pure functions, so their decisions can
-/// be replayed from the file. Recordings are used for bug reports and for comparing real runs with the planner's model. This class is
-/// thread-safe.
+/// Records the desired state, observation and decision of each reconcile pass as a line of JSON. Planners are pure functions, so their
+/// decisions can be replayed from the file. Recordings are used for bug reports and for comparing real runs with the planner's model. This
+/// class is thread-safe.
 /// </summary>
 public sealed partial class PassRecorder : IDisposable
 {
-    /// <summary>The maximum file size. It is enough for about a day of a changing cluster, or for weeks of an idle cluster.</summary>
+    /// <summary>The maximum file size. It is enough to record a changing cluster for about a day, or an idle cluster for weeks.</summary>
     public const long MaxBytes = 64 * 1024 * 1024;
 
-    /// <summary>The format of the lines.</summary>
+    /// <summary>The JSON serializer settings for the lines of a recording.</summary>
     public static readonly JsonSerializerOptions Options = new()
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
@@ -34,8 +34,8 @@ public sealed partial class PassRecorder : IDisposable
     private bool _ended;
 
     /// <summary>
-    /// Creates a recorder that opens the file for appending on the first pass. If a write fails, the recorder logs the error and stops
-    /// recording.
+    /// Creates a recorder that appends to a file. The file is opened when the first reconcile pass is recorded. If a write fails, the
+    /// recorder logs the error and stops recording.
     /// </summary>
     public PassRecorder(string path, TimeProvider time, ILogger<PassRecorder> logger) => (_path, _time, _logger) = (path, time, logger);
 
@@ -82,8 +82,8 @@ public sealed partial class PassRecorder : IDisposable
     private partial void LogBroken(string file, string reason);
 }
 
-/// <summary>A recorded pass.</summary>
+/// <summary>One reconcile pass in a recording.</summary>
 /// <param name="Cluster">The cluster's key.</param>
 /// <param name="Decision">The decision as text, starting with the rule ID.</param>
-/// <param name="Facts">The domain-specific observation.</param>
+/// <param name="Facts">The observation of the cluster, in a format that depends on the workload type.</param>
 public sealed record RecordedPass<TFacts>(DateTimeOffset At, string Cluster, string Decision, TFacts Facts);

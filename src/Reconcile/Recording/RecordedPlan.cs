@@ -2,7 +2,10 @@ using System.Collections.Immutable;
 
 namespace GitOpsOperator.Reconcile.Recording;
 
-/// <summary>The plan at the time of a pass. It is recorded so that the executed steps can be compared with the planned steps.</summary>
+/// <summary>
+/// The plan that was current during a reconcile pass. The plan is recorded so that the executed steps can be compared with the planned
+/// steps.
+/// </summary>
 /// <param name="Change">An identifier of the desired state in Git. A new value marks the start of a new change.</param>
-/// <param name="Steps">All steps from this pass to the desired state, as sentences.</param>
+/// <param name="Steps">All steps that remain until the cluster reaches the desired state, as sentences.</param>
 public sealed record RecordedPlan(string Change, ImmutableArray<string> Steps);

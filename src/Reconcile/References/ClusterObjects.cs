@@ -7,14 +7,14 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>
-/// Watches selectable objects while a domain needs them. If the API server is unreachable, the last known objects remain selected, and the
-/// operator does not render a new configuration.
+/// Watches the Kubernetes objects that manifests can select, such as ServiceMonitors, for as long as a cluster needs them. If the API
+/// server is unreachable, the last known objects remain selected, and the operator does not render a new configuration.
 /// </summary>
 public sealed class ClusterObjects : ISelectableObjects
 {
     /// <summary>
-    /// Disables the limits on the total count and size, because the API server enforces its own limits. An object that exceeds the limits
-    /// for a single manifest is still skipped.
+    /// Disables the limits on the total number and size of objects, because the API server enforces its own limits. The operator still
+    /// skips any object that exceeds the limits for a single manifest.
     /// </summary>
     private static readonly ReadingLimits Limits = new() { Files = int.MaxValue, TotalBytes = long.MaxValue };
 
@@ -22,10 +22,10 @@ public sealed class ClusterObjects : ISelectableObjects
     private readonly ChangeSignal _changes = new();
     private readonly DocumentReader _reader;
 
-    /// <summary>The text of each object, shared by all instances that watch the same kind.</summary>
+    /// <summary>The YAML text of each object. All instances of this class that watch the same kind share the text.</summary>
     private static readonly ConditionalWeakTable<CustomObject, SourceFile> Files = [];
 
-    /// <summary>The object versions in which only the status changed.</summary>
+    /// <summary>The object versions that differ from their previous version only in the status.</summary>
     private static readonly ConditionalWeakTable<CustomObject, SourceFile> Unchanged = [];
 
     private readonly CachedKind<V1Namespace>? _namespaces;
@@ -91,12 +91,12 @@ public sealed class ClusterObjects : ISelectableObjects
 
     public bool KnowsNamespaces => _namespaces is not null;
 
-    /// <summary>The cached objects that are too stale for making decisions, or null if all objects are fresh.</summary>
+    /// <summary>Identifies the cached objects that are too stale for making decisions. Null if all objects are fresh.</summary>
     public ViewAge? Stale => _all.Stale;
 
-    /// <summary>Watches the objects that a manifest can select, until the result is disposed of.</summary>
+    /// <summary>Starts watching the objects that a manifest can select. Dispose of the result to stop watching.</summary>
     /// <param name="takesFromCluster">
-    /// Whether the manifest selects objects from Kubernetes, or null if the manifest does not specify this.
+    /// True if the manifest selects objects from Kubernetes. Null if the manifest does not configure this behavior.
     /// </param>
     public IDisposable Watch(bool? takesFromCluster) =>
         new Holds([

@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>
-/// Builds messages for a referenced Secret or ConfigMap that the repository's service account does not have permission to read.
+/// Builds the messages that are shown when the repository's service account lacks permission to read a referenced Secret or ConfigMap.
 /// </summary>
 public static partial class DeniedRead
 {

@@ -23,7 +23,9 @@ public sealed record FollowedDocument(
     string Commit
 )
 {
-    /// <summary>The key of the manifest in the Secret that stores the last known good configuration.</summary>
+    /// <summary>
+    /// The data key under which the manifest is stored. The key belongs to the Secret that holds the last known good configuration.
+    /// </summary>
     public const string Entry = "document.json";
 
     public static FollowedDocument Create(string kind, ClusterDocument document, SpecNode spec, string commit) =>
@@ -39,8 +41,8 @@ public sealed record FollowedDocument(
         );
 
     /// <summary>
-    /// Reads the manifest from a Secret. Returns null if the Secret does not belong to the cluster or was written by an earlier release
-    /// that did not store the manifest.
+    /// Reads the manifest from a Secret. Returns null if the Secret does not belong to the cluster. Also returns null if an older operator
+    /// release wrote the Secret without the manifest.
     /// </summary>
     public static FollowedDocument? Read(V1Secret? secret, ClusterKey cluster, OwnerId owner)
     {

@@ -5,16 +5,20 @@ namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>
 /// Tracks how long selected resources, such as monitors, have referenced a missing object. Users and tools may replace a Secret by deleting
-/// and recreating it, and this should not remove targets or receivers.
+/// and recreating it. That brief absence should not remove scrape targets or alert receivers.
 /// </summary>
 public sealed class IncompleteParts(TimeProvider time)
 {
     /// <summary>
-    /// How long the operator keeps the last known good version of a selected resource. Reinstalling a Helm chart can take several minutes.
+    /// How long the operator keeps the last known good version of a selected resource that references a missing object. Reinstalling a Helm
+    /// chart can take several minutes.
     /// </summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMinutes(5);
 
-    /// <summary>A clause that states the grace period. Messages append it to the description of the consequence.</summary>
+    /// <summary>
+    /// The clause that messages use to state how long an object may be missing before the operator skips the resource that references the
+    /// object.
+    /// </summary>
     public static readonly string Deadline = $"once that has been so for {Grace.TotalMinutes} minutes";
 
     private readonly ConcurrentDictionary<(ClusterKey Cluster, string Part), long> _since = [];

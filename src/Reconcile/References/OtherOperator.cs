@@ -10,11 +10,11 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>
-/// Another operator that creates StatefulSets and DaemonSets from custom resources. It is relevant only if one of its workloads has a name
-/// that this operator also uses.
+/// Another operator that creates StatefulSets and DaemonSets from custom resources. The other operator matters only if one of its workloads
+/// has a name that this operator also needs.
 /// </summary>
-/// <param name="Name">The other operator's name in the labels of its objects.</param>
-/// <param name="Group">The API group of its custom resources.</param>
+/// <param name="Name">The name that the other operator puts in the labels of its objects.</param>
+/// <param name="Group">The API group of the other operator's custom resources.</param>
 /// <param name="Plural">The plural name of the kind in API URLs.</param>
 /// <param name="Mark">An annotation that the other operator sets on its StatefulSets but not on its DaemonSets.</param>
 public sealed record OtherOperator(string Name, string Group, string Version, string Kind, string Plural, string Mark)
@@ -75,7 +75,10 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         await FindAsync(() => client.CoreV1.ReadNamespacedSecretAsync(name, @namespace, cancellationToken: cancellationToken)) is { } secret
         && Made(secret.Metadata);
 
-    /// <summary>Returns the reason why the other operator's objects cannot be adopted yet, or null if it has released them.</summary>
+    /// <summary>
+    /// Returns the reason why the other operator's objects cannot be adopted yet. Returns null if the other operator no longer manages the
+    /// objects.
+    /// </summary>
     /// <param name="made">The names of the other operator's StatefulSets.</param>
     public Blocker? Blocks(OtherOperatorState? hold, string @namespace, string name, string made) =>
         hold switch
@@ -97,10 +100,12 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         };
 
     /// <summary>
-    /// Returns the blocker for adopting a replica that the operator cannot query. Without this blocker, the operator would treat the
-    /// replica as down and restart it without waiting for the other replicas.
+    /// Returns the blocker that prevents the operator from adopting a replica that it cannot query. Without this blocker, the operator
+    /// would treat the replica as down and restart it without waiting for the other replicas.
     /// </summary>
-    /// <param name="certificate">The entry that should contain the replica's certificate, if that entry cannot be read.</param>
+    /// <param name="certificate">
+    /// The Secret or ConfigMap entry that should contain the replica's certificate. Set only if that entry cannot be read.
+    /// </param>
     public static Blocker Unreachable(string replica, Uri? address, int port, string? certificate) =>
         certificate is not null
             ? new(
@@ -167,7 +172,7 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
     }
 }
 
-/// <summary>A StatefulSet of another operator, or a DaemonSet represented as one.</summary>
+/// <summary>A StatefulSet that belongs to another operator. A DaemonSet is also represented as a StatefulSet.</summary>
 public sealed record OperatedSet(V1StatefulSet Set, ImmutableArray<V1Pod> Pods, OtherOperatorState Hold);
 
 /// <summary>Whether another operator still manages its objects.</summary>

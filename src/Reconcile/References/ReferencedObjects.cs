@@ -11,12 +11,12 @@ namespace GitOpsOperator.Reconcile.References;
 /// <summary>Reads the user-managed Secrets and ConfigMaps that manifests reference.</summary>
 public interface IReferencedObjects
 {
-    /// <summary>Returns the entries by key. Null if the object does not exist.</summary>
+    /// <summary>Returns the data of a Secret or ConfigMap by key, or null if the object does not exist.</summary>
     /// <exception cref="KubernetesCallException">The API server refused the call.</exception>
     Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken);
 }
 
-/// <param name="IsSecret">Whether it is a Secret. Otherwise it is a ConfigMap.</param>
+/// <param name="IsSecret">True if the object is a Secret, or false if it is a ConfigMap.</param>
 public readonly record struct ReferencedObject(bool IsSecret, string Namespace, string Name)
 {
     public override string ToString() => $"{(IsSecret ? "Secret" : "ConfigMap")} {Namespace}/{Name}";
@@ -35,7 +35,8 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
     private static readonly TimeSpan Freshness = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The cached objects. The key includes the service account, because another account may not have permission to read the same object.
+    /// The cached objects. The cache key includes the service account that read the object, because another account may lack permission to
+    /// read it.
     /// </summary>
     private readonly ConcurrentDictionary<
         (string? Account, ReferencedObject Reference),
@@ -69,7 +70,7 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
         return entries;
     }
 
-    /// <summary>Reads one entry. Returns null if the entry does not exist or access is denied.</summary>
+    /// <summary>Reads one key of a Secret or ConfigMap. Returns null if the key does not exist or access is denied.</summary>
     public async Task<string?> ReadAsync(ReferencedObject reference, string key, CancellationToken cancellationToken)
     {
         try

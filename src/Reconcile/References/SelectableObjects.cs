@@ -20,7 +20,7 @@ public sealed record SelectableObjects(
 
     /// <summary>
     /// Returns only the objects in namespaces that the manifest's repository may use. This restriction matters because selecting an object
-    /// grants access to the Secrets that it references.
+    /// grants access to the Secrets that the object references.
     /// </summary>
     public SelectableObjects For(ClusterDocument document) =>
         this with
@@ -30,8 +30,8 @@ public sealed record SelectableObjects(
         };
 
     /// <summary>
-    /// Returns the virtual file path of an object. The path includes the namespace, because an invalid object may not parse far enough to
-    /// provide it.
+    /// Returns a virtual file path for a Kubernetes object. The path includes the namespace, because the namespace may be unreadable from
+    /// an object that fails to parse.
     /// </summary>
     internal static string PathOf(string kind, string @namespace, string name) => $"{kind} {@namespace}/{name}.yaml";
 
@@ -45,7 +45,7 @@ public interface ISelectableObjects
     /// <summary>Whether objects in Kubernetes are watched. If false, only manifests in Git can be selected.</summary>
     bool WatchesObjects { get; }
 
-    /// <summary>Whether the labels of namespaces are known, not only their names.</summary>
+    /// <summary>True if the operator knows the labels of namespaces. False if it knows only their names.</summary>
     bool KnowsNamespaces => true;
 
     SelectableObjects Now { get; }

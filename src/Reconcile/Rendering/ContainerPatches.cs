@@ -6,9 +6,9 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Rendering;
 
 /// <summary>
-/// Applies <c>spec.containers</c> like prometheus-operator. An entry with the name of a rendered container is merged into that container
-/// (see <see cref="StrategicMerge"/>). Other entries are added as new containers if they have an image. An unmatched entry without an image
-/// is skipped, because it patches a container that only prometheus-operator creates.
+/// Applies <c>spec.containers</c> in the same way as prometheus-operator. If an entry has the name of a generated container, the entry is
+/// merged into that container (see <see cref="StrategicMerge"/>). Any other entry is added as a new container if it has an image. The
+/// remaining entries are skipped, because they patch containers that only prometheus-operator creates.
 /// </summary>
 public static class ContainerPatches
 {

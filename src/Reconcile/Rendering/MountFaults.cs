@@ -5,7 +5,7 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Reconcile.Rendering;
 
 /// <summary>Validates the volume mounts in a manifest. Kubernetes rejects a pod that mounts an undefined volume.</summary>
-/// <param name="containers">The names of the containers that the operator generates and the manifest may patch.</param>
+/// <param name="containers">The names of the containers that the operator generates. The manifest may patch these containers.</param>
 /// <param name="isOwnVolume">Returns whether the operator adds a volume with this name to the pod.</param>
 public sealed class MountFaults(FindingList findings, SpecNode spec, string[] containers, Func<string, bool> isOwnVolume)
 {

@@ -10,12 +10,14 @@ namespace GitOpsOperator.Reconcile.Rendering;
 /// Validates the names that a manifest specifies for its pods. For an invalid name, Kubernetes either rejects the StatefulSet, or accepts
 /// it and then fails to create pods.
 /// </summary>
-/// <param name="containers">The names of the containers that the operator generates and the manifest may patch.</param>
+/// <param name="containers">The names of the containers that the operator generates. The manifest may patch these containers.</param>
 /// <param name="ports">The port names that the operator uses in the main container, in addition to <c>spec.portName</c>.</param>
 /// <param name="withoutEffect">The validation rule for prometheus-operator features that this operator does not implement.</param>
 public sealed partial class PodFaults(string[] containers, string[] ports, Rule withoutEffect)
 {
-    /// <summary>The prefix of the labels and annotations that the operator sets, overriding any values in the manifest.</summary>
+    /// <summary>
+    /// The prefix of the labels and annotations that the operator sets. The operator's values override any values in the manifest.
+    /// </summary>
     private const string OwnPrefix = "gitops-operator.dev/";
 
     private static readonly string[] OfUpstream = ["config-reloader", "init-config-reloader", "thanos-sidecar"];
@@ -62,7 +64,7 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
     }
 
     /// <summary>
-    /// Returns whether an entry is skipped because it patches a prometheus-operator container that this operator does not run.
+    /// Returns true if the operator skips a container entry because the entry patches a container that only prometheus-operator runs.
     /// </summary>
     internal static bool IsLeftOut(YamlMapping container, string[] running) =>
         !HasImage(container) && container["name"] is YamlScalar { Text: var name } && OfUpstream.Contains(name) && !running.Contains(name);
@@ -150,7 +152,9 @@ public sealed partial class PodFaults(string[] containers, string[] ports, Rule 
         }
     }
 
-    /// <param name="known">The names of the preceding volumes. This method adds the name if it is valid.</param>
+    /// <param name="known">
+    /// The names of the volumes that appear earlier in the list. If <c>name</c> is valid, this method adds it to the set.
+    /// </param>
     private static string? FindVolumeNameFault(string name, HashSet<string> known)
     {
         if (!VolumeName.IsLabel(name))

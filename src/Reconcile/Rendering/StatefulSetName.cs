@@ -11,8 +11,8 @@ public static class StatefulSetName
     public const int MaxLength = 63 - 11;
 
     /// <summary>
-    /// Returns a message if the name is too long, or null if it fits. A slightly longer name can work by chance, because some hashes are
-    /// shorter.
+    /// Returns an error message if the name is too long, or null if the name fits. A name that slightly exceeds the limit can work by
+    /// chance, because Kubernetes sometimes generates a shorter hash for the pod label.
     /// </summary>
     /// <param name="document">The manifest's name.</param>
     public static string? Fault(string name, string document) =>

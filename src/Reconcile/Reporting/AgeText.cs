@@ -19,6 +19,8 @@ public static class AgeText
             _ => $"{(int)age.TotalDays}d",
         };
 
-    /// <summary>Formats the time since a moment. Empty if the moment is unknown.</summary>
+    /// <summary>
+    /// Formats the time that has elapsed between <c>since</c> and <c>now</c>. Returns an empty string if <c>since</c> is null.
+    /// </summary>
     public static string Since(DateTimeOffset? since, DateTimeOffset now) => since is { } then ? Format(now - then) : "";
 }

@@ -3,7 +3,9 @@ using System.Globalization;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>Reports when a cluster's first certificate expires, which limits how long the cluster can run without the operator.</summary>
+/// <summary>
+/// Reports the earliest expiry time among a cluster's certificates. Without the operator, the cluster can run only until that time.
+/// </summary>
 public static class CertificateValidity
 {
     /// <returns>The <c>CertificatesValid</c> condition, or an empty array if the cluster has no certificates.</returns>

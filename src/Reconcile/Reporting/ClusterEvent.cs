@@ -23,7 +23,7 @@ public enum ClusterEventKind
     /// <summary>A step completed.</summary>
     Step,
 
-    /// <summary>A minor step that only supports another step completed.</summary>
+    /// <summary>A minor step completed. Minor steps only support other steps.</summary>
     Bookkeeping,
 
     /// <summary>A step is incomplete, or the operator is waiting for an expected event.</summary>

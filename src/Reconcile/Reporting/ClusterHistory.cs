@@ -3,13 +3,16 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// The most recent events of one cluster. Each step, refusal and member loss is recorded and forwarded once. Bookkeeping and waiting events
-/// are omitted. A convergence event is recorded only after a different event.
+/// The most recent events of one cluster. Each step, refusal and member loss is recorded once and passed to <c>notify</c>. Events for minor
+/// steps and for waiting are omitted. An event that reports convergence is recorded only if the previous entry reports something else.
 /// </summary>
 /// <param name="notify">Receives each new entry.</param>
 public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider time)
 {
-    /// <summary>The maximum number of entries. Older entries are available in the status branch and as Kubernetes Events.</summary>
+    /// <summary>
+    /// The maximum number of history entries. Older entries are available in the Git branch that stores the statuses, and as Kubernetes
+    /// Events.
+    /// </summary>
     public const int MaxEntries = 10;
 
     /// <summary>The entries, oldest first.</summary>
@@ -37,8 +40,8 @@ public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider tim
             // Do not report convergence again if the cluster is still converged after an operator restart.
             ClusterEventKind.Converged => Entries.IsEmpty || Entries[^1].Reason == news.Reason,
 
-            // Skip a blocker that repeats the last entry. This happens when a problem clears briefly and returns, as in a crash loop, or
-            // when a previous operator process already reported it.
+            // Skip a blocker that is the same as the last history entry. A blocker repeats when a problem clears briefly and returns, as in
+            // a crash loop. It also repeats when a previous operator process already reported the problem.
             ClusterEventKind.Blocked or ClusterEventKind.Refused or ClusterEventKind.Failed => Entries is [.., var last]
                 && last.Reason == news.Reason
                 && VolatileText.EqualIgnoringVolatileParts(last.Text, news.Text),

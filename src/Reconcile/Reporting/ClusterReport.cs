@@ -7,21 +7,22 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// The status of one cluster. It contains transition times but no counters or observation times, so that an unchanged cluster produces an
-/// identical status file and no new commit.
+/// The status of one cluster. The status contains transition times but no counters or observation times. An unchanged cluster therefore
+/// produces an identical status file and no new commit.
 /// </summary>
 public sealed record ClusterReport
 {
     public required ClusterKey Cluster { get; init; }
 
     /// <summary>
-    /// The alphanumeric UID of the cluster's incarnation. Null if the cluster does not exist or the domain does not use UIDs.
+    /// The cluster's alphanumeric UID, which changes if the cluster is recreated. Null if the cluster does not exist or its workload type
+    /// does not use UIDs.
     /// </summary>
     public string? Uid { get; init; }
 
     /// <summary>
-    /// The name for the next new member, which is tracked because member names are never reused. Null if the domain does not number its
-    /// members this way.
+    /// The name for the next new member. The status records this name because member names are never reused. Null if the workload type does
+    /// not number its members this way.
     /// </summary>
     public string? NextMember { get; init; }
 
@@ -35,14 +36,14 @@ public sealed record ClusterReport
     public required string Desired { get; init; }
 
     /// <summary>
-    /// The desired state as JSON, in the format of the manifest's <c>spec</c>. Null if the domain does not provide it or the cluster has no
-    /// manifest.
+    /// The desired state as JSON, in the format of the manifest's <c>spec</c>. Null if the workload type does not provide this JSON or the
+    /// cluster has no manifest.
     /// </summary>
     public string? Spec { get; init; }
 
     public required ClusterPhase Phase { get; init; }
 
-    /// <summary>When the phase last changed. This and the other times are set by <see cref="ReportTimes"/>.</summary>
+    /// <summary>The time when the phase last changed. <see cref="ReportTimes"/> sets all transition times in the report.</summary>
     public DateTimeOffset? Since { get; init; }
 
     /// <summary>A summary for tables and commit subjects, such as <c>3/3 healthy, scaling 3→5</c>.</summary>
@@ -52,7 +53,7 @@ public sealed record ClusterReport
 
     public ImmutableArray<MemberReport> Members { get; init; } = [];
 
-    /// <summary>The cluster's selected resources, and whether each resource is active.</summary>
+    /// <summary>The resources that the cluster selects, such as monitors and rules, and whether each resource is active.</summary>
     public ImmutableArray<PartReport> Parts { get; init; } = [];
 
     /// <summary>
@@ -76,7 +77,10 @@ public sealed record ClusterReport
     /// <summary>The steps that will follow, as currently planned.</summary>
     public ImmutableArray<string> Remaining { get; init; } = [];
 
-    /// <summary>The steps after the current step. Includes all remaining steps while the first step is postponed.</summary>
+    /// <summary>
+    /// The planned steps that follow the current step. If no step is in progress because the first step is postponed, the result includes
+    /// that step.
+    /// </summary>
     public IEnumerable<string> Following => Remaining.Skip(CurrentStep is null ? 0 : 1);
 
     /// <summary>The progress of the current change, or null if no change is in progress.</summary>
@@ -103,7 +107,7 @@ public sealed record ClusterReport
         }
     }
 
-    /// <summary>When a blocker of this kind first appeared.</summary>
+    /// <summary>The time when the rule of the current blocker started to block the cluster.</summary>
     public DateTimeOffset? BlockedSince { get; init; }
 
     /// <summary>The most recent loss of a member, which is kept after the member recovers. Null if no member has been lost.</summary>
@@ -113,8 +117,8 @@ public sealed record ClusterReport
     public ImmutableArray<HistoryEntry> History { get; init; } = [];
 
     /// <summary>
-    /// The differences between the live state and Git. Their timestamps record transitions, so the entries are stable while the drift is
-    /// unchanged.
+    /// The differences between the live state and Git. The timestamps in an entry record only transitions, so an entry changes only when
+    /// the drift changes.
     /// </summary>
     public ImmutableArray<DriftEntry> Drifts { get; init; } = [];
 
@@ -149,7 +153,10 @@ public sealed record ClusterReport
     /// <summary>Formats the number of entries in <see cref="LeftOut"/>.</summary>
     public static string DescribeLeftOut(int count) => $"{count} {(count == 1 ? "part" : "parts")} refused or left out";
 
-    /// <summary>Returns whether two reports are equal, apart from the members' figures, which differ at each observation.</summary>
+    /// <summary>
+    /// Returns whether two reports are equal. Ignores the members' measured values, such as the data size, which differ at each
+    /// observation.
+    /// </summary>
     public bool EqualsIgnoringFigures(ClusterReport? other) =>
         other is not null
         && Conditions.SequenceEqual(other.Conditions)
@@ -201,7 +208,7 @@ public sealed record ClusterReport
             ],
         };
 
-    /// <summary>Creates the report of a cluster before its first successful pass.</summary>
+    /// <summary>Creates the report of a cluster that has not had a successful reconcile pass yet.</summary>
     public static ClusterReport Unseen(ClusterKey cluster, string? revision) =>
         new()
         {
@@ -214,7 +221,7 @@ public sealed record ClusterReport
         };
 
     /// <summary>
-    /// Returns the report after a failed pass. The report keeps the last observed state and marks the cluster as blocked.
+    /// Returns the report after a failed reconcile pass. The report keeps the last observed state and marks the cluster as blocked.
     /// </summary>
     public ClusterReport AfterFailure(Exception error) =>
         Stopped(new(ReconcileBlockers.PassFailed, error.Message, "It is tried again automatically, less and less often"));
@@ -231,8 +238,8 @@ public sealed record ClusterReport
         };
 
     /// <summary>
-    /// Returns the report for a cluster that uses an older commit while the newest commit is postponed. The cluster's own problems take
-    /// precedence over the postponement.
+    /// Returns the report for a cluster that uses an older commit because the newest commit is postponed. If the cluster has a problem of
+    /// its own, the report shows that problem instead of the postponement.
     /// </summary>
     public ClusterReport NotNewest(Blocker held)
     {
@@ -274,7 +281,9 @@ public sealed record ClusterReport
             ),
         ];
 
-    /// <summary>Marks each drift entry as not being reverted if the drift mode or a pause prevents the revert.</summary>
+    /// <summary>
+    /// If the drift mode or a pause prevents the operator from reverting drift, marks each drift entry as not being reverted.
+    /// </summary>
     /// <param name="paused">The reason why all changes to the cluster are paused, or null if they are not paused.</param>
     public static ImmutableArray<DriftEntry> ExplainDrift(ImmutableArray<DriftEntry> entries, DriftMode mode, string? paused)
     {

@@ -10,7 +10,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
 {
     private readonly ClusterHistory _history = new(notify, time);
 
-    /// <summary>Members that the operator itself has taken down since the cluster last converged.</summary>
+    /// <summary>The members that the operator itself has stopped after the cluster last converged.</summary>
     private readonly HashSet<string> _disrupted = [];
     private volatile ClusterReport? _report;
     private Blocker? _refusal;
@@ -18,12 +18,12 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     /// <summary>The last report that a previous operator process wrote to Git.</summary>
     private volatile ClusterReport? _written;
 
-    /// <summary>The last report. Null before the first pass.</summary>
+    /// <summary>The last report. Null before the first reconcile pass.</summary>
     public ClusterReport? Report => _report;
 
     /// <summary>
-    /// The last report from this process or a previous process, which is the base for a report when no pass has succeeded. Reusing it
-    /// preserves the cluster's identity, which the next process may have no other way to recover.
+    /// The last report from this operator process or a previous process. If no reconcile pass succeeds, new reports are based on this
+    /// report. That preserves the cluster's UID, which the next operator process may have no other way to recover.
     /// </summary>
     private ClusterReport Last => _report ?? _written ?? ClusterReport.Unseen(cluster, revision: null);
 
@@ -47,7 +47,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         };
         if (written.Phase == ClusterPhase.Progressing)
         {
-            // The earlier process was in the middle of a change and may have taken any member down.
+            // The previous operator process was in the middle of a change and may have stopped any member.
             _disrupted.UnionWith(written.Members.Select(member => member.Name));
         }
     }
@@ -68,8 +68,8 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         _refusal = held;
     }
 
-    /// <summary>Records that the operator is taking a member down, so that the member is not reported as lost.</summary>
-    /// <param name="subject">The name of a member. Any other name marks all members in the report.</param>
+    /// <summary>Records that the operator is stopping a member, so that the member is not reported as lost.</summary>
+    /// <param name="subject">The name of the member. If no member has this name, all members in the report are recorded as stopped.</param>
     public void NoteDisruption(string subject, ClusterReport report)
     {
         var members = report.Members.Select(member => member.Name).ToList();
@@ -79,7 +79,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     /// <summary>Records that all members are serving again. A member that stops after this call is reported as lost.</summary>
     public void EndDisruption() => _disrupted.Clear();
 
-    /// <summary>Publishes the report of a pass, and an event for a member that was lost or has recovered.</summary>
+    /// <summary>Publishes the report of a reconcile pass. If a member was lost or has recovered, also publishes an event.</summary>
     public void Publish(ClusterReport report)
     {
         var before = _report ?? _written;
@@ -93,8 +93,8 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         changed();
     }
 
-    /// <summary>Publishes a failed pass. The report keeps the last observed state.</summary>
-    /// <param name="commit">The last commit that changed the manifest that the pass used.</param>
+    /// <summary>Publishes a report for a failed reconcile pass. The report keeps the last observed state.</summary>
+    /// <param name="commit">The last commit that changed the cluster's manifest, as of the failed pass.</param>
     public void PublishFailure(Exception error, string commit) => Publish(Last.AfterFailure(error) with { Revision = commit });
 
     /// <summary>

@@ -113,7 +113,8 @@ public static class CustomResourceRenderer
         };
 
     /// <summary>
-    /// Returns the fields that were edited manually. Such edits do not affect the cluster, and the operator reverts them.
+    /// Returns the fields of the custom resource that a user edited manually. Such edits do not affect the cluster, and the operator
+    /// reverts them.
     /// </summary>
     /// <param name="kept">
     /// The spec that the API server stored after the last apply, or null if this process has not applied the object.
@@ -194,7 +195,9 @@ public static class CustomResourceRenderer
         };
     }
 
-    /// <summary>Returns the earlier timestamp. Both strings use the same fixed-length format, so they sort chronologically.</summary>
+    /// <summary>
+    /// Returns the earlier of two timestamps. Both strings use the same fixed-length format, so they sort chronologically.
+    /// </summary>
     private static string? Earliest(string? shown, string? known) =>
         shown is null || (known is not null && string.CompareOrdinal(known, shown) < 0) ? known : shown;
 

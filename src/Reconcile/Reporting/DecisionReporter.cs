@@ -18,7 +18,9 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
     public void Report(Decision<TStep> decision, Func<TStep, StepDescription> describe, string? notYet, string commit) =>
         Report(Describe(decision, describe, notYet, commit), commit);
 
-    /// <summary>Reports a failed pass. The next decision is reported even if it was reported before.</summary>
+    /// <summary>
+    /// Reports a failed reconcile pass. The next decision is then reported even if it is the same as the decision before the failure.
+    /// </summary>
     public void ReportFailure(Exception error, string commit) =>
         Report(new(cluster, ClusterEventKind.Failed, ConditionReason.FromRule(ReconcileBlockers.PassFailed.Id), error.Message), commit);
 

@@ -13,9 +13,9 @@ public sealed record MemberReport(string Name, string Role, string Version, bool
     /// <summary>Whether the member responds, regardless of its health. Only an unresponsive member can become lost.</summary>
     public bool Answers { get; init; }
 
-    /// <summary>Whether the member stopped responding without being taken down by the operator.</summary>
+    /// <summary>True if the member stopped responding although the operator did not stop it.</summary>
     public bool IsLost { get; init; }
 
-    /// <summary>The figures from the last observation. Empty if the member is unresponsive.</summary>
+    /// <summary>The measured values from the last observation, such as the data size. Empty if the member is unresponsive.</summary>
     public ImmutableArray<Figure> Figures { get; init; } = [];
 }

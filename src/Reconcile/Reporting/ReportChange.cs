@@ -45,7 +45,7 @@ public static class ReportChange
             return $"{member.Name}: {member.Detail}";
         }
 
-        // A member whose health has not changed since it first appeared is new, so it is not healthy "again".
+        // If a member's health has never changed, the member is new. Do not describe a new member as healthy "again".
         var isNew = before.Since == before.FirstSeen;
         return isNew ? $"{member.Name} is healthy" : $"{member.Name} is healthy again";
     }

@@ -3,7 +3,7 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// <summary>Orders clusters for display.</summary>
 public static class ReportOrder
 {
-    /// <summary>Sorts clusters that need attention first, and then sorts by name.</summary>
+    /// <summary>Puts the clusters that need attention first. Clusters of equal priority are sorted by name.</summary>
     public static IComparer<ClusterReport> ByTrouble { get; } =
         Comparer<ClusterReport>.Create((left, right) => (Key(left), left.Cluster).CompareTo((Key(right), right.Cluster)));
 

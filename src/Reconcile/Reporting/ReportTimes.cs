@@ -8,8 +8,8 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// </summary>
 public static class ReportTimes
 {
-    /// <param name="before">The cluster's last report, possibly from a previous process. Null if this is the first report.</param>
-    /// <param name="disturbed">The members that the operator has taken down since the cluster last converged.</param>
+    /// <param name="before">The cluster's last report, possibly from a previous operator process. Null if this is the first report.</param>
+    /// <param name="disturbed">The members that the operator has stopped after the cluster last converged.</param>
     public static ClusterReport Continue(ClusterReport report, ClusterReport? before, IReadOnlySet<string> disturbed, DateTimeOffset now)
     {
         var second = new DateTimeOffset(now.Ticks - (now.Ticks % TimeSpan.TicksPerSecond), now.Offset);
@@ -101,7 +101,8 @@ public static class ReportTimes
     }
 
     /// <param name="IsOn">
-    /// Whether the manifest is unchanged. After a manifest change, a similar message may describe a different problem.
+    /// True if both reports refer to the same version of the manifest. After a manifest change, a similar message may describe a different
+    /// problem.
     /// </param>
     private sealed record TextStabilizer(bool IsOn)
     {

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>
-/// Measures step durations across all clusters of a domain, so that plans can show estimates. A measurement ends when the next step runs or
-/// the cluster converges, so it includes the wait after the step. Measurements are kept only in memory.
+/// Measures step durations across all clusters of one workload type, so that plans can show estimates. A measurement ends when the next
+/// step runs or the cluster converges. The duration therefore includes the wait after the step. Measurements are kept only in memory.
 /// </summary>
 public sealed class StepTimes(TimeProvider time)
 {
@@ -18,7 +18,7 @@ public sealed class StepTimes(TimeProvider time)
     private readonly Dictionary<ClusterKey, (string Kind, string Subject, long Since)> _underWay = [];
     private readonly Dictionary<string, List<TimeSpan>> _taken = new(StringComparer.Ordinal);
 
-    /// <summary>Notes that a step was executed. Repeating the same step does not restart the measurement.</summary>
+    /// <summary>Starts a measurement for a step that was executed. Repeating the same step does not restart the measurement.</summary>
     public void Begin(ClusterKey cluster, string kind, string subject)
     {
         lock (_gate)
@@ -33,7 +33,7 @@ public sealed class StepTimes(TimeProvider time)
         }
     }
 
-    /// <summary>Notes that the cluster has converged.</summary>
+    /// <summary>Ends the current measurement, because the cluster has converged.</summary>
     public void End(ClusterKey cluster)
     {
         lock (_gate)
@@ -51,7 +51,7 @@ public sealed class StepTimes(TimeProvider time)
         }
     }
 
-    /// <summary>Adds the median duration to each step of a plan for which measurements exist.</summary>
+    /// <summary>Adds the median measured duration to each step of a plan. Steps without measurements get no estimate.</summary>
     public PlanForecast Estimate(PlanForecast plan)
     {
         lock (_gate)

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Reconcile.Reviews;
 /// <param name="Others">The other clusters in the group.</param>
 internal sealed record AlikeClusters(ClusterReview First, ImmutableArray<ClusterReview> Others)
 {
-    /// <summary>Groups the reviews. Groups are in the order of their first cluster.</summary>
+    /// <summary>Groups the clusters that have identical changes. The groups are ordered by their first cluster.</summary>
     public static IEnumerable<AlikeClusters> Group(IEnumerable<ClusterReview> reviews) =>
         reviews.GroupBy(Likeness, StringComparer.Ordinal).Select(alike => new AlikeClusters(alike.First(), [.. alike.Skip(1)]));
 
@@ -34,7 +34,8 @@ internal sealed record AlikeClusters(ClusterReview First, ImmutableArray<Cluster
             .. steps,
         ];
 
-        // Do not mask the cluster's name in field values. For example, images that differ by that name are different images.
+        // Do not mask the cluster's name in field values. For example, two images are different even if their names differ only in the
+        // cluster name.
         return $"{string.Join('\n', said).Replace(review.Cluster.Name, "*", StringComparison.Ordinal)}\n{string.Join('\n', fields)}";
     }
 }

@@ -87,7 +87,7 @@ internal static class ClusterReviewMarkdown
             _ => "not planned",
         };
 
-    /// <summary>Writes the changed fields, unless the row shows all of them.</summary>
+    /// <summary>Writes the changed fields, unless the cluster's table row already shows all of them.</summary>
     private static void WriteFields(StringBuilder text, ClusterReview review)
     {
         if (

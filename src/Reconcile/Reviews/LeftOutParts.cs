@@ -8,7 +8,10 @@ namespace GitOpsOperator.Reconcile.Reviews;
 /// </summary>
 public static class LeftOutParts
 {
-    /// <summary>Returns the resources that are newly skipped, plus the resources that the change edits but that remain invalid.</summary>
+    /// <summary>
+    /// Returns the resources that the operator would skip because of a change. The result also includes skipped resources that the change
+    /// edits but does not fix.
+    /// </summary>
     /// <param name="before">The resources that are skipped without the change.</param>
     public static ImmutableArray<string> Introduced(
         ImmutableArray<FieldChange> changes,
@@ -35,6 +38,9 @@ public static class LeftOutParts
         ];
     }
 
-    /// <summary>Removes the location from an entry, because unrelated edits earlier in the file change the line number.</summary>
+    /// <summary>
+    /// Removes the file location from the message about a skipped resource, because unrelated edits earlier in the file change the line
+    /// number.
+    /// </summary>
     private static string WithoutPlace(string fault) => fault[(fault.IndexOf(": ", StringComparison.Ordinal) + 1)..];
 }

@@ -13,7 +13,7 @@ public sealed record MergeProgress(string MergeCommit, ImmutableArray<ClusterPro
     /// </summary>
     public ImmutableArray<Finding> Errors { get; init; } = [];
 
-    /// <summary>Whether all clusters are finished and no validation errors remain.</summary>
+    /// <summary>True if the operator has no more work for this pull request on any cluster, and no validation errors remain.</summary>
     public bool Done => Errors.IsEmpty && Clusters.All(cluster => cluster.IsOver);
 }
 
@@ -38,7 +38,7 @@ public sealed record ClusterProgress(
 
 public enum ProgressStage
 {
-    /// <summary>The operator has not read the merge commit yet, or has not observed the cluster since reading it.</summary>
+    /// <summary>The operator has not read the merge commit yet, or has read the commit but has not observed the cluster again.</summary>
     NotYetSeen,
 
     Underway,
@@ -55,6 +55,6 @@ public enum ProgressStage
     /// <summary>A later commit has changed the manifest.</summary>
     Superseded,
 
-    /// <summary>Another operator shard manages the cluster and reports the progress in its own status.</summary>
+    /// <summary>Another operator shard manages the cluster. That shard reports the progress separately.</summary>
     OfAnotherShard,
 }

@@ -5,12 +5,12 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>
-/// Compares a plan with the reviewed plan. An approval is based on the live state at the time of the review. The approval no longer applies
-/// if the same change would now stop halfway, lose data or tolerate fewer failures.
+/// Compares the current plan for a change with the plan that reviewers saw. Reviewers approve a change based on the live state at the time
+/// of the review. Their approval no longer applies if the same change would now stop halfway, lose data or tolerate fewer failures.
 /// </summary>
 public static class PlanReview
 {
-    /// <summary>The name of the figure for the number of additional member failures that the cluster can tolerate.</summary>
+    /// <summary>The name under which a plan shows how many more member failures the cluster can tolerate.</summary>
     internal const string Tolerates = "tolerates";
 
     /// <param name="reviewedIn">Where the plan was shown, such as <c>pull request 7</c>.</param>
@@ -27,14 +27,15 @@ public static class PlanReview
         );
 
     /// <summary>
-    /// Returns the reason why the plan is worse than the reviewed plan, as a sentence without a period. Returns null if it is not worse.
+    /// Returns the reason why the current plan is worse than the reviewed plan, as a sentence without a period. Returns null if the current
+    /// plan is not worse.
     /// </summary>
     public static string? WorseThan(ReviewedPlan reviewed, PlanForecast plan)
     {
         var now = Summarize(plan, reviewed.ReviewedIn);
         if (plan.FollowsNodes)
         {
-            // An additional node only adds another restart of the same kind, which does not need a new review.
+            // A node that was added after the review only adds one more restart of the same kind. That restart does not need a new review.
             now = now with
             {
                 Restart = Math.Min(now.Restart, reviewed.Restart),

@@ -4,7 +4,9 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>Renders the progress of a merged pull request, for the comment that showed its plan.</summary>
+/// <summary>
+/// Renders the rollout progress of a merged pull request. The text updates the pull request comment that showed the plan.
+/// </summary>
 public static class ProgressMarkdown
 {
     private const int Reserve = 300;

@@ -29,8 +29,8 @@ public sealed record Review
     public ReviewBlocker? Blocker { get; init; }
 
     /// <summary>
-    /// The reason why the entire merge needs an approval before any cluster applies it, as a sentence without a period. Null if no such
-    /// approval is needed.
+    /// The reason why the merge needs an approval as a whole, as a sentence without a period. No cluster applies the merge until it is
+    /// approved. Null if no such approval is needed.
     /// </summary>
     public string? Held { get; init; }
 
@@ -133,7 +133,7 @@ public enum ReviewVerdict
     /// <summary>Clients are not served during a step. The step can be undone.</summary>
     Outage,
 
-    /// <summary>A step cannot be undone. Merging approves it.</summary>
+    /// <summary>A step cannot be undone. Merging the pull request approves that step.</summary>
     Irreversible,
 
     /// <summary>An external condition must change first, or the live state could not be observed.</summary>
@@ -142,7 +142,9 @@ public enum ReviewVerdict
     /// <summary>The change waits for an approval annotation in a manifest.</summary>
     NeedsApproval,
 
-    /// <summary>The manifests are valid. No plan was computed, because the author is not allowed to see live state.</summary>
+    /// <summary>
+    /// The manifests are valid. No plan was computed, because the author of the pull request is not allowed to see live state.
+    /// </summary>
     Unplanned,
 
     /// <summary>A rule forbids the change.</summary>
@@ -169,7 +171,7 @@ public sealed record ClusterReview(
     /// <summary>The entries of <see cref="PlanForecast.LeftOut"/> that the pull request introduces.</summary>
     public ImmutableArray<string> LeftOut { get; init; } = [];
 
-    /// <summary>The location of the planned manifest, or null if there is no manifest.</summary>
+    /// <summary>The location of the manifest for which the plan was computed, or null if there is no manifest.</summary>
     public SourceLocation? Location { get; init; }
 
     /// <summary>The plan that would run if the manifest contained the approval. Null if no approval is needed.</summary>

@@ -40,7 +40,7 @@ public static class ReviewMarkdown
             WriteBlocker(text, blocker);
         }
 
-        // Reserve the other half of the comment for the clusters.
+        // Limit the validation findings to half of the comment, so that the other half is available for the clusters.
         WriteFindings(text, review, links, longest / 2);
         if (!review.Waves.IsEmpty)
         {

@@ -8,8 +8,8 @@ namespace GitOpsOperator.Reconcile.Reviews;
 public static class ReviewMessages
 {
     /// <summary>
-    /// Returns the verdict as a sentence without a period. The only user-supplied text in the result consists of validated names and
-    /// unvalidated paths.
+    /// Returns the verdict as a sentence without a period. The result can contain two kinds of user-supplied text: names, which are
+    /// validated, and file paths, which are not validated.
     /// </summary>
     public static string Verdict(Review review)
     {

@@ -5,8 +5,10 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>A command-line flag that the operator sets itself.</summary>
-/// <param name="Field">The <c>spec</c> field that controls the flag. Empty if no field controls it.</param>
-/// <param name="IsGiven">Returns whether the operator sets the flag for a spec. If it does not, the manifest may add the flag.</param>
+/// <param name="Field">The <c>spec</c> field that controls the flag. Empty if no field controls the flag.</param>
+/// <param name="IsGiven">
+/// Returns true if the operator sets the flag for a spec. The manifest may add the flag only if the result is false.
+/// </param>
 public sealed record OwnFlag(string Field, Func<SpecNode, bool> IsGiven)
 {
     public static OwnFlag Always(string field = "") => new(field, _ => true);
@@ -20,14 +22,15 @@ public sealed record OwnFlag(string Field, Func<SpecNode, bool> IsGiven)
 
 /// <summary>
 /// Validates <c>additionalArgs</c>, which a manifest appends to a program's command line. A duplicate or unknown flag makes the program
-/// exit immediately, which causes a crash loop. Definite failures are reported as errors, and possible failures as warnings.
+/// exit immediately, which causes a crash loop. An argument that is certain to make the program exit is reported as an error. An argument
+/// that might make it exit is reported as a warning.
 /// </summary>
 /// <param name="rule">The validation rule to report.</param>
 public sealed class AddedArguments(ProgramFlags flags, IReadOnlyDictionary<string, OwnFlag> own, Rule rule)
 {
     /// <summary>
-    /// Whether the flag table has been verified against the program itself. An unverified table may be incomplete, so a mismatch is only a
-    /// warning.
+    /// True if the table of supported flags has been verified against the program itself. An unverified table may be incomplete, so an
+    /// argument that does not match such a table causes only a warning.
     /// </summary>
     public bool IsTableTried { get; init; }
 
@@ -38,7 +41,8 @@ public sealed class AddedArguments(ProgramFlags flags, IReadOnlyDictionary<strin
     /// <param name="path">The path of the list, for use in validation messages.</param>
     /// <param name="spec">The spec with the API server's defaults applied.</param>
     /// <param name="release">
-    /// The program's release, or null if it is unknown. For an unknown release, a flag that no known release accepts produces a warning.
+    /// The program's release, or null if the release is unknown. In that case, a flag causes a warning if every known release rejects the
+    /// flag.
     /// </param>
     public void Check(FindingList findings, YamlNode? arguments, string path, SpecNode spec, (int Major, int Minor)? release)
     {

@@ -1,9 +1,9 @@
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// Limits the memory used for responses from pods. A pod can run any program, and the operator queries all pods concurrently. Each team's
-/// service account has a memory quota for responses of normal size. Responses that exceed the quota are read one session at a time, and the
-/// accounts take turns.
+/// Limits the memory that the operator uses for responses from pods. The limit is needed because a pod can run any program, and the
+/// operator queries all pods concurrently. Each team's service account has a memory quota for responses of normal size. A session is a
+/// series of requests to one pod. Only one session at a time may exceed its quota, and the accounts take turns to do so.
 /// </summary>
 internal sealed class AnswerMemory(TimeProvider time)
 {
@@ -11,22 +11,23 @@ internal sealed class AnswerMemory(TimeProvider time)
     public const int FreeBytes = 64 << 10;
 
     /// <summary>
-    /// The maximum that one session may use from its account's quota. This is several times the size of a large configuration.
+    /// The maximum number of bytes that one session may use from the quota of its service account. This is several times the size of a
+    /// large configuration.
     /// </summary>
     public const int MaxUsualBytes = 8 << 20;
 
     public const int ShareBytes = 2 * MaxUsualBytes;
 
-    /// <summary>The maximum combined quota usage of all accounts.</summary>
+    /// <summary>The maximum number of bytes that all service accounts together may use from their quotas.</summary>
     public const int AllSharesBytes = 8 * ShareBytes;
 
     /// <summary>The number of bytes that each account may use even if other accounts have exhausted <see cref="AllSharesBytes"/>.</summary>
     public const int GuaranteedBytes = 1 << 20;
 
-    /// <summary>How long an idle session may hold the turn while another account is waiting.</summary>
+    /// <summary>How long an idle session may remain over its memory quota while a session of another service account is waiting.</summary>
     public static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long any session may hold the turn while another account is waiting.</summary>
+    /// <summary>How long any session may remain over its memory quota while a session of another service account is waiting.</summary>
     public static readonly TimeSpan LongestTurn = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
@@ -35,7 +36,7 @@ internal sealed class AnswerMemory(TimeProvider time)
     private readonly HashSet<Claim> _sharing = [];
     private readonly List<Claim> _waiting = [];
 
-    /// <summary>The sequence number of each account's last turn.</summary>
+    /// <summary>For each service account, a sequence number that shows how recently the account was allowed to exceed its quota.</summary>
     private readonly Dictionary<string, long> _lastTurns = [];
 
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -45,7 +46,8 @@ internal sealed class AnswerMemory(TimeProvider time)
     private long _turns;
 
     /// <summary>
-    /// Waits until a session may hold the specified total number of bytes. The caller must release the claim even if the wait is canceled.
+    /// Waits until a session may hold the specified total number of bytes in memory. The caller must release the reservation even if the
+    /// wait is canceled.
     /// </summary>
     public async Task GrowAsync(Claim claim, long bytes, CancellationToken cancellationToken)
     {
@@ -116,8 +118,8 @@ internal sealed class AnswerMemory(TimeProvider time)
     }
 
     /// <summary>
-    /// Adds the claim to the queue. The claim gets the turn if the turn is free and its account is the least recently served of the waiting
-    /// accounts.
+    /// Queues the session for permission to exceed its memory quota. Returns true if the permission is granted. It is granted when no other
+    /// session has it and this session's service account is the least recently served of the waiting accounts.
     /// </summary>
     private bool TryTakeTurn(Claim claim)
     {
@@ -153,14 +155,16 @@ internal sealed class AnswerMemory(TimeProvider time)
     }
 
     /// <summary>The memory reservation of one session.</summary>
-    /// <param name="session">The token source that cancels the session. Dispose of it only after releasing the claim.</param>
+    /// <param name="session">
+    /// The token source that cancels the session. Dispose of the token source only after releasing the reservation.
+    /// </param>
     public sealed class Claim(string account, CancellationTokenSource session)
     {
         public string Account => account;
 
         public CancellationTokenSource Session => session;
 
-        /// <summary>The number of bytes that this claim uses from its account's quota.</summary>
+        /// <summary>The number of bytes that this reservation uses from the quota of its service account.</summary>
         public long Bytes { get; set; }
     }
 }

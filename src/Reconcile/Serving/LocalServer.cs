@@ -4,9 +4,9 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Serving;
 
 /// <summary>
-/// A server that listens only on the pod's loopback address (<c>spec.listenLocal</c>). As in prometheus-operator, the server uses exec
-/// probes, so its image must contain a shell and either curl or wget. The operator cannot reach the server, so a sidecar with the same
-/// image triggers a reload when files change.
+/// A server that listens only on the pod's loopback address (<c>spec.listenLocal</c>). As in prometheus-operator, the pod uses exec probes,
+/// so the server's image must contain a shell and either curl or wget. The operator cannot reach the server. Instead, a sidecar that runs
+/// the server's image triggers a reload when the configuration files change.
 /// </summary>
 public sealed record LocalServer(int Port)
 {

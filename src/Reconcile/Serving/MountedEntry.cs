@@ -6,24 +6,27 @@ namespace GitOpsOperator.Reconcile.Serving;
 /// <param name="IsSecret">Whether the entry belongs to a Secret. Otherwise it belongs to a ConfigMap.</param>
 public sealed partial record MountedEntry(bool IsSecret, string Name, string Key)
 {
-    /// <summary>The role name for the server's certificate.</summary>
+    /// <summary>The <c>role</c> argument for a file that contains the server's certificate.</summary>
     public const string Certificate = "cert";
 
-    /// <summary>The role name for the server's private key.</summary>
+    /// <summary>The <c>role</c> argument for a file that contains the server's private key.</summary>
     public const string PrivateKey = "key";
 
-    /// <summary>The role name for the CA that verifies client certificates.</summary>
+    /// <summary>The <c>role</c> argument for a file that contains the CA for verifying client certificates.</summary>
     public const string Authority = "ca";
 
-    /// <summary>Returns the file's path relative to the folder of the configuration that references it.</summary>
-    /// <param name="role">The file's role. One entry can be mounted in several roles.</param>
+    /// <summary>
+    /// Returns the path of the mounted file. The path is relative to the folder of the configuration that references the file.
+    /// </summary>
+    /// <param name="role">The file's purpose: certificate, private key or CA. One entry can be mounted for several purposes.</param>
     public string PathAs(string role) => $"{(IsSecret ? "secret" : "configmap")}/{Name}-{role}/{Key}";
 
     /// <summary>Describes the entry for use in messages.</summary>
     public string In(string @namespace) => $"{(IsSecret ? "Secret" : "ConfigMap")} {@namespace}/{Name}, key {Key}";
 
     /// <summary>
-    /// Returns the entry that is mounted at the path of a server certificate, or null if the path does not identify an entry.
+    /// Returns the Secret or ConfigMap entry that provides the server certificate at the given path. Returns null if the path does not
+    /// identify an entry.
     /// </summary>
     public static MountedEntry? OfCertificate(string path) =>
         Mounted().Match(path) is { Success: true, Groups: var groups }

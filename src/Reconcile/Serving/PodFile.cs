@@ -53,10 +53,10 @@ public sealed record PodFile(string Annotation, string Folder, string Name, stri
         };
 
     /// <summary>
-    /// Returns an error if a certificate does not match its private key. Returns null if all pairs that can be read are valid.
+    /// Returns an error if a certificate does not match its private key. Returns null if every readable certificate matches its key.
     /// </summary>
     /// <param name="namespace">The pod's namespace.</param>
-    /// <param name="find">Returns the content of an entry, or null if the content is unknown.</param>
+    /// <param name="find">Returns the content of a Secret or ConfigMap entry, or null if the content is unknown.</param>
     public string? FaultOf(string @namespace, Func<MountedEntry, string?> find)
     {
         foreach (var certificate in Entries.Where(named => named.Role == MountedEntry.Certificate))

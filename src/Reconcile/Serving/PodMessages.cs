@@ -23,9 +23,9 @@ public static partial class PodMessages
         pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) == true;
 
     /// <summary>
-    /// Returns whether the pod's node is unresponsive. In that case, the node controller marks the pod as not ready but does not update the
-    /// readiness of its containers (see MarkPodsNotReady in pkg/controller/util/node). A pending readiness gate, such as a load balancer's
-    /// gate, causes the same conditions and is excluded.
+    /// Returns true if the pod's node is unresponsive. In that case, the node controller marks the pod as not ready but does not update the
+    /// readiness of the containers (see MarkPodsNotReady in pkg/controller/util/node). A pending readiness gate, such as a load balancer's
+    /// gate, produces the same pod conditions. The method therefore returns false for a pod with a pending gate.
     /// </summary>
     public static bool IsNodeSilent(V1Pod pod) =>
         !IsReady(pod)
@@ -77,9 +77,9 @@ public static partial class PodMessages
         (container?.State?.Terminated ?? container?.LastState?.Terminated) is { ExitCode: not 0 } end ? end : null;
 
     /// <summary>
-    /// Returns the error that a process logged if it exited because of its configuration, or null otherwise. Only error lines count,
-    /// because a healthy process also logs messages about its configuration. A process that a signal terminated is ignored, because it did
-    /// not reject the configuration.
+    /// If a process exited because of its configuration, returns the error that the process logged. Otherwise, returns null. Only log lines
+    /// that report an error count, because a healthy process also logs messages about its configuration. A process that was terminated by a
+    /// signal is ignored, because it did not reject the configuration.
     /// </summary>
     public static string? ConfigurationError(V1ContainerStatus? container) =>
         EndOf(container) is { ExitCode: < Signal, Message: { } words }
@@ -138,8 +138,8 @@ public static partial class PodMessages
         Escape().Replace(quoted, escape => escape.Value[1] is 'n' or 't' ? " " : escape.Value[1..]);
 
     /// <summary>
-    /// Truncates a message without redacting it. Secrets are redacted later, when all configurations that the process may have loaded are
-    /// known.
+    /// Truncates a message without redacting secrets. The operator redacts them later, when it knows every configuration that the process
+    /// may have loaded.
     /// </summary>
     private static string Cut(string words) => SecretMask.Shorten(words, MaxLength);
 

@@ -50,7 +50,8 @@ public sealed partial class ProgramFlags
     public bool IsIn(string name, (int Major, int Minor) release) => _known[name].IsIn(release);
 
     /// <summary>
-    /// Returns the reason why a release rejects an argument. Returns null if the release accepts the argument or the table is inconclusive.
+    /// Returns the reason why a release of the program rejects an argument. Returns null if the release accepts the argument, or if the
+    /// table of flags cannot determine the result.
     /// </summary>
     /// <param name="argument">The argument without leading dashes.</param>
     public string? Refusal(string argument, bool hasValue, (int Major, int Minor) release)

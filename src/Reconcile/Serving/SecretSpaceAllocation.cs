@@ -5,19 +5,21 @@ namespace GitOpsOperator.Reconcile.Serving;
 /// <param name="BytesAtWork">The contribution's size in the last known good configuration, in bytes.</param>
 public sealed record Contribution(string Name, long Bytes, long BytesAtWork)
 {
-    /// <summary>Whether keeping the last known good version of this contribution would save space.</summary>
+    /// <summary>True if the resource needs more space in the Secret than its last known good version did.</summary>
     public bool HasGrown => Bytes > BytesAtWork;
 }
 
-/// <summary>Chooses which contributions to hold back when a Secret would exceed its size limit.</summary>
+/// <summary>
+/// Chooses which selected resources, such as monitors, to hold back when the configuration Secret would exceed its size limit.
+/// </summary>
 public static class SecretSpaceAllocation
 {
     /// <summary>
-    /// Chooses the contributions to hold back in order to save the specified number of bytes, or as many as possible. The contributions
-    /// that have grown the most since the last known good configuration are chosen first, so that one resource's growth does not displace
-    /// other resources.
+    /// Chooses the selected resources to hold back in order to save <c>excess</c> bytes, or as many bytes as possible. The resources that
+    /// have grown the most compared with the last known good configuration are chosen first. The growth of one resource therefore does not
+    /// displace other resources.
     /// </summary>
-    /// <returns>An empty list if even removing all contributions would not save enough space.</returns>
+    /// <returns>An empty list if even removing all resources would not save enough space.</returns>
     public static IReadOnlyList<Contribution> ChooseToGiveWay(IReadOnlyCollection<Contribution> all, long excess)
     {
         if (all.Sum(one => one.Bytes) < excess)

@@ -14,8 +14,8 @@ public sealed record ServerAddress(Uri Root, string? CertificateFile)
     public ServerTrust Trust { get; init; } = ServerTrust.Any;
 
     /// <summary>
-    /// A description of the entry that contains the server's certificate, set only if the entry cannot be read. In that case, the operator
-    /// trusts no certificate and does not query the server.
+    /// A description of the Secret or ConfigMap entry that contains the server's certificate. Set only if the entry cannot be read. In that
+    /// case, the operator trusts no certificate and does not query the server.
     /// </summary>
     public string? UnreadCertificate { get; init; }
 }

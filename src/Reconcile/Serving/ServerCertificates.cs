@@ -6,7 +6,7 @@ namespace GitOpsOperator.Reconcile.Serving;
 /// <summary>Reads an entry of a Secret or ConfigMap. Returns null if the entry does not exist or access is denied.</summary>
 public delegate Task<string?> ReadEntry(string @namespace, MountedEntry entry, CancellationToken cancellationToken);
 
-/// <summary>Tracks the certificates that each server may present, which are its current and previous certificates.</summary>
+/// <summary>Tracks the current and the previous TLS certificate of each server. The operator accepts either certificate.</summary>
 public sealed class ServerCertificates(ReadEntry read)
 {
     private readonly ConcurrentDictionary<(string Namespace, MountedEntry Entry), ServerTrust> _known = [];

@@ -17,15 +17,18 @@ public sealed class ServerClient : IDisposable
 {
     private static readonly TimeSpan DirectDeadline = TimeSpan.FromSeconds(5);
 
-    /// <summary>The timeout for requests from outside the Kubernetes cluster. It allows for configurations of several megabytes.</summary>
+    /// <summary>
+    /// The timeout for requests from outside the Kubernetes cluster. The timeout is long enough to transfer a configuration of several
+    /// megabytes.
+    /// </summary>
     private static readonly TimeSpan RemoteDeadline = TimeSpan.FromSeconds(10);
 
     /// <summary>The timeout for follow-up requests to a process that has already responded but may be busy.</summary>
     public static readonly TimeSpan BusyDeadline = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The timeout for a reload. The server responds only after it has applied the configuration, which requires running rule evaluations
-    /// to finish.
+    /// The timeout for a reload. The server responds only after it has applied the configuration, and it must first finish any rule
+    /// evaluations that are in progress.
     /// </summary>
     public static readonly TimeSpan ReloadDeadline = TimeSpan.FromMinutes(10);
 
@@ -132,7 +135,8 @@ public sealed class ServerClient : IDisposable
     public void Dispose() => _http.Dispose();
 
     /// <summary>
-    /// Reads only the start of a response, so that an oversized error message is truncated and still treated as a rejection.
+    /// Reads only the start of a response. An oversized error message is therefore truncated, and still counts as a rejection of the
+    /// configuration.
     /// </summary>
     private static async Task<string> ReadBeginningAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {

@@ -9,8 +9,8 @@ namespace GitOpsOperator.Reconcile.Serving;
 public sealed class ServerSession
 {
     /// <summary>
-    /// The limit on the combined size of a session's JSON responses. It is enough for a Prometheus with tens of thousands of rules. The
-    /// same limit applies separately to a metrics response, from which only individual lines are kept.
+    /// The limit on the combined size of a session's JSON responses. The limit is enough for a Prometheus with tens of thousands of rules.
+    /// A metrics response has a separate limit of the same size, because the operator keeps only individual lines of that response.
     /// </summary>
     public const int MaxBytes = 64 << 20;
 

@@ -18,8 +18,8 @@ public sealed class ServerTrust
     public static readonly ServerTrust None = new([]);
 
     /// <summary>
-    /// The number of accepted certificates. The previous certificate remains valid because the kubelet takes a minute or two to update a
-    /// mounted Secret.
+    /// The number of certificates that are accepted for one server. The previous certificate is still accepted because the kubelet takes a
+    /// minute or two to update a mounted Secret.
     /// </summary>
     private const int Remembered = 2;
 

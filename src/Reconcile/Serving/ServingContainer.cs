@@ -18,8 +18,9 @@ public sealed partial record ServingContainer(string Name, int Port)
     private const string PrefixFlag = "--web.route-prefix=";
 
     /// <summary>
-    /// Returns whether the operator can query the server. This is not possible if the server listens only on the loopback address. It is
-    /// also not possible for a TLS pod that prometheus-operator created, because that pod's certificate is configured in a separate Secret.
+    /// Returns true if the operator can query the server. The operator cannot query a server that listens only on the loopback address. It
+    /// also cannot query a pod that prometheus-operator created with TLS enabled, because that pod's certificate is configured in a
+    /// separate Secret.
     /// </summary>
     public bool CanBeAsked(V1Pod pod) =>
         ArgumentsOf(pod)

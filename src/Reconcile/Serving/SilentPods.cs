@@ -7,7 +7,7 @@ public sealed class SilentPods(TimeProvider time)
 {
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
 
-    /// <summary>The time after which a pod that is no longer checked is assumed to be deleted.</summary>
+    /// <summary>If a pod has not been checked for this long, the pod is assumed to be deleted.</summary>
     private static readonly TimeSpan Forgotten = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<string, (long Since, long Asked)> _silent = [];

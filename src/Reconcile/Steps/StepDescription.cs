@@ -23,7 +23,8 @@ public sealed record StepDescription
     public required bool IsMinor { get; init; }
 
     /// <summary>
-    /// Whether the step interrupts a process that serves clients. A disruptive step needs an admission slot and an open maintenance window.
+    /// True if the step interrupts a process that serves clients. Such a step needs an open maintenance window, and counts against the
+    /// limit on concurrent disruptive changes.
     /// </summary>
     public required bool IsDisruptive { get; init; }
 }
@@ -43,7 +44,8 @@ public enum RiskClass
     None,
 
     /// <summary>
-    /// The step restarts a member, or changes the voters or the leader. The effect on clients depends on the remaining members.
+    /// The step restarts a member, changes the set of voting members or changes the leader. The effect on clients depends on the state of
+    /// the other members.
     /// </summary>
     Availability,
 

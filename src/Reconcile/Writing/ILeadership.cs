@@ -7,17 +7,17 @@ namespace GitOpsOperator.Reconcile.Writing;
 public interface ILeadership
 {
     /// <summary>
-    /// Whether a change that is sent now will arrive before another replica can take over. Reading this property makes no network call.
+    /// True if a change that this replica sends now will arrive before another replica can become the leader. Reading this property makes
+    /// no network call.
     /// </summary>
     bool IsLeader { get; }
 }
 
-/// <summary>Creates and checks leadership.</summary>
 public static class Leadership
 {
     /// <summary>
-    /// The leadership of a single operator that runs without leader election. If two operators run by mistake, the only protection is the
-    /// compare-and-swap on each cluster's record.
+    /// A leadership that is always held, for a single operator that runs without leader election. If two operators run by mistake, the only
+    /// protection is the compare-and-swap on each cluster's record ConfigMap.
     /// </summary>
     public static ILeadership Unconditional { get; } = new Always();
 

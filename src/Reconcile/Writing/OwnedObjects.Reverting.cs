@@ -9,12 +9,12 @@ namespace GitOpsOperator.Reconcile.Writing;
 
 public sealed partial class OwnedObjects
 {
-    /// <summary>The drift path that represents the entire content of a Secret or ConfigMap.</summary>
+    /// <summary>The field path that drift reports use for the entire content of a Secret or ConfigMap.</summary>
     private const string ContentPath = "data";
 
     /// <summary>
-    /// Reverts external changes to an object by applying the rendered object. Differences that come from an earlier operator version's
-    /// rendering are preserved. If a change from Git is still pending, only the externally changed fields are reverted.
+    /// Reverts external changes to an object by applying the rendered object. If an older operator version rendered the object differently,
+    /// those differences are preserved. If a change from Git is still pending, only the externally changed fields are reverted.
     /// </summary>
     /// <param name="drifts">The observed differences. Entries for other objects are ignored.</param>
     public Task RevertAsync(

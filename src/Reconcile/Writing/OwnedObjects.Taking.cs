@@ -7,11 +7,11 @@ namespace GitOpsOperator.Reconcile.Writing;
 public sealed partial class OwnedObjects
 {
     /// <summary>
-    /// Adopts the pods of a StatefulSet or DaemonSet that another operator has released. Adds this operator's labels to the pods, then
-    /// deletes the set and orphans the pods. The pods keep running, and a new set of the same kind can select them. Has no effect if the
-    /// set does not exist.
+    /// Adopts the pods of a StatefulSet or DaemonSet that another operator no longer manages. The method adds this operator's labels to the
+    /// pods, then deletes the workload and orphans the pods. The pods keep running, and a new workload of the same kind can select them.
+    /// Has no effect if the workload does not exist.
     /// </summary>
-    /// <param name="uid">The UID of the released set.</param>
+    /// <param name="uid">The UID of the other operator's StatefulSet or DaemonSet.</param>
     public async Task TakePodsAsync<T>(
         WritableKind<T> kind,
         ObjectKey set,
@@ -36,7 +36,7 @@ public sealed partial class OwnedObjects
         };
         await EndAsync($"delete {kind.Kind}/{set}", () => kind.DeleteAsync(set, options, cancellationToken));
 
-        // Label any pods that the set created between the first labeling and its deletion.
+        // Label the pods again, because the workload's controller may have created more pods before the workload was deleted.
         await LabelAsync();
         await _watches.SeeGoneAsync(kind.Copy, set, uid, cancellationToken);
 

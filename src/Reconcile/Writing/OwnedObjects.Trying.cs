@@ -34,7 +34,8 @@ public sealed partial class OwnedObjects
         }
         catch (KubernetesCallException full) when (full.Message.Contains("exceeded quota", StringComparison.Ordinal))
         {
-            // Ignore quota errors. The current StatefulSet still counts against the quota, but it is deleted before the replacement.
+            // Ignore quota errors. The current StatefulSet still counts against the quota, but the operator deletes it before creating the
+            // replacement.
         }
     }
 }

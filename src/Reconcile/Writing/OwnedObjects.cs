@@ -10,9 +10,9 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
-/// Writes objects to Kubernetes. Each method reads the object first and changes it only if this operator owns it. The exception is a set
-/// that another operator has released (see <see cref="TakePodsAsync{T}"/>). After a write, the method waits for the watch cache to catch
-/// up, so that the next observation includes the result.
+/// Writes objects to Kubernetes. Each method reads the object first and changes it only if this operator owns it. The only exception is a
+/// StatefulSet or DaemonSet that another operator no longer manages (see <see cref="TakePodsAsync{T}"/>). After a write, the method waits
+/// for the watch cache to catch up, so that the next observation includes the result.
 /// </summary>
 public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view, ILeadership leadership, TimeProvider time)
 {
@@ -26,7 +26,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
 
     /// <summary>
     /// Applies an object with server-side apply and reclaims fields from other field managers. An existing object is updated only if its
-    /// resource version has not changed since it was read.
+    /// resource version still matches the version that this method read.
     /// </summary>
     public async Task ApplyAsync<T>(WritableKind<T> kind, T desired, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
@@ -93,7 +93,8 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         {
             if (uid is not null)
             {
-                // The object is already deleted, but the decision was based on a cache that still contains it. Wait for the cache.
+                // The object is already deleted, but the planner used a watch cache that still contains the object. Wait for the cache to
+                // catch up.
                 await _watches.SeeGoneAsync(kind.Copy, key, uid, cancellationToken, byForce: true);
             }
 
@@ -117,14 +118,15 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             return "Orphan";
         }
 
-        // Foreground deletion removes the pods first, so no pod can still be writing after the set has disappeared.
+        // Foreground deletion removes the pods first, so no pod can still be writing data after the StatefulSet or DaemonSet has
+        // disappeared.
         var hasPods = typeof(T) == typeof(V1StatefulSet) || typeof(T) == typeof(V1DaemonSet);
         return hasPods ? "Foreground" : "Background";
     }
 
     /// <summary>
-    /// Expands a PVC. The PVC is identified by UID, because its labels come from the template and may not include the operator's labels.
-    /// Has no effect if the PVC was replaced or deleted.
+    /// Expands a PVC. The method identifies the PVC by UID, because a PVC gets its labels from the claim template and may lack the
+    /// operator's labels. Has no effect if the PVC was replaced or deleted.
     /// </summary>
     /// <exception cref="KubernetesCallException">
     /// The storage class does not allow expansion, or a quota forbids it (see <see cref="RefusedWrite"/>).
@@ -255,7 +257,8 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     }
 
     /// <summary>
-    /// Sends a change. Checks leadership immediately before sending, because the process may have been suspended since it read the object.
+    /// Sends a write request to the API server. Checks leadership immediately before sending, because the process may have been suspended
+    /// after it read the object.
     /// </summary>
     private Task<T> ChangeAsync<T>(string what, Func<Task<T>> call)
     {

@@ -4,8 +4,8 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
-/// Recognizes rejected writes that need a user's intervention, such as a missing permission, a quota, an admission policy or a missing
-/// namespace.
+/// Recognizes writes that the API server rejected for a reason that a user must fix. Examples are a missing permission, a quota, an
+/// admission policy and a missing namespace.
 /// </summary>
 public static class RefusedWrite
 {
@@ -17,7 +17,7 @@ public static class RefusedWrite
     private const string DoAsThePolicySays =
         "Do what the message of the policy or webhook asks for, or commit a document that it allows; it is tried again automatically";
 
-    /// <summary>The prefix of the operation description that <see cref="OwnedObjects.GrowClaimAsync"/> uses in error messages.</summary>
+    /// <summary>The text with which <see cref="OwnedObjects.GrowClaimAsync"/> starts to describe its request in error messages.</summary>
     internal const string EnlargeClaim = "enlarge PersistentVolumeClaim/";
 
     private const string GiveAnotherVolume =

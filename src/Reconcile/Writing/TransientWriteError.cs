@@ -6,8 +6,9 @@ namespace GitOpsOperator.Reconcile.Writing;
 public static class TransientWriteError
 {
     /// <summary>
-    /// Returns whether the error only requires another observation of the cluster. This applies to a write conflict (409), throttling by
-    /// the server or a disruption budget (429), an object that now has another owner, and lost leadership.
+    /// Returns true if the operator can handle the error by observing the cluster again. Such errors are a write conflict (409), an object
+    /// that now has another owner, and lost leadership. They also include status 429, which means that the API server throttled the request
+    /// or a disruption budget denied it.
     /// </summary>
     public static bool IsNotYet(Exception error) =>
         error

@@ -5,8 +5,8 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
-/// Waits until the watch cache reflects a write, so that the next observation includes the result. The timeout is short, because a slow
-/// watch is reported separately and repeating a step is harmless.
+/// Waits until the watch cache reflects a write, so that the next observation includes the result. A short timeout is safe, because
+/// repeating a step is harmless and the operator reports a slow watch separately.
 /// </summary>
 public sealed class WatchCatchUp(TimeProvider time)
 {

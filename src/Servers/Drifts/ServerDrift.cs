@@ -9,8 +9,8 @@ namespace GitOpsOperator.Servers.Drifts;
 public static class ServerDrift
 {
     /// <summary>
-    /// Returns whether drift can be detected. Detection requires a desired configuration and a confirmed configuration. It also requires
-    /// that the objects do not belong to another owner or to prometheus-operator.
+    /// Returns true if drift can be detected. Detection requires both a desired configuration and a last known good configuration. In
+    /// addition, the cluster's objects must not belong to prometheus-operator or to another owner.
     /// </summary>
     public static bool IsPossible(ServerComparison context) =>
         context is { DesiredFiles: not null, Live: { Confirmed: not null, Foreign.IsEmpty: true, OtherOperator: null } };
@@ -49,8 +49,8 @@ public static class ServerDrift
             return [new($"Pod/{name}", "", DriftClass.Drift, "present", "being deleted", null, Reverts: false, recovery)];
         }
 
-        // The controller copies the pod spec from the template, so the spec is not a foreign addition. A separate check detects drift in
-        // the template.
+        // Do not report the pod spec as an external addition, because the controller copies it from the pod template. A separate check
+        // detects drift in the template.
         return current is null
             ? []
             : ObjectDrift

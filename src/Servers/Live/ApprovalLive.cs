@@ -3,11 +3,11 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Servers.Live;
 
-/// <summary>The approval state that the operator stores in Kubernetes.</summary>
+/// <summary>The state of data loss approvals, which the operator stores in Kubernetes.</summary>
 /// <param name="Used">
-/// The number of completed approvals. Every approval digest includes this number, so an approval cannot be reused.
+/// The number of approvals that the cluster has already used. Every approval digest includes this number, so an approval cannot be reused.
 /// </param>
-/// <param name="Effects">The names of the approved data effects. Empty if no approval is active.</param>
+/// <param name="Effects">The names of the approved data losses. Empty if no approval is active.</param>
 public sealed record ApprovalLive(int Used, ImmutableArray<string> Effects)
 {
     public const string Annotation = "gitops-operator.dev/approval";

@@ -3,8 +3,13 @@ using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Servers.Live;
 
-/// <summary>A reviewed change that the operator has put on hold. This record is stored in Kubernetes.</summary>
-/// <param name="Change">The hash of the server manifest. Older operator releases append a slash and the configuration digest.</param>
+/// <summary>
+/// A change that the operator has put on hold because its current plan is worse than the reviewed plan. The operator stores this
+/// information in Kubernetes.
+/// </summary>
+/// <param name="Change">
+/// The hash of the Prometheus or Alertmanager manifest. Older operator releases append a slash and the configuration digest.
+/// </param>
 public sealed record HeldChange(string Change, ReviewedPlan Reviewed)
 {
     public const string Annotation = "gitops-operator.dev/held-change";
@@ -13,8 +18,8 @@ public sealed record HeldChange(string Change, ReviewedPlan Reviewed)
     public string? Commit { get; init; }
 
     /// <summary>
-    /// Returns whether Git still contains the held change. A new commit to the manifest releases the hold, because its author is assumed to
-    /// have seen the reason for the hold.
+    /// Returns true if the manifest in Git is still the version that was put on hold. A new commit to the manifest releases the hold,
+    /// because the commit's author is assumed to have seen the reason for the hold.
     /// </summary>
     public bool IsOf(string desiredHash, string commit) => Change.Split('/')[0] == desiredHash && (Commit is null || Commit == commit);
 

@@ -29,8 +29,8 @@ public static class NodeSet
         };
 
     /// <param name="live">
-    /// The DaemonSet in Kubernetes. Its controller separately counts nodes that keep their pod but would not get a new pod, such as
-    /// unresponsive nodes. If the DaemonSet has another owner, only its metadata may be available.
+    /// The DaemonSet in Kubernetes. Some nodes, such as unresponsive nodes, keep their pod but would not get a new pod. The DaemonSet's
+    /// status counts those nodes separately. If the DaemonSet has another owner, only its metadata may be available.
     /// </param>
     public static V1StatefulSet AsStatefulSet(V1DaemonSet live) =>
         new()

@@ -17,7 +17,8 @@ namespace GitOpsOperator.Servers.Live;
 public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
 {
     /// <summary>
-    /// The full budgets, cached by namespace. The watch provides only metadata, which is enough to invalidate this cache.
+    /// The complete PodDisruptionBudget objects, cached by namespace. The watch provides only their metadata, which is enough to invalidate
+    /// this cache.
     /// </summary>
     private readonly ConcurrentDictionary<string, (string Versions, ImmutableArray<V1PodDisruptionBudget> Budgets)> _known = [];
 

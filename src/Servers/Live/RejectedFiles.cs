@@ -14,7 +14,10 @@ public sealed record RejectedFiles(string Digest, string Error)
     /// </summary>
     public string? Template { get; init; }
 
-    /// <summary>The digest of the fallback configuration if the server also rejected the fallback, otherwise null.</summary>
+    /// <summary>
+    /// The digest of the fallback configuration if the server also rejected the fallback, otherwise null. The fallback is rendered with the
+    /// last known good Prometheus or Alertmanager manifest.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Fallback { get; init; }
 
@@ -25,8 +28,8 @@ public sealed record RejectedFiles(string Digest, string Error)
     public int Repeated { get; init; }
 
     /// <summary>
-    /// Whether a retry is due. A rejection can have a temporary cause, such as a full disk or a file that the kubelet has not delivered
-    /// yet. Retrying is safe, because a failed reload does not affect the server.
+    /// True if the operator should try the rejected configuration again. A rejection can have a temporary cause, such as a full disk or a
+    /// file that the kubelet has not delivered yet. Retrying is safe, because a failed reload does not affect the server.
     /// </summary>
     [JsonIgnore]
     public bool IsDueAgain { get; init; }

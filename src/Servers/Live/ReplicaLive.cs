@@ -41,18 +41,20 @@ public sealed record ReplicaLive(
     public ServerLive? Server { get; init; }
 
     /// <summary>
-    /// Whether the server is unreachable: the kubelet reports it as ready, but it has been unresponsive for longer than a slow response
-    /// would explain.
+    /// True if the kubelet reports the server as ready, but the server has not responded to the operator for a prolonged time. A single
+    /// slow response does not count.
     /// </summary>
     public bool IsOutOfReach { get; init; }
 
     /// <summary>Whether the replica has been ready or serving for at least <c>minReadySeconds</c>.</summary>
     public bool HasBeenReady { get; init; } = true;
 
-    /// <summary>The objects that the pod mounts, or null if they match the current pod template.</summary>
+    /// <summary>
+    /// The ConfigMaps and Secrets that the pod mounts. Null if the pod mounts the same objects as the current pod template.
+    /// </summary>
     public FileLayout? Layout { get; init; }
 
-    /// <summary>Whether the replica has no PVC, so that deleting the pod also deletes its data.</summary>
+    /// <summary>True if the replica has no PVC. In that case, deleting the pod also deletes the replica's data.</summary>
     public bool DataInPod { get; init; }
 
     /// <summary>The arguments of all containers in the pod.</summary>
@@ -62,8 +64,8 @@ public sealed record ReplicaLive(
     public string? NotReadyReason { get; init; }
 
     /// <summary>
-    /// The configuration error that last made the server exit during startup, or null if there was no such error. The error remains set
-    /// while a restarted container is <see cref="Running"/> but not yet ready.
+    /// The most recent configuration error that made the server exit during startup, or null if there was no such error. The error remains
+    /// set while a restarted container is <see cref="Running"/> but not yet ready.
     /// </summary>
     public string? StartError { get; init; }
 
@@ -93,7 +95,10 @@ public sealed record ReplicaLive(
 /// <param name="ReloadSucceeded">Whether the last reload succeeded, regardless of which configuration it loaded.</param>
 public abstract record ServerLive(string Version, bool Ready, bool ReloadSucceeded)
 {
-    /// <summary>Whether the server has run its configuration long enough to start all of the configured work.</summary>
+    /// <summary>
+    /// True if the server has been running long enough to be fully operational. For example, Prometheus needs time to start scraping, and
+    /// Alertmanager needs time for gossip to settle.
+    /// </summary>
     public bool HasSettled { get; init; }
 
     /// <summary>

@@ -17,8 +17,8 @@ public sealed class ReplicaReader(
 )
 {
     /// <summary>
-    /// The last reload error of each pod. A server returns the error only in its reload response. If the operator loses this cache, it
-    /// repeats the reload.
+    /// The last reload error of each pod. A server returns the error only in its response to the reload request. If the operator loses this
+    /// cache, the operator repeats the reload.
     /// </summary>
     private readonly ConcurrentDictionary<string, ReloadError> _refusals = [];
 

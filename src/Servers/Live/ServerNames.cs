@@ -10,9 +10,9 @@ namespace GitOpsOperator.Servers.Live;
 public abstract record ServerNames(ClusterKey Cluster)
 {
     /// <summary>
-    /// Whether the configuration objects use alternative names because prometheus-operator's objects occupy the default names. Pods created
-    /// by prometheus-operator keep reading the original objects until they restart. The originals also remain intact in case the user
-    /// migrates back.
+    /// True if the configuration Secrets and ConfigMaps use alternative names, because objects of prometheus-operator already use the
+    /// default names. Pods that prometheus-operator created keep reading the original objects until the pods restart. The original objects
+    /// also remain intact in case the user migrates back.
     /// </summary>
     public bool FilesApart { get; init; }
 

@@ -32,7 +32,9 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     /// <summary>Whether the servers run as a DaemonSet, with one replica on each node.</summary>
     public virtual bool OnEachNode => false;
 
-    /// <summary>Returns whether a shard is being removed. Its replicas terminate after other shards have taken over its work.</summary>
+    /// <summary>
+    /// Returns true if a shard is being removed. The shard's replicas terminate after other shards have taken over its targets.
+    /// </summary>
     public virtual bool IsLeaving(ShardLive shard) => shard.Index >= Shards;
 
     /// <summary>
@@ -42,8 +44,8 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     public int ReplicasOf(ShardLive shard) => IsLeaving(shard) ? shard.Set?.Replicas ?? 0 : Replicas;
 
     /// <summary>
-    /// Whether pods also restart when a new operator version renders an unchanged manifest differently. This option is an annotation
-    /// because prometheus-operator defines the manifest's fields.
+    /// True if pods also restart when a new operator version renders an unchanged manifest differently. Users set this option with an
+    /// annotation, because the manifest's spec fields are defined by prometheus-operator.
     /// </summary>
     public bool RollsForRendering =>
         Source.Annotations.GetValueOrDefault(ClusterDocument.RolloutPolicyAnnotation) == nameof(RolloutPolicy.Always);
@@ -51,7 +53,9 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     /// <summary>Whether the servers listen only on localhost.</summary>
     public bool ListensLocally => Spec["listenLocal"].Boolean == true;
 
-    /// <summary>Whether this manifest was restored from Kubernetes and a later revision had paused the cluster.</summary>
+    /// <summary>
+    /// True if the operator read this manifest from its stored copy in Kubernetes, and a later Git revision had paused the cluster.
+    /// </summary>
     public bool WasPaused { get; init; }
 
     public bool Paused => WasPaused || Spec["paused"].Boolean == true;

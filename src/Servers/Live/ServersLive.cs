@@ -8,7 +8,8 @@ namespace GitOpsOperator.Servers.Live;
 
 /// <summary>
 /// A snapshot of the servers that one manifest defines. The snapshot is plain data and has no access to clients or a clock. A null value
-/// means "not observed" and must not be treated as healthy or absent. Each domain adds its own properties in a subtype.
+/// means "not observed" and must not be treated as healthy or absent. Prometheus and Alertmanager each add their own properties in a
+/// subtype.
 /// </summary>
 public abstract record ServersLive
 {
@@ -20,7 +21,8 @@ public abstract record ServersLive
     public ImmutableArray<string> Foreign { get; init; } = [];
 
     /// <summary>
-    /// Whether prometheus-operator still manages the workloads that it created from the same manifest. Null if no such workloads exist.
+    /// Whether prometheus-operator still manages the StatefulSets or DaemonSets that it created for this cluster. Null if no such workloads
+    /// exist.
     /// </summary>
     public OtherOperatorState? OtherOperator { get; init; }
 
@@ -31,8 +33,8 @@ public abstract record ServersLive
     public string? ServiceHash { get; init; }
 
     /// <summary>
-    /// Whether prometheus-operator owns the governing Service. That Service is equivalent to this operator's Service, and Kubernetes
-    /// deletes it together with the last cluster of prometheus-operator.
+    /// True if prometheus-operator owns the governing Service. That Service is equivalent to the Service that this operator would create.
+    /// Kubernetes deletes the Service when the last prometheus-operator cluster that owns it is deleted.
     /// </summary>
     public bool ServiceIsOthers { get; init; }
 
@@ -45,25 +47,30 @@ public abstract record ServersLive
     /// <summary>The shards that have at least one Kubernetes object, ordered by index.</summary>
     public ImmutableArray<ShardLive> Shards { get; init; } = [];
 
-    /// <summary>The last known good configuration, which every responsive replica loaded. Null until the first confirmation.</summary>
+    /// <summary>
+    /// The last known good configuration, which every responsive replica has loaded. Null until the replicas have loaded their first
+    /// configuration.
+    /// </summary>
     public ServerFiles? Confirmed { get; init; }
 
     /// <summary>
-    /// The configuration that a running server rejected. Null if there was no rejection, or if a newer configuration from Git has been
-    /// confirmed since then.
+    /// The configuration that a running server rejected. Null if there was no rejection, or if the replicas have successfully loaded a
+    /// newer configuration from Git.
     /// </summary>
     public RejectedFiles? Rejected { get; init; }
 
     /// <summary>
-    /// The selected resources that keep their previous version because a server rejected a configuration that included them.
+    /// The selected resources, such as monitors, that are suspected of making a server reject its configuration. These resources keep their
+    /// previous version.
     /// </summary>
     public SuspectParts Suspects { get; init; } = SuspectParts.None;
 
-    /// <summary>The approved data effects and the number of completed approvals.</summary>
+    /// <summary>The approved data losses, and the number of approvals that the cluster has already used.</summary>
     public ApprovalLive Approval { get; init; } = ApprovalLive.None;
 
     /// <summary>
-    /// The hash of the last manifest that was fully applied. Null before the first rollout completes and during later rollouts.
+    /// The hash of the last manifest that was fully applied. Null until the first rollout completes, and while any later rollout is in
+    /// progress.
     /// </summary>
     public string? Reached { get; init; }
 
@@ -89,7 +96,9 @@ public abstract record ServersLive
             ),
         ];
 
-    /// <summary>Whether a replica currently reports a configuration error, or a rejection is on record.</summary>
+    /// <summary>
+    /// True if a replica currently reports a configuration error, or if the operator has recorded that a server rejected a configuration.
+    /// </summary>
     public bool HasRefusal =>
         Rejected is not null
         || Shards.SelectMany(shard => shard.Replicas).Any(replica => replica.Refusal is not null || replica.StartError is not null);
@@ -100,7 +109,9 @@ public abstract record ServersLive
     /// </summary>
     public abstract string? PublishedDigest { get; }
 
-    /// <summary>The differences from Git. Drift detection sets this property after the observer has run.</summary>
+    /// <summary>
+    /// The differences between the live objects and Git. Drift detection sets this property after the cluster has been observed.
+    /// </summary>
     public ImmutableArray<DriftFact> Drifts { get; init; } = [];
 
     public ShardLive? Shard(int index) => Shards.FirstOrDefault(shard => shard.Index == index);
@@ -116,8 +127,9 @@ public abstract record ServersLive
     }
 
     /// <summary>
-    /// Returns whether a pod with a newer template is serving. That pod may accept a resource that the old pods rejected. An earlier retry
-    /// would force the new pod to start with the suspect resource.
+    /// Returns true if a pod with a newer template than <c>template</c> is serving. The new pod may accept a resource that the old pods
+    /// rejected. The operator retries the resource only after the new pod is serving, so that the pod does not have to start with that
+    /// resource.
     /// </summary>
     private bool IsAnotherServing(string? template) =>
         Shard(0) is { Set.TemplateHash: { } made } first

@@ -10,7 +10,9 @@ namespace GitOpsOperator.Servers.Live;
 /// <summary>Reads the Kubernetes objects of a shard from the watch cache.</summary>
 public static class SetReader
 {
-    /// <summary>A placeholder hash for templates created by prometheus-operator. It never matches the template hash of a pod.</summary>
+    /// <summary>
+    /// A placeholder hash for pod templates that prometheus-operator created. The placeholder never matches the template hash of a pod.
+    /// </summary>
     public const string OthersTemplate = "prometheus-operator";
 
     /// <summary>The version label, which prometheus-operator also sets on its templates.</summary>

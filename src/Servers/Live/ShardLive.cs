@@ -10,13 +10,15 @@ public sealed record ShardLive(int Index)
     /// <summary>The shard's StatefulSet or DaemonSet, or null if it does not exist.</summary>
     public ShardSetLive? Set { get; init; }
 
-    /// <summary>Whether the retention period of a removed shard has expired. Until then, its pods keep serving queries.</summary>
+    /// <summary>
+    /// True if the retention period of a removed shard has expired. Until the period expires, the shard's pods keep serving queries.
+    /// </summary>
     public bool IsRetentionOver { get; init; }
 
     /// <summary>The digest that the operator recorded when it wrote the configuration Secret. Null if the Secret does not exist.</summary>
     public string? ConfigurationDigest { get; init; }
 
-    /// <summary>The generation that identifies the last write of the configuration. Null for the initial configuration.</summary>
+    /// <summary>An identifier of the operator's last write to the configuration Secret. Null for the initial configuration.</summary>
     public string? ConfigurationGeneration { get; init; }
 
     /// <summary>The additional configuration Secrets, ordered by number.</summary>
@@ -38,7 +40,7 @@ public sealed record ShardLive(int Index)
 
 /// <summary>An additional Secret that contains configuration files.</summary>
 /// <param name="Digest">The digest that the operator recorded when it wrote the Secret.</param>
-/// <param name="Generation">The generation that identifies the last write. Null for the initial configuration.</param>
+/// <param name="Generation">An identifier of the operator's last write to the Secret. Null for the initial configuration.</param>
 public sealed record FurtherFilesLive(string Digest, string? Generation);
 
 /// <param name="Size">The requested size.</param>
@@ -56,10 +58,15 @@ public sealed record ReplicaClaimLive(int Ordinal, string Uid, Quantity Size)
 /// <param name="Replicas">The replica count in the spec.</param>
 public sealed record ShardSetLive(string Uid, string? Hash, int Replicas, bool Terminating)
 {
-    /// <summary>The hash that the template assigns to new pods. It covers every setting whose change requires a pod restart.</summary>
+    /// <summary>
+    /// The hash of the pod template, which is copied to new pods. The hash covers every setting that requires a pod restart when it
+    /// changes.
+    /// </summary>
     public string? TemplateHash { get; init; }
 
-    /// <summary>The hash of the manifest from which this workload was last applied, or null if the hash was not recorded.</summary>
+    /// <summary>
+    /// The hash of the manifest that the operator used when it last applied this workload. Null if the hash was not recorded.
+    /// </summary>
     public string? DesiredHash { get; init; }
 
     /// <summary>Whether prometheus-operator created this workload and this operator has not taken it over yet.</summary>

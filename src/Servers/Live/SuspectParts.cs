@@ -5,15 +5,15 @@ using System.Text.Json.Serialization;
 namespace GitOpsOperator.Servers.Live;
 
 /// <summary>
-/// The selected resources that keep their last known good version because a server rejected a configuration that included them. A selected
-/// resource is a manifest that contributes to the configuration, such as a monitor, a rule or an AlertmanagerConfig.
+/// The selected resources that are suspected of making a server reject its configuration. These resources keep their last known good
+/// version. A selected resource is a manifest that contributes to the configuration, such as a monitor, a rule or an AlertmanagerConfig.
 /// </summary>
 public sealed record SuspectParts(ImmutableSortedDictionary<string, SuspectPart> ByName)
 {
-    /// <summary>The Secret key under which the suspects are stored.</summary>
+    /// <summary>The Secret key under which the operator stores the list of suspected resources.</summary>
     public const string Entry = "suspects.json";
 
-    /// <summary>The key for the portion of the configuration that comes from the server manifest itself.</summary>
+    /// <summary>The key for the portion of the configuration that comes from the Prometheus or Alertmanager manifest itself.</summary>
     public const string Own = "";
 
     public static readonly SuspectParts None = new(ImmutableSortedDictionary.Create<string, SuspectPart>(StringComparer.Ordinal));
@@ -24,19 +24,21 @@ public sealed record SuspectParts(ImmutableSortedDictionary<string, SuspectPart>
     /// </summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(30);
 
-    /// <summary>Whether any resource was rejected as part of a group and has not been retried yet.</summary>
+    /// <summary>True if any resource was held back as part of a group of resources and has not been retried yet.</summary>
     public bool IsAnyUntried => ByName.Values.Any(part => part.IsUntried);
 
-    /// <summary>Returns a copy in which the given suspects are added or replaced.</summary>
+    /// <summary>Returns a copy in which the given suspected resources are added or replaced.</summary>
     public SuspectParts With(IEnumerable<KeyValuePair<string, SuspectPart>> parts) => new(ByName.SetItems(parts));
 
-    /// <summary>Returns a copy in which every untried suspect is released for a retry.</summary>
+    /// <summary>
+    /// Returns a copy that marks resources for a retry if they were held back as part of a group and have not been retried yet.
+    /// </summary>
     public SuspectParts Released() =>
         With(
             ByName.Where(part => part.Value.IsUntried).Select(part => KeyValuePair.Create(part.Key, part.Value with { IsReleased = true }))
         );
 
-    /// <summary>Returns a copy without the suspects that have expired by the given time.</summary>
+    /// <summary>Returns a copy without the resources whose retry delay has elapsed at the given time.</summary>
     public SuspectParts AsOf(DateTimeOffset now) =>
         new(ByName.RemoveRange(ByName.Where(part => now - part.Value.At >= Pause).Select(part => part.Key)));
 
@@ -55,20 +57,24 @@ public sealed record SuspectParts(ImmutableSortedDictionary<string, SuspectPart>
         }
     }
 
-    /// <summary>Serializes the suspects. Returns null if there are no suspects.</summary>
+    /// <summary>Serializes the suspected resources. Returns null if there are no such resources.</summary>
     public byte[]? Write() => ByName.IsEmpty ? null : JsonSerializer.SerializeToUtf8Bytes(ByName);
 }
 
-/// <param name="Digest">The digest of the rejected version of the resource. An edited resource is no longer a suspect.</param>
-/// <param name="Template">The pod template hash. Pods with a different version, image or argument may accept the resource.</param>
-/// <param name="Error">The server's error message, or null if the resource was rejected as part of a group.</param>
+/// <param name="Digest">
+/// The digest of the rejected version of the resource. If a user edits the resource, it is no longer suspected.
+/// </param>
+/// <param name="Template">
+/// The template hash of the pods that rejected the resource. Pods with a different version, image or argument may accept the resource.
+/// </param>
+/// <param name="Error">The server's error message, or null if the resource was held back as part of a group.</param>
 public sealed record SuspectPart(string Digest, string Template, string? Error)
 {
     public DateTimeOffset At { get; init; }
 
     /// <summary>
-    /// The digest of the same resource when rendered with the server manifest in Git. Null unless the rejected configuration was rendered
-    /// with the previous server manifest.
+    /// The digest of the same resource when it is rendered with the Prometheus or Alertmanager manifest that is now in Git. Set only if the
+    /// rejected configuration was rendered with the previous version of that manifest.
     /// </summary>
     public string? DigestInGit { get; init; }
 

@@ -9,7 +9,8 @@ internal static class DisruptionRules
 {
     /// <summary>
     /// Maintains a PodDisruptionBudget for each shard that has two or more replicas. A single replica gets no budget, so that its node can
-    /// be drained. Pods that already have another owner's budget are skipped, because a second budget blocks all evictions.
+    /// be drained. The operator also creates no budget for pods that another owner's budget selects, because a second budget blocks all
+    /// evictions.
     /// </summary>
     public static Act? Budget(ServerComparison context) =>
         context
@@ -24,7 +25,8 @@ internal static class DisruptionRules
             return shard.DisruptionBudgetHash is null ? null : new(new ServerStep.DeleteDisruptionBudget(shard.Index));
         }
 
-        // Report mode exists to flag manual changes. A budget that a new operator release renders differently must not raise an alert.
+        // The "report" drift mode exists to flag manual changes. Do not flag a budget that differs only because a new operator release
+        // renders it differently.
         return DriftRules.IsReportOnly(context) || shard.DisruptionBudgetHash == context.DisruptionBudgetHash(shard.Index)
             ? null
             : new(new ServerStep.ApplyDisruptionBudget(shard.Index));

@@ -11,7 +11,7 @@ internal static class DriftRules
 {
     private static readonly string[] FileKinds = ["ConfigMap/", "Secret/"];
 
-    /// <summary>Reverts edits to the configuration files, even while a pod rollout is waiting.</summary>
+    /// <summary>Reverts edits to the configuration files, even while a pod rollout is pending.</summary>
     public static Act? RevertFiles(ServerComparison context) => Revert(context, IsFile);
 
     public static Act? Revert(ServerComparison context) => Revert(context, fact => !IsFile(fact));
@@ -24,8 +24,9 @@ internal static class DriftRules
         && context.Live.Confirmed?.Digest == files.Digest;
 
     /// <summary>
-    /// Returns whether a step completes the operator's own change instead of correcting a manual edit. Such steps record state or replace a
-    /// published configuration that was never confirmed. A reload also qualifies, because it runs only if no file was edited.
+    /// Returns true if a step completes a change that the operator started, and false if the step corrects a manual edit. The result is
+    /// true for steps that record state, and for steps that replace a published configuration that never became last known good. It is also
+    /// true for a reload, because the operator reloads a server only if no file was edited.
     /// </summary>
     public static bool EndsOwnChange(ServerComparison context, ServerStep step) =>
         step switch

@@ -6,13 +6,15 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// Rules that roll out a configuration. The operator publishes the files, reloads every server and then confirms the configuration. If one
-/// server rejects it, the operator rolls back all servers. These rules never wait for a pod rollout. A newer commit replaces a
-/// configuration that has not been confirmed or rejected yet.
+/// Rules that roll out a configuration. The operator publishes the files, reloads every server and then stores the configuration as last
+/// known good. If one server rejects the configuration, the operator rolls back all servers. These rules never wait for a pod rollout. If a
+/// newer commit arrives before the servers have accepted or rejected a configuration, the newer configuration replaces it.
 /// </summary>
 internal static class FileRules
 {
-    /// <summary>Publishes the desired configuration if no configuration has been confirmed yet, so that the pods start with it.</summary>
+    /// <summary>
+    /// Publishes the desired configuration if no last known good configuration exists yet, so that the first pods can start with it.
+    /// </summary>
     public static Act? FirstFiles(ServerComparison context)
     {
         if (context.DesiredFiles is not { } files || context.Live.Confirmed is not null || context.Published == files.Digest)
@@ -25,8 +27,8 @@ internal static class FileRules
     }
 
     /// <summary>
-    /// Restores the last known good configuration if the configuration in Git was rejected and has no fallback. Any configuration that was
-    /// published in between is overwritten.
+    /// Restores the last known good configuration if a server rejected the configuration in Git and no fallback configuration is available.
+    /// The restored files overwrite any other configuration that is published.
     /// </summary>
     public static Act? RollBack(ServerComparison context)
     {
@@ -77,8 +79,8 @@ internal static class FileRules
         context.FilesToPublish is { } files && !context.IsPublished(files) ? Write(context, files, PublishReason.Change) : null;
 
     /// <summary>
-    /// Republishes the configuration if a server has loaded a manually edited copy. The new generation lets the operator distinguish the
-    /// correct files from the edited files.
+    /// Republishes the configuration if a server has loaded a manually edited copy. The republished files carry a new generation ID, so the
+    /// operator can distinguish them from the edited files.
     /// </summary>
     public static Act? EditLoaded(ServerComparison context)
     {
@@ -92,10 +94,10 @@ internal static class FileRules
     }
 
     /// <summary>
-    /// Reloads a server that does not run the published configuration. Pods that are due for a restart are included, because the restart
-    /// may be delayed. Ready pods are reloaded first, and a pod that has not received the files yet is retried later. If targets move
-    /// between shards, the receiving shard must pick them up before the other shard drops them. A configuration that is partly published or
-    /// no longer desired is never loaded.
+    /// Reloads a server that does not run the published configuration. Pods that are due for a restart are also reloaded, because the
+    /// restart may be delayed. Ready pods are reloaded first. If a pod has not received the files yet, the operator retries its reload
+    /// later. If targets move between shards, the new shard must start scraping them before the old shard drops them. The operator never
+    /// loads a configuration that is only partly published or no longer desired.
     /// </summary>
     public static Decision<ServerStep>? Reload(ServerComparison context)
     {
@@ -131,8 +133,8 @@ internal static class FileRules
     }
 
     /// <summary>
-    /// Confirms the configuration that every responsive replica has loaded, so that it becomes the rollback target. This rule does not wait
-    /// for unavailable replicas or shards, or for a pending pod rollout, because these can take weeks.
+    /// Stores the configuration that every responsive replica has loaded as last known good, so that a rollback can restore it. This rule
+    /// does not wait for unavailable replicas, unavailable shards or a pending pod rollout, because such a wait can last for weeks.
     /// </summary>
     public static Act? KeepLoaded(ServerComparison context)
     {
@@ -141,7 +143,8 @@ internal static class FileRules
             return null;
         }
 
-        // A shard that is retained only for queries runs no scrape jobs, so it cannot show that the jobs are valid.
+        // A shard that is retained only for queries runs no scrape jobs. A successful reload of that shard therefore does not prove that
+        // the jobs are valid.
         var serving = context
             .Live.Shards.Where(shard => !context.Desired.IsLeaving(shard) && shard.Replicas.Any(ServerComparison.Serves))
             .ToList();
@@ -177,7 +180,7 @@ internal static class FileRules
     /// a rejection.
     /// </summary>
     private static (ShardLive? Shard, RejectedFiles? Rejected) RefusalOf(ServerComparison context) =>
-        // While only some shards use the desired pod template, a rejection cannot be attributed to either template.
+        // While the shards use different pod templates, the operator cannot determine which template a rejection applies to.
         context.IsHalfApplied
             ? (null, null)
             : FilesOnTrial(context)
@@ -217,8 +220,9 @@ internal static class FileRules
     }
 
     /// <summary>
-    /// Returns whether there is no configuration to roll back to. Either no configuration was ever confirmed, or the current configuration
-    /// was confirmed only with a previous server manifest.
+    /// Returns true if there is no configuration to roll back to. This is the case if no last known good configuration exists. It is also
+    /// the case if the current configuration is the last known good one, but the servers accepted it under a previous Prometheus or
+    /// Alertmanager manifest.
     /// </summary>
     private static bool HasNoOther(ServerComparison context) =>
         context.Live.Confirmed is null || (context.Live.Confirmed.Digest == context.Files?.Digest && !context.IsReached);
@@ -229,8 +233,8 @@ internal static class FileRules
         && !IsLeftBehind(context, shard, replica, files);
 
     /// <summary>
-    /// Returns whether reloading a replica is pointless. This is true if the pod does not mount all of the files. It is also true if the
-    /// server has rejected the files, and either its template is outdated or no rollback is possible.
+    /// Returns true if reloading a replica is pointless. A reload is pointless if the pod does not mount all of the files. If the server
+    /// has already rejected the files, a reload is also pointless when the pod's template is outdated or no rollback is possible.
     /// </summary>
     private static bool IsLeftBehind(ServerComparison context, ShardLive shard, ReplicaLive replica, ServerFiles files)
     {

@@ -6,9 +6,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// Rules that allow a change that loses data only if the manifest approves that exact change. An accepted approval remains valid until the
-/// change completes, because a partly applied change alters the live state that was approved. After that, the approval is marked as used
-/// and cannot be reused.
+/// Rules that block a change that would lose data, unless the manifest approves that exact change. Applying part of a change alters the
+/// live state that the user approved. An accepted approval therefore remains valid until the whole change completes. The operator then
+/// marks the approval as used, so that it cannot be reused.
 /// </summary>
 internal static class LossRules
 {

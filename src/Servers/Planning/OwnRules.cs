@@ -4,7 +4,10 @@ using GitOpsOperator.Servers.Steps;
 
 namespace GitOpsOperator.Servers.Planning;
 
-/// <summary>The rules that a domain adds to the shared server rules, grouped by their position in the evaluation order.</summary>
+/// <summary>
+/// The planner rules that are specific to either Prometheus or Alertmanager. They are grouped by the position at which they are inserted
+/// among the shared rules.
+/// </summary>
 public sealed record OwnRules<TContext>
 {
     /// <summary>The rules that are evaluated before any step is taken.</summary>

@@ -8,13 +8,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// Rules that restart pods. The operator restarts one replica of a shard at a time, and only while the other replicas can cover its work.
+/// Rules that restart pods. The operator restarts one replica of a shard at a time, and only while the other replicas can do the work of
+/// the restarted replica.
 /// </summary>
 public static class ReplicaRules
 {
     /// <summary>
-    /// Restarts a pod that crashed on a configuration that has since been rewritten. This skips the kubelet's back-off, and ensures that
-    /// the next startup error refers to the new configuration.
+    /// Restarts a pod that crashed because of its configuration, if the operator has rewritten the configuration after the pod was created.
+    /// The restart skips the kubelet's backoff, and ensures that the next startup error refers to the new configuration.
     /// </summary>
     internal static Act? StartAgain(ServerComparison context) =>
         context
@@ -58,15 +59,15 @@ public static class ReplicaRules
 
     /// <summary>
     /// Chooses the next replica to restart. Replicas that are down come first, followed by unready replicas, because restarting them is
-    /// least disruptive. Ties are broken by the highest ordinal, as in Kubernetes. Replicas that are getting their first PVC are an
-    /// exception and restart from the lowest ordinal. The StatefulSet controller creates no pods beyond the first pod whose volumes differ
-    /// from the template.
+    /// least disruptive. Among equal replicas, the highest ordinal comes first, as in Kubernetes. Replicas that are getting their first PVC
+    /// are an exception and restart from the lowest ordinal. The reason is that the StatefulSet controller stops creating pods when it
+    /// reaches a pod whose volumes differ from the template.
     /// </summary>
     private static ReplicaLive Next(ShardLive shard, IReadOnlyCollection<ReplicaLive> outdated) =>
         outdated.Where(replica => shard.Set!.StopsAt(replica)).MinBy(replica => replica.Ordinal)
         ?? outdated.OrderBy(ServerComparison.StateOf).ThenBy(ServerComparison.IsReady).ThenByDescending(replica => replica.Ordinal).First();
 
-    /// <summary>Delays the restart of a serving replica until every other replica of the shard can cover its work.</summary>
+    /// <summary>Delays the restart of a serving replica until every other replica of the shard can do the work of that replica.</summary>
     private static Decision<ServerStep>? WaitForOthers(ServerComparison context, ShardLive shard, ReplicaLive next)
     {
         var before = $"before {context.Replica(shard, next)} is restarted";
@@ -90,7 +91,7 @@ public static class ReplicaRules
             );
         }
 
-        // The restarted pod loads the published configuration, which may move its targets to another shard.
+        // A restarted pod loads the published configuration, which may assign the pod's current targets to another shard.
         return context.FilesToLoad is { } files && shard.Index < context.ShardsIn(files) && !context.CanLoad(shard, next, files)
             ? Unanswered(context, context.Readers, before)
                 ?? new Progress($"another shard to find the targets of {context.Replica(shard, next)} before that is restarted")
@@ -101,9 +102,9 @@ public static class ReplicaRules
         Because(others.Find(other => !CanStandIn(context, shard, other))?.NotReadyReason);
 
     /// <summary>
-    /// Returns whether a replica can cover for replicas that are restarted or removed. An up-to-date pod must also be ready, so that a
-    /// broken template stops the rollout. An outdated pod does not have to be ready, because the rollout or restart may be the fix for its
-    /// problem.
+    /// Returns true if a replica can do the work of replicas that are restarted or removed. If the replica's pod is up to date, the pod
+    /// must also be ready, so that a broken pod template stops the rollout. An outdated pod does not have to be ready, because the rollout
+    /// or restart may fix the pod's problem.
     /// </summary>
     internal static bool CanStandIn(ServerComparison context, ShardLive shard, ReplicaLive other)
     {
@@ -112,9 +113,9 @@ public static class ReplicaRules
     }
 
     /// <summary>
-    /// Waits for a replica that is ready but does not respond to the operator, because it probably still serves other clients. If the
-    /// replica remains unreachable, returns a blocker so that a user restores network access. Returns null if every replica is either
-    /// responsive or down.
+    /// Waits for a replica that is ready but does not respond to the operator. Such a replica probably still serves other clients. If the
+    /// replica remains unreachable, returns a blocker that instructs the user to restore network access. Returns null if every replica is
+    /// either responsive or down.
     /// </summary>
     /// <param name="before">A clause for the status message that describes the delayed action.</param>
     public static Decision<ServerStep>? Unanswered(
@@ -147,7 +148,8 @@ public static class ReplicaRules
 
     internal static Decision<ServerStep>? Replicas(ServerComparison context)
     {
-        // Skip new shards whose first configuration was rejected. They have no rollback target, and the rejection is already reported.
+        // Skip new shards whose first configuration was rejected. These shards have no configuration to roll back to, and the rejection is
+        // already reported.
         var known = context.Live.Confirmed is { } confirmed ? context.ShardsIn(confirmed) : 0;
         foreach (var shard in context.Running.Where(shard => !context.IsRejected || shard.Index < known))
         {

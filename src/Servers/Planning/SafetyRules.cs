@@ -22,7 +22,8 @@ internal static class SafetyRules
     }
 
     /// <summary>
-    /// Blocks changes while prometheus-operator is active. Two operators would restart the pods of one StatefulSet endlessly.
+    /// Blocks changes while prometheus-operator still manages the cluster. If two operators managed one StatefulSet, they would restart its
+    /// pods endlessly.
     /// </summary>
     public static Blocked? OtherOperator(ServerComparison context) => context.OtherOperatorBlocker is { } blocker ? new(blocker) : null;
 

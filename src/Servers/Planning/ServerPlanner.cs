@@ -6,8 +6,8 @@ using GitOpsOperator.Servers.Steps;
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// Decides the next step for a Prometheus or Alertmanager cluster. The decision depends only on the desired and live states, and uses no
-/// clock, network or other memory. The planner can therefore be called at any point of a change.
+/// Decides the next step for a Prometheus or Alertmanager cluster. The decision depends only on the desired state and the live state. The
+/// planner uses no clock or network and keeps no state between calls, so it can be called at any point during a change.
 /// </summary>
 public sealed class ServerPlanner<TContext>
     where TContext : ServerComparison
@@ -21,13 +21,13 @@ public sealed class ServerPlanner<TContext>
     {
         _unfold = unfold;
         _rules = new([
-            // Check ownership and whether changes are allowed.
+            // Check that the operator owns the cluster's objects and may change them.
             new("foreign-objects", SafetyRules.ForeignObjects),
             new(ReconcileBlockers.OtherOperatorActive.Id, SafetyRules.OtherOperator),
             .. own.Safety,
             new("paused", SafetyRules.Paused),
             new(ReconcileBlockers.ReportOnly.Id, ReportOnly),
-            // Roll out or roll back the configuration on the running servers, even if a pod rollout is waiting.
+            // Roll out or roll back the configuration on the running servers, even if a pod rollout is pending.
             new("first-files", FileRules.FirstFiles),
             new("hold-back", SuspectRules.HoldBack),
             new("reject", FileRules.Reject),
@@ -75,7 +75,8 @@ public sealed class ServerPlanner<TContext>
     public (Decision<ServerStep> Decision, string Rule) Decide(TContext context) => _rules.Decide(context);
 
     /// <summary>
-    /// Confirms the loaded configuration, unless the next step is the full confirmation by <see cref="FileRules.Confirm"/>.
+    /// Stores the loaded configuration as last known good. This step is skipped if <see cref="FileRules.Confirm"/> would run next, because
+    /// that rule also stores the configuration.
     /// </summary>
     private Decision<ServerStep>? KeepLoaded(TContext context)
     {
@@ -86,8 +87,8 @@ public sealed class ServerPlanner<TContext>
     }
 
     /// <summary>
-    /// Blocks the steps of all later rules in <c>report</c> mode once the desired state has been fully applied. At that point, those steps
-    /// could only be correcting drift. A change in Git still proceeds until it is applied or rolled back.
+    /// In the <c>report</c> drift mode, blocks the steps of all later rules after the desired state has been fully applied. At that point,
+    /// the only purpose of those steps would be to correct drift. A change in Git still proceeds until it is applied or rolled back.
     /// </summary>
     private Decision<ServerStep>? ReportOnly(TContext context)
     {

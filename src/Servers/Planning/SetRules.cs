@@ -18,7 +18,7 @@ internal static class SetRules
         return DriftRules.IsReportOnly(context) && context.IsServiceOfOurs ? null : new(new ServerStep.ApplyService());
     }
 
-    /// <summary>Takes over the pods and volumes of a shard after prometheus-operator has released them.</summary>
+    /// <summary>Takes over the pods and volumes of a shard after prometheus-operator has stopped managing them.</summary>
     public static Decision<ServerStep>? TakeOver(ServerComparison context)
     {
         if (context.Running.FirstOrDefault(shard => shard.Set!.IsOthers) is not { } shard)
@@ -76,8 +76,8 @@ internal static class SetRules
                 return new Act(new ServerStep.Publish(files, [shard], PublishReason.NewShards));
             }
 
-            // Pods can outlive their StatefulSet. The new StatefulSet adopts all of them, and is scaled down later, when the remaining
-            // replicas can cover the work.
+            // Pods can outlive their StatefulSet, so make the new StatefulSet large enough to adopt all of them. The operator scales it
+            // down later, when the remaining replicas can do the work of the removed replicas.
             var there = live.Replicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max();
             return new Act(context.ApplySet(shard, Math.Max(context.Desired.Replicas, there), isNew: true));
         }
@@ -105,7 +105,7 @@ internal static class SetRules
             return null;
         }
 
-        // Before a scale-down, the remaining replicas must be able to cover the work of the removed replicas.
+        // Before a scale-down, the remaining replicas must be able to do the work of the removed replicas.
         var replicas = context.ReplicasOf(shard);
         var staying = shard.Replicas.Where(replica => replica.Ordinal < replicas).ToList();
         var canStandIn = staying.Count >= replicas && staying.TrueForAll(replica => ReplicaRules.CanStandIn(context, shard, replica));

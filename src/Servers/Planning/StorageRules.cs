@@ -9,8 +9,8 @@ namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
 /// Rules for changes to immutable StatefulSet fields. To expand volumes, the operator resizes each PVC and then recreates the StatefulSet
-/// without deleting its pods. Replicas without PVCs receive them one at a time. Any other storage change is refused, because it would
-/// replace the volumes.
+/// without deleting its pods. If the replicas have no PVCs yet, the operator adds a PVC to one replica at a time. The operator refuses any
+/// other storage change, because that change would replace the volumes.
 /// </summary>
 internal static class StorageRules
 {
@@ -60,7 +60,8 @@ internal static class StorageRules
     }
 
     /// <summary>
-    /// Returns whether a PVC requests more than the desired size while its capacity is still below that size, as after a typo.
+    /// Returns true if a PVC requests more than the desired size, but its actual capacity is below the desired size. This happens after a
+    /// user corrects a mistyped size.
     /// </summary>
     private static bool IsTooMuchAsked(ReplicaClaimLive claim, Quantity desired) => claim.Capacity < desired && claim.Size > desired;
 
@@ -101,7 +102,8 @@ internal static class StorageRules
             : null;
 
     /// <summary>
-    /// Returns whether changes in Git apply to a shard's workload. They also apply to a removed shard until it is scaled to zero.
+    /// Returns true if the operator applies changes from Git to a shard's workload. A removed shard also receives changes until it is
+    /// scaled to zero.
     /// </summary>
     private static bool IsApplied(ServerComparison context, ShardLive shard)
     {

@@ -5,8 +5,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Servers.Planning;
 
 /// <summary>
-/// Rules that find the selected resource that made a server reject its configuration. The server's error rarely identifies the resource, so
-/// the operator bisects the changed resources by holding back half of them at a time. Changes to all other resources are still applied.
+/// Rules that find which selected resource, such as a monitor, made a server reject its configuration. The server's error rarely identifies
+/// the resource, so the operator bisects the changed resources by holding back half of them at a time. The operator still applies changes
+/// to all other resources.
 /// </summary>
 internal static class SuspectRules
 {
@@ -17,7 +18,8 @@ internal static class SuspectRules
             return null;
         }
 
-        // Try the fallback first. It tests whether the server manifest caused the rejection, without holding back any resource.
+        // First try the fallback configuration, which is rendered with the last known good Prometheus or Alertmanager manifest. The
+        // fallback tests whether a change to that manifest caused the rejection, without holding back any selected resource.
         if (context.Fallback is { } fallback && fallback.Digest != files.Digest)
         {
             return null;
@@ -30,8 +32,8 @@ internal static class SuspectRules
             return null;
         }
 
-        // Without a fallback, test a changed server manifest by holding back all changed resources. A released suspect shows that this test
-        // has already run.
+        // If there is no fallback configuration, hold back all changed resources to test whether the changed Prometheus or Alertmanager
+        // manifest caused the rejection. If a resource is already marked for a retry, this test has already run.
         var known = context.Live.Suspects;
         var isOwnTried = parts.Exists(part =>
             known.ByName.GetValueOrDefault(part.Key) is { IsReleased: true } one && one.Digest == part.Value
@@ -54,7 +56,9 @@ internal static class SuspectRules
         );
     }
 
-    /// <summary>Retries the resources that were held back as a group, once the rest of the configuration is confirmed.</summary>
+    /// <summary>
+    /// Retries the resources that were held back as a group, after the servers have accepted the rest of the configuration.
+    /// </summary>
     public static Act? TryAgain(ServerComparison context) =>
         context.Live.Suspects.IsAnyUntried
         && (context.FilesToPublish ?? context.Files) is { } files
@@ -63,8 +67,8 @@ internal static class SuspectRules
             : null;
 
     /// <summary>
-    /// Returns whether servers are running without a stored last known good configuration, for example because its Secret was deleted.
-    /// Holding back resources would then remove all of them from the running servers.
+    /// Returns true if servers are running but no last known good configuration is stored, for example because its Secret was deleted. In
+    /// that case, no previous versions are available, so holding back resources would remove them from the running servers.
     /// </summary>
     private static bool IsAtWorkUnknown(ServerComparison context) =>
         context.Live.Confirmed is null && context.Readers.Any(entry => ServerComparison.Serves(entry.Replica));

@@ -12,7 +12,10 @@ namespace GitOpsOperator.Servers.Spec;
 /// <param name="rule">The rule under which errors are reported.</param>
 public sealed partial class FlagValues(Fields spec, SpecNode read, string container, Rule rule)
 {
-    /// <summary>Whether the manifest overrides the container's arguments. In that case, no field becomes a flag.</summary>
+    /// <summary>
+    /// True if the manifest overrides the container's arguments. In that case, the operator does not convert any field to a command-line
+    /// flag.
+    /// </summary>
     private bool AreReplaced => read["containers"].Items.Any(given => given["name"].Text == container && given["args"].Count > 0);
 
     /// <summary>

@@ -7,13 +7,15 @@ namespace GitOpsOperator.Servers.Spec;
 public static class Selectors
 {
     /// <summary>
-    /// Returns a previous spec with the current selectors from Git. Users often change labels and selectors together, so the previous
-    /// selectors may no longer match any manifest in Git.
+    /// Returns a copy of a previous spec in which the selectors are replaced with the current selectors from Git. Users often change labels
+    /// and selectors together, so the previous selectors may no longer match any manifest in Git.
     /// </summary>
     /// <param name="prefixes">
     /// The field prefix for each selected kind. For example, <c>rule</c> covers <c>ruleSelector</c> and <c>ruleNamespaceSelector</c>.
     /// </param>
-    /// <param name="restrictions">The fields that restrict the selected resources. They are copied only if a selector changed.</param>
+    /// <param name="restrictions">
+    /// The fields that restrict the selected resources. These fields are copied from Git only if a selector changed.
+    /// </param>
     public static SpecNode CopyFromGit(SpecNode former, SpecNode git, IEnumerable<string> prefixes, IEnumerable<string> restrictions)
     {
         string[] selectors = [.. prefixes.SelectMany(prefix => new[] { $"{prefix}Selector", $"{prefix}NamespaceSelector" })];

@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace GitOpsOperator.Servers.Spec;
 
 /// <summary>
-/// The resource kinds of prometheus-operator. The Prometheus and Alertmanager domains each handle a subset of these kinds.
+/// The resource kinds of prometheus-operator. The Prometheus and Alertmanager modules each handle a subset of these kinds.
 /// </summary>
 public static class UpstreamKinds
 {

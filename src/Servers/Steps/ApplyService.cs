@@ -5,7 +5,7 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Applies the governing Service.</summary>
+    /// <summary>Creates or updates the headless Service that governs the StatefulSets.</summary>
     public sealed record ApplyService : ServerStep
     {
         public override StepDescription Describe(ServersLive before) => Note(before, $"apply Service {before.Names.GoverningService}");

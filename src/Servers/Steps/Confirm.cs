@@ -5,7 +5,9 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Stores the configuration that every responsive replica has loaded, so that it can be restored by a rollback.</summary>
+    /// <summary>
+    /// Stores the configuration that every responsive replica has loaded as last known good, so that a rollback can restore it.
+    /// </summary>
     public sealed record Confirm(ServerFiles Files) : ServerStep
     {
         /// <summary>Whether every replica is responsive and the desired state is fully applied.</summary>

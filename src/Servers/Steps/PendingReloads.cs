@@ -4,8 +4,9 @@ using GitOpsOperator.Reconcile.Serving;
 namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>
-/// Tracks reload requests that are in progress, so that a later step can collect the response to an earlier step's request. A server
-/// reports a configuration error only in that response, and a second request would be just as slow as the first.
+/// Tracks reload requests that are in progress, so that one step can send a request and a later step can collect the response. The response
+/// is the only place where a server reports a configuration error. Sending a second request would not help, because it would be just as
+/// slow as the first.
 /// </summary>
 public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
 {
@@ -40,8 +41,8 @@ public sealed class PendingReloads(IServerAccess servers, TimeProvider time)
     }
 
     /// <summary>
-    /// Removes expired requests. A response is never collected if the pod was deleted, or if an observation already showed that the reload
-    /// succeeded.
+    /// Removes expired reload requests. Some responses are never collected, because the pod was deleted or the operator has already
+    /// observed that the reload succeeded.
     /// </summary>
     private void ForgetOutdated()
     {

@@ -11,7 +11,8 @@ public abstract partial record ServerStep
     public sealed record Publish(ServerFiles Files, ImmutableArray<int> Shards, PublishReason Reason) : ServerStep
     {
         /// <summary>
-        /// Returns whether a file must be written. An unchanged file is skipped, unless a server has loaded a manually edited copy.
+        /// Returns true if a file must be written. A file that is already published with the same digest is skipped, unless a server has
+        /// loaded a manually edited copy.
         /// </summary>
         public bool Writes(string? there, string digest) => there != digest || Reason == PublishReason.EditLoaded;
 
@@ -75,7 +76,7 @@ public enum PublishReason
     /// <summary>The configuration rendered from Git has changed.</summary>
     Change,
 
-    /// <summary>A server loaded a manual edit that was undone before the operator observed it.</summary>
+    /// <summary>A server loaded manually edited files, and the edit was undone before the operator detected it.</summary>
     EditLoaded,
 
     /// <summary>A server rejected the published configuration, so the last known good configuration is restored.</summary>

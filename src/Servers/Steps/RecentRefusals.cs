@@ -7,8 +7,8 @@ namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>
 /// Tracks the last rejected configuration of each cluster. A pod keeps the rejected files until its kubelet delivers new files, and a
-/// reload error does not identify the version that failed. Without this record, the operator would also blame the next configuration for
-/// the old error.
+/// reload error does not identify the version that failed. Without this tracking, the operator would attribute the old error to the next
+/// configuration as well.
 /// </summary>
 public sealed class RecentRefusals(TimeProvider time)
 {
@@ -21,7 +21,7 @@ public sealed class RecentRefusals(TimeProvider time)
     private readonly ConcurrentDictionary<ClusterKey, Refusal> _last = [];
 
     /// <summary>
-    /// Records a successful reload. If a newer configuration is published, the pod can no longer receive the rejected files.
+    /// Records a successful reload. If the reload was for a newer configuration, the pod is no longer expected to have the rejected files.
     /// </summary>
     public void NoteLoaded(ClusterKey cluster, string podUid, string digest)
     {
@@ -61,7 +61,7 @@ public sealed class RecentRefusals(TimeProvider time)
     private sealed record Refusal(ReloadError Error, ImmutableHashSet<string> Pods)
     {
         /// <summary>
-        /// The time at which the same error first recurred after a new configuration was published. Null until it recurs.
+        /// The time at which the same error first recurred after a new configuration was published. Null until the error recurs.
         /// </summary>
         public long? RepeatedSince { get; init; }
 

@@ -11,8 +11,9 @@ public abstract partial record ServerStep
     public sealed record Reload(int Shard, int Ordinal, string PodUid, string Digest) : ServerStep
     {
         /// <summary>
-        /// The maximum number of polls, one second apart, for a loaded configuration to become active. In Prometheus, new jobs pass through
-        /// the discovery manager and the scrape manager, and each can add five seconds (discovery/manager.go and scrape/manager.go).
+        /// The maximum number of status polls, one second apart, while the operator waits for a loaded configuration to become active. In
+        /// Prometheus, new jobs pass through the discovery manager and the scrape manager. Each manager can add five seconds
+        /// (discovery/manager.go and scrape/manager.go).
         /// </summary>
         private const int MaxLooks = 15;
 
@@ -84,7 +85,8 @@ public abstract partial record ServerStep
 
             execution.Servers.Note(PodUid, error);
 
-            // Retry if the server rejected the last known good configuration. For a new configuration, the planner handles the error.
+            // Retry if the server rejected the last known good configuration. If the server rejected a new configuration, the planner
+            // handles the error.
             return Digest == execution.Live.Confirmed?.Digest ? new StepOutcome.NotYet(error.Error) : Done;
         }
 

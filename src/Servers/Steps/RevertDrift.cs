@@ -75,8 +75,8 @@ public abstract partial record ServerStep
         }
 
         /// <summary>
-        /// Returns whether the object's data was edited. A server may have loaded the edit, so the restored files get a new generation,
-        /// which makes all servers reload.
+        /// Returns true if a user edited the data of the Secret or ConfigMap. A server may have loaded the edited files. The restored files
+        /// therefore get a new generation ID, which makes the operator reload all servers.
         /// </summary>
         private bool HasOtherFiles(ServersLive live) => live.Drifts.Any(fact => fact.Target == Target && fact.Path == "data");
     }

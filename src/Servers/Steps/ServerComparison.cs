@@ -8,8 +8,8 @@ using GitOpsOperator.Servers.Live;
 namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>
-/// Compares a desired state with a live state on behalf of rules, steps and reports. The members have no side effects. Each domain defines
-/// a subclass that compares its own files, pods and processes.
+/// Compares the desired state of a cluster with its live state, for use by planner rules, steps and reports. The methods and properties
+/// have no side effects. Prometheus and Alertmanager each define a subclass that compares their own files, pods and processes.
 /// </summary>
 public abstract class ServerComparison
 {
@@ -23,27 +23,27 @@ public abstract class ServerComparison
     public abstract ServerFiles? DesiredFiles { get; }
 
     /// <summary>
-    /// The configuration that the servers should run now. While a pod rollout is pending, it is rendered from Git for the existing pods.
-    /// Null if only updated pods can read the configuration.
+    /// The configuration that the servers should run now. While a pod rollout is pending, this is the configuration from Git, rendered so
+    /// that the existing pods can read it. Null if only updated pods can read the configuration.
     /// </summary>
     public abstract ServerFiles? Files { get; }
 
     /// <summary>
-    /// The configuration from Git, rendered for the running version, shard count and retention. Null if it equals
-    /// <see cref="DesiredFiles"/>.
+    /// The configuration from Git, rendered for the version, shard count and retention that the servers currently use. Null if the result
+    /// equals <see cref="DesiredFiles"/>.
     /// </summary>
     protected abstract ServerFiles? FilesForWhatRuns { get; }
 
     /// <summary>
-    /// A configuration that combines the selected resources in Git with the last known good server manifest and its Secrets. Null unless a
-    /// configuration was rejected.
+    /// The configuration to try after a server rejects the configuration from Git. It combines the selected resources in Git with the last
+    /// known good Prometheus or Alertmanager manifest and that manifest's Secrets. Null unless a configuration was rejected.
     /// </summary>
     public abstract ServerFiles? Fallback { get; }
 
     /// <summary>The reason why the manifests in Git cannot be applied, and the remediation. Null if there is no error.</summary>
     public abstract (string Reason, string Remediation)? RenderingFault { get; }
 
-    /// <summary>A blocker if prometheus-operator must release the cluster before this operator can act, otherwise null.</summary>
+    /// <summary>The blocker to report while prometheus-operator still manages the cluster, otherwise null.</summary>
     public abstract Blocker? OtherOperatorBlocker { get; }
 
     /// <summary>The hash of the manifest's spec. This hash is stable across operator versions.</summary>
@@ -52,7 +52,7 @@ public abstract class ServerComparison
     /// <summary>Returns the hash of a shard's rendered workload, excluding the replica count.</summary>
     public abstract string SetHash(int shard);
 
-    /// <summary>Returns the hash of all settings whose change requires a restart of the shard's pods.</summary>
+    /// <summary>Returns the hash of all settings that require a restart of the shard's pods when they change.</summary>
     public abstract string TemplateHash(int shard);
 
     public abstract string DisruptionBudgetHash(int shard);
@@ -60,7 +60,10 @@ public abstract class ServerComparison
     /// <summary>The hash of the rendered governing Service.</summary>
     public abstract string ServiceHash { get; }
 
-    /// <summary>Whether this operator rendered the live governing Service, either in an older version or for another cluster.</summary>
+    /// <summary>
+    /// True if this operator created the live governing Service. The Service may come from an older operator version or from another
+    /// cluster's manifest.
+    /// </summary>
     public virtual bool IsServiceOfOurs => false;
 
     /// <summary>The PVC template for the replicas, or null if they use ephemeral storage.</summary>
@@ -70,7 +73,7 @@ public abstract class ServerComparison
 
     public virtual string PodManagement => "Parallel";
 
-    /// <summary>Returns the expected state of a shard's workload after it is applied.</summary>
+    /// <summary>Returns the state that a shard's workload is expected to have after the operator applies it.</summary>
     public abstract ShardSetLive SetAfter(int shard, int replicas, string uid);
 
     /// <summary>Returns whether a server runs the configuration that is published for its shard.</summary>
@@ -83,12 +86,14 @@ public abstract class ServerComparison
     public abstract bool IsPublished(ServerFiles files);
 
     /// <summary>
-    /// Returns whether the operator has published a different configuration. Manually edited or deleted objects are ignored.
+    /// Returns true if the operator has published a configuration other than <c>files</c>. Manual edits and deletions of the objects do not
+    /// count.
     /// </summary>
     public virtual bool HasPublishedOtherThan(ServerFiles files) => Published is { } digest && digest != files.Digest;
 
     /// <summary>
-    /// Returns whether a new pod can start without data loss on a configuration that was rendered for a different pod template.
+    /// Returns true if a new pod can start with the given configuration without losing data. The configuration may have been rendered for a
+    /// different pod template.
     /// </summary>
     public virtual bool CanStartWith(ServerFiles files) => true;
 
@@ -111,7 +116,10 @@ public abstract class ServerComparison
     public virtual Blocker NeedsApproval(ImmutableArray<DataEffect> losses, string digest) =>
         ApprovalRules.Needed(Desired.Source, losses, digest);
 
-    /// <summary>Returns whether a replica can load the files without dropping work that no other replica performs.</summary>
+    /// <summary>
+    /// Returns true if a replica can load the files safely. Loading is unsafe if the replica would drop work, such as scrape targets, that
+    /// no other replica performs.
+    /// </summary>
     public virtual bool CanLoad(ShardLive shard, ReplicaLive replica, ServerFiles files) => true;
 
     /// <summary>Returns whether a replica that is not serving yet may still take over work from other shards.</summary>
@@ -120,15 +128,15 @@ public abstract class ServerComparison
     /// <summary>Returns whether a server was started with a manually edited copy of the published configuration.</summary>
     public virtual bool HasReadAnEdit(ShardLive shard, ReplicaLive replica) => false;
 
-    /// <summary>Returns whether a replica is serving and can cover the work of the other replicas in its shard.</summary>
+    /// <summary>Returns true if a replica is serving and can do the work of the other replicas in its shard.</summary>
     public virtual bool HasCaughtUp(ReplicaLive replica) => Serves(replica) && replica.HasBeenReady && replica.Server!.HasSettled;
 
-    /// <summary>Whether users delete outdated pods manually.</summary>
+    /// <summary>True if users must delete outdated pods manually, as with the <c>OnDelete</c> update strategy.</summary>
     public virtual bool IsRestartedByHand => false;
 
     /// <summary>
-    /// Returns whether the planner skips a replica. A per-node agent on an unresponsive node is skipped, because other agents do not share
-    /// its work.
+    /// Returns true if the planner ignores a replica. The planner ignores a DaemonSet agent on an unresponsive node, because the other
+    /// agents do not share that agent's work.
     /// </summary>
     public bool IsPassedOver(ReplicaLive replica) => Desired.OnEachNode && replica.IsNodeSilent;
 
@@ -136,9 +144,9 @@ public abstract class ServerComparison
     public virtual bool IsAtWork(ReplicaLive replica) => Serves(replica);
 
     /// <summary>
-    /// Returns whether a shard needs a PodDisruptionBudget. A single replica gets no budget, so that it can be evicted. Pods that have
-    /// another owner's budget are skipped, because Kubernetes refuses to evict a pod that has two budgets. A shard keeps its budget until a
-    /// scale-down to one replica takes place, because the approval may take days.
+    /// Returns true if a shard needs a PodDisruptionBudget. A single replica gets no budget, so that it can be evicted. Pods that another
+    /// owner's budget selects also get no budget, because Kubernetes refuses to evict a pod that has two budgets. If a shard is to be
+    /// scaled down to one replica, it keeps its budget until the scale-down happens. The scale-down may wait days for an approval.
     /// </summary>
     public bool WantsDisruptionBudget(ShardLive shard) =>
         (Desired.Replicas > 1 || (shard.DisruptionBudgetHash is not null && (shard.Set?.Replicas ?? shard.Replicas.Length) > 1))
@@ -149,19 +157,24 @@ public abstract class ServerComparison
     /// <summary>Returns the number of replicas that a shard should have now.</summary>
     public virtual int ReplicasOf(ShardLive shard) => Desired.ReplicasOf(shard);
 
-    /// <summary>Compares the first updated replica with the outdated replicas. Returns null if the rollout can continue.</summary>
+    /// <summary>
+    /// Checks whether a rollout may continue, by comparing the first updated replica with the outdated replicas. Returns null if the
+    /// rollout can continue.
+    /// </summary>
     public virtual Decision<ServerStep>? JudgeFirst(ShardLive shard) => null;
 
     /// <summary>Returns a blocker if outdated replicas are at risk while they wait for their restart, otherwise null.</summary>
     public virtual Decision<ServerStep>? JudgeWait() => null;
 
-    /// <summary>Creates the domain-specific step that restarts a replica.</summary>
+    /// <summary>Creates the Prometheus or Alertmanager step that restarts a replica.</summary>
     public abstract ServerStep.Restart Restart(ShardLive shard, ReplicaLive replica);
 
-    /// <summary>Creates the domain-specific step that applies a shard's workload.</summary>
+    /// <summary>Creates the Prometheus or Alertmanager step that applies a shard's workload.</summary>
     public abstract ServerStep.ApplySet ApplySet(int shard, int replicas, bool isNew);
 
-    /// <summary>Whether the domain has additional state to store, even if the configuration is already confirmed.</summary>
+    /// <summary>
+    /// True if the subclass has additional state to store, even if the configuration is already stored as last known good.
+    /// </summary>
     protected virtual bool IsMoreToRemember => false;
 
     /// <summary>Returns the state to store after the replicas have loaded a configuration.</summary>
@@ -177,8 +190,8 @@ public abstract class ServerComparison
     public string? Published => Live.PublishedDigest;
 
     /// <summary>
-    /// The configurations rendered from Git, both for the desired pods and for the existing pods. Callers must check every variant, because
-    /// a rejection can change which variant is current.
+    /// All variants of the configuration in Git, rendered for the desired pods and for the existing pods. Callers must check every variant,
+    /// because a rejection can change which variant the servers should run.
     /// </summary>
     public IEnumerable<ServerFiles> FilesOfGit =>
         new[] { Files, DesiredFiles, FilesForWhatRuns }.OfType<ServerFiles>().DistinctBy(files => files.Digest);
@@ -186,14 +199,17 @@ public abstract class ServerComparison
     /// <summary>Whether a server has rejected any variant of the configuration in Git.</summary>
     public bool IsRejected => FilesOfGit.Any(IsKnownAsRefused);
 
-    /// <summary>Returns whether pods with the current or desired template have rejected the files, and no retry is due.</summary>
+    /// <summary>
+    /// Returns true if pods have rejected the files and no retry is due. The rejection counts only if those pods used the current or the
+    /// desired pod template.
+    /// </summary>
     public bool IsKnownAsRefused(ServerFiles files) =>
         Live.Rejected is { IsDueAgain: false } rejected
         && (rejected.Digest == files.Digest || rejected.Fallback == files.Digest)
         && (rejected.Template is null || rejected.Template == PodsTemplate || rejected.Template == TemplateHash(0));
 
     /// <summary>
-    /// The template hash of the first shard. It represents all shards, because their templates differ only in the shard number.
+    /// The pod template hash of the first shard. This hash represents all shards, because their templates differ only in the shard number.
     /// </summary>
     public string PodsTemplate => Live.Shard(0)?.Set?.TemplateHash ?? TemplateHash(0);
 
@@ -215,7 +231,8 @@ public abstract class ServerComparison
     private IEnumerable<ShardLive> Staying => Running.Where(shard => !Desired.IsLeaving(shard));
 
     /// <summary>
-    /// The replicas that match their current pod template and are not terminating. A replica with a pending restart request is included.
+    /// The replicas that match their shard's current pod template and are not terminating. The result includes replicas with a pending
+    /// restart request.
     /// </summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> Current =>
         Replicas(
@@ -225,7 +242,7 @@ public abstract class ServerComparison
 
     /// <summary>
     /// The replicas that read the published configuration. Pods created by another operator are excluded, because they read that operator's
-    /// files. A shard may have no workload, for example if the replacement workload was rejected.
+    /// files. A shard in the result may have no StatefulSet, for example if the API server rejected its replacement.
     /// </summary>
     public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> Readers =>
         Replicas(
@@ -244,16 +261,16 @@ public abstract class ServerComparison
     private static bool IsOutdated(ShardLive shard, ReplicaLive replica) =>
         replica.IsRestartDue || replica.TemplateHash != shard.Set!.TemplateHash;
 
-    /// <summary>Whether the current manifest has been fully applied at some point since it last changed.</summary>
+    /// <summary>True if the operator has fully applied the current version of the manifest at some point.</summary>
     public bool IsReached => Live.Reached is { } reached && reached == DesiredHash;
 
     /// <summary>Returns whether a workload was applied from the current manifest.</summary>
     protected virtual bool IsAppliedAsAsked(ShardSetLive set) => IsReached;
 
     /// <summary>
-    /// Returns whether a shard's workload matches the desired state. A rendering difference between operator versions counts only if the
-    /// manifest opts in. Otherwise, that difference is applied with the next change to the manifest. A shard that is being removed always
-    /// matches.
+    /// Returns true if a shard's workload matches the desired state. If a new operator version renders the same manifest differently, the
+    /// workload still matches unless the manifest sets the rollout policy to <c>Always</c>. The operator applies such a difference with the
+    /// next change to the manifest. A shard that is being removed always matches.
     /// </summary>
     public bool IsAsAsked(ShardLive shard) =>
         Desired.IsLeaving(shard)
@@ -264,7 +281,8 @@ public abstract class ServerComparison
         );
 
     /// <summary>
-    /// Returns whether a shard's pod template matches the desired state. Rendering differences are treated as in <c>IsAsAsked</c>.
+    /// Returns true if a shard's pod template matches the desired state. <c>IsAsAsked</c> describes how differences between operator
+    /// versions are handled.
     /// </summary>
     public bool IsTemplateAsAsked(ShardLive shard) =>
         shard.Set is { } set && (IsUnchanged(set) || set.TemplateHash == TemplateHash(shard.Index));
@@ -272,8 +290,8 @@ public abstract class ServerComparison
     private bool IsUnchanged(ShardSetLive set) => IsAppliedAsAsked(set) && !Desired.RollsForRendering && set.Layout.Covers(Desired.Layout);
 
     /// <summary>
-    /// The configuration to publish, which is the fallback if the configuration in Git was rejected. Null if there is no configuration left
-    /// to try.
+    /// The configuration to publish. If a server rejected the configuration in Git, this is <c>Fallback</c>. Null if there is no
+    /// configuration left to try.
     /// </summary>
     public ServerFiles? FilesToPublish
     {
@@ -299,7 +317,7 @@ public abstract class ServerComparison
     }
 
     /// <summary>
-    /// Whether the desired state is fully applied, and its configuration and related state are stored as last known good.
+    /// True if the desired state is fully applied, and the operator has stored the configuration and related state as last known good.
     /// </summary>
     public bool IsConfirmed => Live.Confirmed?.Digest == DesiredFiles!.Digest && IsReached && !IsMoreToRemember;
 

@@ -6,8 +6,8 @@ using GitOpsOperator.Servers.Live;
 namespace GitOpsOperator.Servers.Steps;
 
 /// <summary>The desired state, observed state and clients that a step needs during execution.</summary>
-/// <param name="Context">The states from which the planner chose the step.</param>
-/// <param name="Generation">An identifier for the files that the step writes. It is unique to this step.</param>
+/// <param name="Context">The desired and live states from which the planner chose the step.</param>
+/// <param name="Generation">An identifier for the files that the step writes. Each step has a unique identifier.</param>
 public sealed record ServerExecution(
     ServerComparison Context,
     ServerRendering Rendering,

@@ -7,7 +7,7 @@ using k8s;
 
 namespace GitOpsOperator.Servers.Steps;
 
-/// <summary>Executes one step. Transient errors from a healthy cluster result in a retry instead of a failure.</summary>
+/// <summary>Executes one step. Transient errors that also occur in a healthy cluster cause a retry instead of a failure.</summary>
 public sealed class ServerExecutor(
     IKubernetes client,
     KubernetesView view,
@@ -20,7 +20,7 @@ public sealed class ServerExecutor(
     private readonly PendingReloads _reloads = new(servers, time);
     private readonly RecentRefusals _refusals = new(time);
 
-    /// <param name="context">The states from which the planner chose the step.</param>
+    /// <param name="context">The desired and live states from which the planner chose the step.</param>
     public async Task<StepOutcome> ExecuteAsync(
         ServerComparison context,
         ServerRendering rendering,

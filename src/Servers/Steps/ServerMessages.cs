@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Servers.Steps;
 
-/// <summary>The domain-specific names, phrases and blocker rules that appear in status messages.</summary>
+/// <summary>The names, phrases and blocker rules that differ between the status messages for Prometheus and for Alertmanager.</summary>
 /// <param name="Name">The product name, such as Prometheus.</param>
 /// <param name="Port">The port on which the operator queries the servers.</param>
 public sealed record ServerMessages(string Name, int Port)

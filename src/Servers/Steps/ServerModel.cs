@@ -9,7 +9,7 @@ namespace GitOpsOperator.Servers.Steps;
 /// </summary>
 public abstract class ServerModel
 {
-    /// <summary>The generation that the model assigns to rewritten files.</summary>
+    /// <summary>The generation ID that the model assigns to configuration files when they are rewritten.</summary>
     public const string NextGeneration = "next";
 
     public abstract ServerComparison Compare(ServersLive live);
@@ -17,7 +17,7 @@ public abstract class ServerModel
     /// <summary>Returns the state after the configuration is published.</summary>
     public abstract ServersLive Publish(ServersLive live, ServerStep.Publish step);
 
-    /// <summary>Returns the state after an object's files are rewritten with a new generation.</summary>
+    /// <summary>Returns the state after the files in a Secret or ConfigMap are rewritten with a new generation ID.</summary>
     public virtual ServersLive InNextGeneration(ServersLive live, string target) => live;
 
     /// <summary>Returns the simulated status of a server that runs its shard's published configuration.</summary>
@@ -32,8 +32,8 @@ public abstract class ServerModel
     public ServersLive Apply(ServersLive live, ServerStep step) => step.ApplyTo(live, this);
 
     /// <summary>
-    /// Advances one shard: missing pods are created, all pods start serving, and excess pods are removed. Returns the same object if no
-    /// shard can advance.
+    /// Simulates the progress of one shard: missing pods are created, all pods start serving, and excess pods are removed. Returns the same
+    /// object if no shard would change.
     /// </summary>
     public ServersLive Advance(ServersLive live)
     {
@@ -144,7 +144,6 @@ public abstract class ServerModel
         };
 }
 
-/// <summary>A server model that is typed for one domain's live state.</summary>
 public abstract class ServerModel<TLive> : ServerModel
     where TLive : ServersLive
 {

@@ -2,12 +2,15 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Servers.Steps;
 
-/// <summary>Enforces the repository's policy on steps for a manifest that was restored from Kubernetes.</summary>
+/// <summary>
+/// Checks steps against the repository's policy when the operator uses the last accepted manifest from Kubernetes instead of the manifest
+/// in Git.
+/// </summary>
 public static class ServerPolicy
 {
     /// <summary>
-    /// Returns the policy violation that forbids a step, or null if the step is allowed. Violations of the pod policy do not forbid
-    /// configuration updates for running servers.
+    /// Returns the policy violation that forbids a step, or null if the step is allowed. A violation that concerns only pods does not
+    /// forbid configuration updates for running servers.
     /// </summary>
     public static Finding? FindViolation(PolicyViolations violations, ServerStep step) =>
         violations.Cluster ?? (LeadsToPod(step) ? violations.Pods : null);

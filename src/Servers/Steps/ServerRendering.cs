@@ -4,7 +4,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Servers.Steps;
 
-/// <summary>Renders the Kubernetes objects of one cluster. Each domain defines a subclass.</summary>
+/// <summary>Renders the Kubernetes objects of one cluster. Prometheus and Alertmanager each define a subclass.</summary>
 public abstract class ServerRendering
 {
     public abstract V1Service GoverningService { get; }
@@ -14,7 +14,9 @@ public abstract class ServerRendering
 
     public abstract V1PodDisruptionBudget DisruptionBudget(int shard);
 
-    /// <summary>Returns the Secrets that store a live state, in the order in which they must be written.</summary>
+    /// <summary>
+    /// Returns the Secrets that store the state that must survive an operator restart. The Secrets must be written in the returned order.
+    /// </summary>
     /// <param name="find">A function that returns the current Secret with a given name, or null if it does not exist.</param>
     public abstract IEnumerable<V1Secret> Remembered(ServersLive live, Func<string, V1Secret?> find);
 

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Servers.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Records the approved data effects, or marks the active approval as used.</summary>
+    /// <summary>Records the data losses that a user approved, or marks the active approval as used.</summary>
     /// <param name="Digest">The digest of the approved change, or null to mark the approval as used.</param>
     public sealed record TakeApproval(ApprovalLive Approval, string? Digest) : ServerStep
     {

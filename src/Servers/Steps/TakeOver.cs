@@ -7,8 +7,8 @@ namespace GitOpsOperator.Servers.Steps;
 public abstract partial record ServerStep
 {
     /// <summary>
-    /// Deletes a workload that prometheus-operator created and released. The pods keep running and receive this operator's labels, so that
-    /// a new workload can adopt them and their PVCs.
+    /// Deletes a StatefulSet or DaemonSet that prometheus-operator created and no longer manages. The pods keep running and receive this
+    /// operator's labels, so that a new workload can adopt the pods and their PVCs.
     /// </summary>
     public sealed record TakeOver(int Shard, string Uid) : ServerStep
     {
