@@ -68,8 +68,8 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
     public override ViewAge? Stale => base.Stale ?? _objects.Stale;
 
     /// <summary>
-    /// Returns whether the Alertmanager manifest differs from the applied manifest. AlertmanagerConfigs are ignored, because their previous
-    /// versions are not stored and changing them does not restart pods.
+    /// Returns true if the Alertmanager manifest differs from the manifest that the operator last applied. AlertmanagerConfigs are not
+    /// compared, because their previous versions are not stored and changing them does not restart pods.
     /// </summary>
     public override bool IsChange(ClusterDocument document) =>
         View.StatefulSets.Find(document.Key.Namespace, new AlertmanagerNames(document.Key).Set) is { } set
@@ -78,7 +78,8 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         && asked != AlertmanagerRendering.DesiredHash(DesiredOf(document, new("", ""), before: null));
 
     /// <summary>
-    /// Returns the plan, preceded by the selection result and its reason for each AlertmanagerConfig in Git or in the cluster.
+    /// Returns a text that first explains whether each AlertmanagerConfig is selected, and then shows the plan. The text covers resources
+    /// from both Git and the Kubernetes cluster.
     /// </summary>
     protected override string Explain(AlertmanagerDesired desired, AlertmanagerLive live) =>
         string.Join('\n', [.. AlertmanagerReport.Selection(live.Rendered), "", base.Explain(desired, live)]);

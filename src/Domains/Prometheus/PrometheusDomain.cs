@@ -38,7 +38,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     private readonly KubeletService? _kubelets;
     private readonly BindingWriter _bindings;
 
-    /// <param name="clusters">The manifest kind that this domain manages: Prometheus or PrometheusAgent.</param>
+    /// <param name="clusters">The manifest kind that this instance manages: Prometheus or PrometheusAgent.</param>
     public PrometheusDomain(DomainServices services, PrometheusOptions options, DocumentKind clusters)
         : base(
             services,
@@ -93,8 +93,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         _kubelets is null ? [_bindings.RunAsync] : [_bindings.RunAsync, _kubelets.RunAsync];
 
     /// <summary>
-    /// Returns true if the Prometheus spec differs from the last spec that converged. Monitors and rules are not compared, because their
-    /// earlier manifests are not stored and their changes restart no pods.
+    /// Returns true if the Prometheus spec differs from the spec that was last fully applied. Monitors and rules are not compared, because
+    /// their previous manifests are not stored and changing them does not restart pods.
     /// </summary>
     public override bool IsChange(ClusterDocument document)
     {
@@ -106,7 +106,10 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
             && reached != PrometheusRendering.DesiredHash(desired);
     }
 
-    /// <summary>Returns the plan, preceded by the selection result of each monitor and rule from Git and from the cluster.</summary>
+    /// <summary>
+    /// Returns a text that first explains whether each monitor and rule is selected, and then shows the plan. The text covers resources
+    /// from both Git and the Kubernetes cluster.
+    /// </summary>
     protected override string Explain(PrometheusDesired desired, PrometheusLive live) =>
         string.Join('\n', [.. PrometheusExplanation.Lines(live.Rendered), "", base.Explain(desired, live)]);
 
@@ -119,8 +122,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     }
 
     /// <summary>
-    /// Keeps the previous version of each monitor or rule whose manifest is now unreadable, so that a mistake in one file does not drop its
-    /// targets.
+    /// Keeps the previous version of each monitor or rule whose manifest is now unreadable. A mistake in one file must not stop Prometheus
+    /// from scraping the targets that the file defines.
     /// </summary>
     internal static PrometheusDocument KeepingBroken(PrometheusDocument document, PrometheusDocument? before) =>
         before is null ? document : (PrometheusDocument)document.After(before);
@@ -160,14 +163,17 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         var labels = followed.SortedLabels;
         var annotations = followed.SortedAnnotations;
 
-        // Derive the kind from the key, because the stored kind may have been edited. Policies check images and privileges only for these
-        // two kinds.
+        // Derive the kind from the cluster key, because the kind in the stored manifest may have been edited. A different kind would bypass
+        // the policy checks for images and privileges, which apply only to Prometheus and PrometheusAgent.
         var kind = cluster.Domain == MonitoringKind.PrometheusAgent.Domain ? MonitoringKind.PrometheusAgent : MonitoringKind.Prometheus;
         var prometheus = new MonitoringDocument(cluster, location, followed.BlobId, labels, annotations, kind.Name, followed.ParsedSpec);
         return new(cluster, location, followed.BlobId, labels, annotations, prometheus, []) { Unread = UnreadFiles.All };
     }
 
-    /// <summary>Watches the cluster resources that the Prometheus can select for as long as the operator manages it.</summary>
+    /// <summary>
+    /// Watches the monitors and rules in the Kubernetes cluster that the Prometheus can select. The watch lasts for as long as the operator
+    /// manages the Prometheus.
+    /// </summary>
     protected override IDisposable WatchReferences(PrometheusDesired desired) => _observation.WatchReferences(desired.Document);
 
     /// <inheritdoc/>
@@ -197,7 +203,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     /// <inheritdoc/>
     protected override ClusterReport Report(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision, string? note)
     {
-        // While prometheus-operator manages the Prometheus, it writes the bindings itself.
+        // While prometheus-operator manages the Prometheus, prometheus-operator writes status.bindings, so this operator must not.
         if (live.OtherOperator is null && live.Rendered.Files is not null)
         {
             _bindings.Offer(desired.Cluster, live.Rendered.Selection);
@@ -215,7 +221,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         PrometheusForecast.Unfold(desired.For(live), live);
 
     /// <summary>
-    /// Captures the facts of a reconcile pass. Manifests and configurations are omitted, because they are large and may contain secrets.
+    /// Captures the observed state and the plan of a reconcile pass for recording. Manifests and configurations are omitted, because they
+    /// are large and may contain secrets.
     /// </summary>
     protected override object Facts(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
         PrometheusFacts.Capture(desired.For(live), live, decision, PrometheusHashes.Rendered);

@@ -7,7 +7,7 @@ using GitOpsOperator.Drift.Cache;
 
 namespace GitOpsOperator.Domains.Prometheus;
 
-/// <summary>Performs a complete observation. It reads the live state, renders the files from Git and detects drift.</summary>
+/// <summary>Reads the live state of a Prometheus, renders its configuration and rules from Git, and detects drift.</summary>
 internal sealed class PrometheusObservation(
     PrometheusObserver observer,
     PrometheusAssembly assembly,
@@ -16,7 +16,9 @@ internal sealed class PrometheusObservation(
     ClusterObjects objects
 )
 {
-    /// <summary>Watches the cluster resources that a Prometheus can select until the returned object is disposed.</summary>
+    /// <summary>
+    /// Starts watching the Kubernetes resources that a Prometheus can select. Dispose the returned object to stop the watch.
+    /// </summary>
     public IDisposable WatchReferences(PrometheusDocument document) => objects.Watch(document.TakesFromCluster);
 
     public async Task<PrometheusLive> ObserveAsync(PrometheusDesired desired, CancellationToken cancellationToken)
@@ -26,7 +28,7 @@ internal sealed class PrometheusObservation(
         desired = desired.For(live);
         await objects.WaitFreshAsync(desired.Document.TakesFromCluster, cancellationToken);
 
-        // Removed shards are retained, so they need a configuration without scrape jobs.
+        // Shards that were scaled away may be retained for their data, so they need a configuration without scrape jobs.
         var shards = Math.Max(desired.Shards, live.Shards.Select(shard => shard.Index + 1).DefaultIfEmpty(0).Max());
         var rendered = live with { Rendered = await assembly.RenderAsync(desired.Document, shards, live, cancellationToken) };
         rendered = ProcessOutput.Mask(rendered, view, desired);

@@ -4,15 +4,19 @@ using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
-/// <summary>An AlertmanagerConfig that an Alertmanager may select, either from its repository or from the Kubernetes cluster.</summary>
-/// <param name="Place">The file and line in Git, or a marker for a resource that exists only in the cluster.</param>
+/// <summary>
+/// An AlertmanagerConfig that an Alertmanager may select. The resource comes from the Alertmanager's Git repository or from the Kubernetes
+/// cluster.
+/// </summary>
+/// <param name="Place">The file and line in Git, or a placeholder if the resource exists only in the cluster.</param>
 internal sealed record ConfigCandidate(AlertmanagerConfigDocument Config, string Place)
 {
     /// <summary>
-    /// Collects the candidates. An AlertmanagerConfig in Git hides its copy in the cluster, even if its manifest or file is invalid.
+    /// Collects the AlertmanagerConfigs that an Alertmanager may select. If a resource exists in Git, its copy in the Kubernetes cluster is
+    /// ignored. This applies even if the manifest or file in Git is invalid.
     /// </summary>
     /// <param name="cluster">The resources in the cluster, or null to select only from Git.</param>
-    /// <param name="active">The last confirmed configuration, which records the source file of each AlertmanagerConfig.</param>
+    /// <param name="active">The last known good configuration, which records the source file of each AlertmanagerConfig.</param>
     public static IReadOnlyList<ConfigCandidate> Collect(
         AlertmanagerDocument document,
         ISelectableObjects? cluster,

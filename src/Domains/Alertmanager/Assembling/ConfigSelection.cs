@@ -40,7 +40,9 @@ internal static class ConfigSelection
         );
     }
 
-    /// <summary>Returns whether the namespace selector uses labels other than the built-in labels that every namespace has.</summary>
+    /// <summary>
+    /// Returns true if the namespace selector uses custom labels, rather than only the built-in labels that every namespace has.
+    /// </summary>
     public static bool NeedsNamespaceLabels(AlertmanagerDocument alertmanager) =>
         alertmanager.Spec["alertmanagerConfigNamespaceSelector"] is { Exists: true, IsBlank: false } selector
         && !NamespaceLabels.Suffice(new(selector));

@@ -11,11 +11,11 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
 /// Builds one configuration from an Alertmanager's manifests and the objects that they reference. An invalid AlertmanagerConfig keeps its
-/// last known good version (see <see cref="FormerConfigs"/>), or is omitted if it was never active. The operator reports that resource in a
-/// note and still applies the other resources. If the base configuration is invalid, the resources are merged into the last known good base
-/// (see <see cref="FormerBase"/>).
+/// last known good version (see <see cref="FormerConfigs"/>), or is omitted if no such version exists. The operator warns about the invalid
+/// resource and still applies the other resources. If the base configuration is invalid, the resources are merged into the last known good
+/// base configuration (see <see cref="FormerBase"/>).
 /// </summary>
-/// <param name="cluster">The selectable resources in the cluster, or null to select only from Git.</param>
+/// <param name="cluster">The selectable resources in the Kubernetes cluster, or null to select only from Git.</param>
 internal sealed class ConfigurationAssembly(
     AmtoolCheck amtool,
     IReferencedObjects referenced,
@@ -173,7 +173,8 @@ internal sealed class ConfigurationAssembly(
 
         RenderedConfiguration Refuse(string why) => new(null, why, configs.Verdicts, [.. configs.Notes]);
 
-        // An older amtool may reject newer fields, so in that case validation is left to the running Alertmanager.
+        // An amtool that is older than Alertmanager may reject valid new fields. In that case, only the running Alertmanager validates the
+        // configuration.
         async Task<string?> FaultAsync(IReadOnlyCollection<ConfigRendering> merged) =>
             amtool.IsOlder(version) ? null : await amtool.ConfigurationAsync(version, @base.TextWith(document, merged), cancellationToken);
     }

@@ -9,7 +9,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 internal sealed class ConfigurationSize
 {
     /// <summary>
-    /// The size limit for the files. A Secret can store 1 MiB, which must also cover the keys and the operator's bookkeeping data.
+    /// The size limit for the configuration and its files. A Secret can store 1 MiB, and the remaining space is reserved for the Secret's
+    /// keys and the operator's bookkeeping data.
     /// </summary>
     public const int MaxBytes = 1000 << 10;
 
@@ -32,7 +33,8 @@ internal sealed class ConfigurationSize
     }
 
     /// <summary>
-    /// Returns the number of bytes by which a configuration exceeds the size limit. The result is zero or negative if it fits.
+    /// Returns the number of bytes by which a configuration exceeds the size limit. The result is zero or negative if the configuration
+    /// fits.
     /// </summary>
     public static long ExcessOf(ConfigurationFiles files) => files.All.Sum(file => BytesOf(file.Value)) - MaxBytes;
 
@@ -62,7 +64,10 @@ internal sealed class ConfigurationSize
         ];
     }
 
-    /// <summary>Returns the size of an AlertmanagerConfig's text plus its share of the files that it references.</summary>
+    /// <summary>
+    /// Returns the size of an AlertmanagerConfig's text plus the size of its referenced files. The size of a shared file is divided among
+    /// the resources that use the file.
+    /// </summary>
     private long BytesOf(ConfigRendering config) =>
         BytesOf(ConfigWriter.Write(_merging.Merge([], [config])))
         + config

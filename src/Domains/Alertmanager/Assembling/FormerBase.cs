@@ -4,7 +4,9 @@ using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
-/// <summary>Recovers the base of the last known good configuration by removing the sections that came from AlertmanagerConfigs.</summary>
+/// <summary>
+/// Recovers the base configuration from the last known good configuration by removing the sections that came from AlertmanagerConfigs.
+/// </summary>
 internal static class FormerBase
 {
     /// <summary>Returns the base configuration, or null if the list of merged AlertmanagerConfigs was not recorded.</summary>
@@ -28,7 +30,8 @@ internal static class FormerBase
         @base = Keep(@base, "inhibit_rules", rules => rules.SkipLast(sources.Values.Sum(source => source.Inhibitions)));
         var text = ConfigWriter.Write(@base);
 
-        // Files without an explicit reference belong to the base, because the base may load templates by a glob pattern.
+        // If the configuration never mentions a file by name, assign the file to the base configuration. The base may load templates by a
+        // glob pattern.
         var files = atWork.Others.Where(file => Names(text, file.Key) || !Names(atWork.Text, file.Key));
         return new(@base, text, files.ToImmutableDictionary());
 

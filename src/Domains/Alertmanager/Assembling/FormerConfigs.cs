@@ -6,8 +6,8 @@ using GitOpsOperator.Reconcile.References;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// Decides which AlertmanagerConfigs keep their last known good version. This applies to a resource that is unreadable, is rejected, has a
-/// temporarily missing reference, or no longer fits into the Secret.
+/// Decides which AlertmanagerConfigs keep their last known good version. A resource keeps that version if the current version is
+/// unreadable, rejected or too large for the Secret. The same applies while a referenced Secret or ConfigMap is temporarily missing.
 /// </summary>
 /// <param name="configs">The selected AlertmanagerConfigs. This class modifies the collection.</param>
 /// <param name="base">The base configuration into which the resources are merged.</param>
@@ -22,8 +22,9 @@ internal sealed class FormerConfigs(
     public static readonly string MaxSize = $"{ConfigurationSize.MaxBytes >> 10} KiB";
 
     /// <summary>
-    /// Removes AlertmanagerConfigs with unresolved references from the merge. A resource is omitted if its reference is still missing after
-    /// the grace period. The other resources are returned for <see cref="KeepUnread"/> to handle.
+    /// Removes AlertmanagerConfigs from the merge if they reference a missing or unreadable Secret or ConfigMap. If a referenced value is
+    /// still missing after the grace period, the resource is omitted. All other removed resources are returned, so that
+    /// <see cref="KeepUnread"/> can restore their last known good versions.
     /// </summary>
     public static IReadOnlyList<LackingConfig> TakeLacking(
         AlertmanagerDocument document,
@@ -69,7 +70,7 @@ internal sealed class FormerConfigs(
             configs.KeepAsItWas(config, SelectedConfigs.Unreadable);
         }
 
-        // The remaining resources were never active, so they have no version to restore.
+        // The remaining AlertmanagerConfigs were never loaded, so they have no last known good version to restore.
         foreach (var one in incomplete.Values)
         {
             configs.LeaveOut(one.Config, one.Why);
@@ -120,7 +121,9 @@ internal sealed class FormerConfigs(
     /// Replaces an AlertmanagerConfig with its last known good version. Omits the resource if that version is missing or also invalid.
     /// </summary>
     /// <param name="why">The error in the current version.</param>
-    /// <param name="findFault">A function that merges the given resources into the base and returns amtool's error, or null.</param>
+    /// <param name="findFault">
+    /// A function that merges the given resources into the base configuration and returns amtool's error, or null.
+    /// </param>
     public async Task TakeInsteadAsync(
         ConfigRendering config,
         string why,
@@ -138,10 +141,16 @@ internal sealed class FormerConfigs(
         }
     }
 
-    /// <summary>Replaces each AlertmanagerConfig that a running Alertmanager rejected with its last known good version.</summary>
+    /// <summary>
+    /// Restores the last known good version of each AlertmanagerConfig whose current version was rejected by a running Alertmanager.
+    /// </summary>
     /// <param name="files">The configuration built from the current version of every resource.</param>
-    /// <param name="findWhy">A function that takes a resource's name and digest, and returns the reason to hold it back, or null.</param>
-    /// <param name="findFault">A function that merges the given resources into the base and returns amtool's error, or null.</param>
+    /// <param name="findWhy">
+    /// A function that takes a resource's name and digest. The function returns the reason not to apply that version, or null.
+    /// </param>
+    /// <param name="findFault">
+    /// A function that merges the given resources into the base configuration and returns amtool's error, or null.
+    /// </param>
     public async Task<ConfigurationFiles> TakeInsteadOfSuspectsAsync(
         ConfigurationFiles files,
         Func<string, string, string?> findWhy,
@@ -228,6 +237,8 @@ internal sealed class FormerConfigs(
         new(configs.PlaceOf(config) == SelectableObjects.Place ? "" : config.Config.Location.Path, config.Inhibitions.Length);
 }
 
-/// <summary>An AlertmanagerConfig that references an object or key that cannot currently be read.</summary>
-/// <param name="Until">A phrase that states how long the previous version is kept, or an empty string if there is no limit.</param>
+/// <summary>An AlertmanagerConfig that references a missing or unreadable Secret or ConfigMap value.</summary>
+/// <param name="Until">
+/// A phrase that states how long the last known good version is kept, or an empty string if there is no time limit.
+/// </param>
 internal sealed record LackingConfig(ConfigRendering Config, string Why, string Until);

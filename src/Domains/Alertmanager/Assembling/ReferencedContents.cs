@@ -6,8 +6,8 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// Reads and caches the Secrets and ConfigMaps that one configuration references. If the API server refuses a read, the object may still
-/// exist, so it is never treated as missing.
+/// Reads and caches the Secrets and ConfigMaps that one configuration references. If the API server refuses a read, the object is never
+/// treated as missing, because the object may still exist.
 /// </summary>
 internal sealed class ReferencedContents(IReferencedObjects referenced)
 {
@@ -18,8 +18,8 @@ internal sealed class ReferencedContents(IReferencedObjects referenced)
     public SharedFiles Files { get; } = new();
 
     /// <summary>
-    /// Reads the given objects. An object's value is null if it is missing or the read failed. <see cref="RefusalOf"/> distinguishes the
-    /// two cases.
+    /// Reads the given Secrets and ConfigMaps. The result is null for an object that is missing or could not be read.
+    /// <see cref="RefusalOf"/> distinguishes the two cases.
     /// </summary>
     public async Task<Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>> ReadAsync(
         IEnumerable<ReferencedObject> objects,

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 internal sealed class SelectedConfigs
 {
     /// <summary>
-    /// The reason that is reported when an AlertmanagerConfig keeps its last known good version because its manifest is invalid.
+    /// The reason that is reported for an AlertmanagerConfig with an invalid manifest. Such a resource keeps its last known good version.
     /// </summary>
     public const string Unreadable = "its document cannot be read now; see the findings";
 
@@ -36,7 +36,10 @@ internal sealed class SelectedConfigs
 
     public void Merge(ConfigRendering config) => _merged.Add(config);
 
-    /// <summary>Removes an AlertmanagerConfig from the merge until the caller decides whether to restore or omit it.</summary>
+    /// <summary>
+    /// Removes an AlertmanagerConfig from the merge. The caller later decides whether to restore the last known good version or omit the
+    /// resource.
+    /// </summary>
     public void Postpone(ConfigRendering config) => Remove(config);
 
     public void LeaveOut(ConfigRendering config, string why)

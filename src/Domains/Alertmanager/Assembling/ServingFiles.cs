@@ -7,8 +7,8 @@ using GitOpsOperator.Reconcile.Serving;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// Checks the certificates and keys that the pods mount. A pod would wait indefinitely for a missing entry, so this check must pass before
-/// any pod is restarted.
+/// Checks the certificates and keys that the pods mount. A pod would wait indefinitely for a missing Secret or ConfigMap key, so this check
+/// must pass before any pod is restarted.
 /// </summary>
 internal static class ServingFiles
 {

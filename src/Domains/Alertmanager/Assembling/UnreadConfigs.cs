@@ -8,8 +8,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>
-/// Recovers AlertmanagerConfigs from the last known good configuration. Recovery is needed if a manifest has been invalid since the
-/// operator started, so that no earlier version is in memory. It is also needed if a referenced object cannot be read.
+/// Recovers AlertmanagerConfigs from the last known good configuration. Recovery is needed if a manifest was already invalid when the
+/// operator started, because no valid version is then in memory. Recovery is also needed if a referenced Secret or ConfigMap cannot be
+/// read.
 /// </summary>
 internal static class UnreadConfigs
 {
@@ -69,8 +70,9 @@ internal static class UnreadConfigs
     }
 
     /// <summary>
-    /// Returns the inhibition rules of one AlertmanagerConfig, or null if their count was not recorded. The rules of AlertmanagerConfigs
-    /// follow the rules of the base and are ordered by resource name.
+    /// Returns the inhibition rules of one AlertmanagerConfig, or null if the number of its rules was not recorded. The rules are
+    /// identified by position. The rules of the base configuration come first, followed by the rules of each AlertmanagerConfig in name
+    /// order.
     /// </summary>
     private static ImmutableArray<ConfigMapping>? InhibitionsOf(
         string name,
@@ -87,7 +89,10 @@ internal static class UnreadConfigs
         return [.. Items(root, "inhibit_rules").SkipLast(after).TakeLast(sources[name].Inhibitions)];
     }
 
-    /// <summary>Returns the inhibition rules that do not come from the base or from the other AlertmanagerConfigs.</summary>
+    /// <summary>
+    /// Returns the inhibition rules that appear in <c>root</c> but not in <c>others</c>. The <c>others</c> configuration consists of the
+    /// base configuration and the other AlertmanagerConfigs.
+    /// </summary>
     private static ConfigMapping[] InhibitionsBeside(ConfigMapping root, ConfigMapping others)
     {
         var known = Items(others, "inhibit_rules").Select(ConfigWriter.Write).ToHashSet();
@@ -146,7 +151,8 @@ internal static class UnreadConfigs
         of[key] is ConfigSequence items ? items.OfType<ConfigMapping>() : [];
 
     /// <summary>
-    /// The sections of a configuration, grouped by the AlertmanagerConfig that contributed them. The base has an empty key.
+    /// The sections of a configuration, grouped by the AlertmanagerConfig that contributed them. Sections from the base configuration are
+    /// grouped under an empty key.
     /// </summary>
     private sealed class Parts(ConfigMapping root)
     {

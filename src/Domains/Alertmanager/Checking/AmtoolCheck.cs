@@ -25,7 +25,7 @@ public sealed class AmtoolCheck : IDisposable
     private readonly AlertmanagerVersion[] _versions;
 
     /// <param name="folder">
-    /// The directory with the amtool versions. If it is missing, only the running Alertmanager validates configurations.
+    /// The directory with the amtool versions. If the directory is missing, only the running Alertmanager validates configurations.
     /// </param>
     public AmtoolCheck(string folder)
     {
@@ -44,7 +44,7 @@ public sealed class AmtoolCheck : IDisposable
         _versions.Length == 0 ? null : _versions.Where(candidate => candidate >= version).DefaultIfEmpty(_versions[^1]).First();
 
     /// <summary>
-    /// Returns whether amtool is from an older minor release than Alertmanager. An older amtool may reject valid new fields.
+    /// Returns true if amtool is from an older minor release than Alertmanager. An older amtool may reject valid new fields.
     /// </summary>
     public bool IsOlder(AlertmanagerVersion version) =>
         Reader(version) is { } reader && (reader.Major, reader.Minor).CompareTo((version.Major, version.Minor)) < 0;

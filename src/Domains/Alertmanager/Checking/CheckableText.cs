@@ -30,8 +30,8 @@ internal static class CheckableText
             return text;
         }
 
-        // Emptying the list preserves the line numbers in amtool's errors. If that breaks a YAML alias, serialize the whole configuration
-        // again.
+        // Replacing the template list with an empty list preserves the line numbers in amtool's errors. If the replacement breaks a YAML
+        // alias, serialize the whole configuration again.
         var emptied = Empty(text);
         return Read(emptied) is { } rest && rest[Templates] is null or ConfigSequence { Count: 0 }
             ? emptied

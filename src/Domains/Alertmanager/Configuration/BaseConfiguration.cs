@@ -6,22 +6,28 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// The base configuration into which AlertmanagerConfigs are merged. It comes from a Secret in Alertmanager's native format, or from the
-/// AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references.
+/// The base configuration into which AlertmanagerConfigs are merged. The base comes from a Secret in Alertmanager's native format, or from
+/// the AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references.
 /// </summary>
 /// <param name="Text">The original text, which is used unchanged if no AlertmanagerConfig is merged.</param>
 /// <param name="Files">The accompanying templates and certificates.</param>
-/// <param name="Missing">A message if the Secret or its key is missing, otherwise null. Such a base sends no notifications.</param>
+/// <param name="Missing">
+/// A message if the Secret or its configuration key is missing, otherwise null. In that case, a default base configuration is used that
+/// sends no notifications.
+/// </param>
 internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadOnlyDictionary<string, string> Files, string? Missing = null)
 {
     private const string NobodyName = "null";
 
     /// <summary>
-    /// Whether the Secret exists even though the base is <see cref="Missing"/>, for example because the key is misspelled.
+    /// True if the base configuration is <see cref="Missing"/> although its Secret exists. For example, the key in the Secret may be
+    /// misspelled.
     /// </summary>
     public bool HasSecret { get; init; }
 
-    /// <summary>The default base, which accepts alerts but sends no notifications. It matches the default of prometheus-operator.</summary>
+    /// <summary>
+    /// The default base configuration, which accepts alerts but sends no notifications. prometheus-operator uses the same default.
+    /// </summary>
     private const string Nobody = $"""
         route:
           receiver: "{NobodyName}"
@@ -34,8 +40,8 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
     /// <summary>
-    /// Returns whether a configuration was built on the default base. Checking the top-level receiver is not enough, because many real
-    /// configurations use a <c>null</c> receiver there and notify through child routes.
+    /// Returns true if a configuration was built on the default base configuration, which sends no notifications. Checking the top-level
+    /// receiver is not enough, because many real configurations use a <c>null</c> receiver there and notify through child routes.
     /// </summary>
     public static bool IsOfNobody(ConfigurationFiles files) =>
         ConfigParser.Parse(files.Text) is ConfigMapping root
@@ -52,12 +58,12 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     private static IEnumerable<string> Names(ConfigNode? list, string key) =>
         (list as ConfigSequence ?? []).OfType<ConfigMapping>().Select(item => (item[key] as ConfigScalar)?.Text ?? "");
 
-    /// <summary>Returns whether a name comes from an AlertmanagerConfig. Such names start with <c>NAMESPACE/NAME/</c>.</summary>
+    /// <summary>Returns true if a receiver name comes from an AlertmanagerConfig. Such names start with <c>NAMESPACE/NAME/</c>.</summary>
     private static bool IsMerged(string name) => name.Count(letter => letter == '/') >= 2;
 
-    /// <summary>Reads the base from a Secret's entries, which are null if the Secret is missing.</summary>
+    /// <summary>Reads the base configuration from the entries of a Secret. The entries are null if the Secret is missing.</summary>
     /// <param name="secret">The Secret's name, formatted as <c>NAMESPACE/NAME</c>.</param>
-    /// <param name="isNamed">Whether the manifest references the Secret explicitly, which makes the Secret required.</param>
+    /// <param name="isNamed">True if the manifest references the Secret explicitly. The Secret is then required.</param>
     /// <exception cref="InvalidDataException">The configuration is invalid, or a required configuration is missing.</exception>
     public static BaseConfiguration OfSecret(IReadOnlyDictionary<string, string>? entries, string secret, bool isNamed)
     {

@@ -28,8 +28,8 @@ internal sealed partial record ConfigRendering(
 )
 {
     /// <summary>
-    /// An error message if the Alertmanager version supports no integration of the top-level receiver, otherwise null. If <c>Route</c> is
-    /// also null, the same problem affects every child route.
+    /// An error message if the Alertmanager version supports no integration of the top-level receiver, otherwise null. If there is an error
+    /// and <c>Route</c> is null, no child route has a usable receiver either.
     /// </summary>
     public string? Fault { get; private init; }
 
@@ -77,8 +77,8 @@ internal sealed partial record ConfigRendering(
         receiver.Without("name").All(entry => entry.Value is ConfigSequence { Count: 0 });
 
     /// <summary>
-    /// Formats a matcher in Alertmanager's syntax. Label names with special characters are quoted, which requires Alertmanager 0.27 or
-    /// later.
+    /// Formats a matcher in Alertmanager's syntax. Label names with special characters are quoted. Quoted label names require Alertmanager
+    /// 0.27 or later.
     /// </summary>
     public static string Matcher(string name, string operation, string value) =>
         $"{(Label().IsMatch(name) ? name : Quoted(name))}{operation}{Quoted(value)}";
@@ -94,8 +94,10 @@ internal sealed partial record ConfigRendering(
         return rendered;
     }
 
-    /// <param name="silent">The receivers without a supported integration. Their alerts are sent to the parent route's receiver.</param>
-    /// <returns>The rendered route, or null if the route's receiver has no supported integration and no child route remains.</returns>
+    /// <param name="silent">
+    /// The receivers without a supported integration. Alerts for such a receiver are sent to the parent route's receiver instead.
+    /// </param>
+    /// <returns>The rendered route. Null if neither this route nor any child route has a usable receiver.</returns>
     private static ConfigMapping? RouteOf(AlertmanagerConfigDocument config, PartRendering parts, SpecNode route, HashSet<string> silent)
     {
         var isSilent = silent.Contains(route["receiver"].Text ?? "");

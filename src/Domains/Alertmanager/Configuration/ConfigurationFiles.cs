@@ -17,7 +17,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<string, string> Others) : ServerFiles
 {
     /// <summary>
-    /// The directory of these files in the pod. It matches the directory in which prometheus-operator mounts the base Secret's templates.
+    /// The directory of these files in the pod. prometheus-operator mounts the templates of the base configuration in the same directory.
     /// </summary>
     public const string Folder = "/etc/alertmanager/config";
 

@@ -22,8 +22,8 @@ internal static class FileParts
             Add(ReceiversIn(part).Select(OwnerOf).FirstOrDefault(owner => owner != SuspectParts.Own, SuspectParts.Own), part);
         }
 
-        // Inhibition rules have no names, so they are attributed by position. The base's rules come first, followed by the rules of each
-        // AlertmanagerConfig in name order.
+        // Inhibition rules have no names, so their position determines which resource they belong to. The rules of the base configuration
+        // come first, followed by the rules of each AlertmanagerConfig in name order.
         var inhibitions = new Queue<ConfigMapping>(Items(root, "inhibit_rules"));
         var sources = files.Sources ?? ImmutableSortedDictionary<string, ConfigSource>.Empty;
         foreach (

@@ -5,12 +5,15 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// own label. Replicas with TLS cannot communicate with replicas without TLS.
 /// </summary>
 /// <param name="Label">The cluster label. Empty before Alertmanager 0.26, which introduced the label.</param>
-/// <param name="IsAlone">Whether gossip is disabled.</param>
+/// <param name="IsAlone">True if gossip is disabled.</param>
 public sealed record GossipGroup(string Label, bool IsEncrypted, bool IsAlone)
 {
     private const string LabelFlag = "--cluster.label=";
 
-    /// <summary>The argument that disables gossip by setting an empty address. Prometheus-operator uses it for a single replica.</summary>
+    /// <summary>
+    /// The argument that disables gossip by setting an empty address. prometheus-operator passes this argument if there is only one
+    /// replica.
+    /// </summary>
     private const string ListensToNobody = "--cluster.listen-address=";
 
     /// <param name="arguments">An Alertmanager's command line.</param>

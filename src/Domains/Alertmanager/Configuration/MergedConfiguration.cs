@@ -5,10 +5,12 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
 /// Merges AlertmanagerConfigs into a base configuration by the rules of prometheus-operator. Resources are merged in <c>NAMESPACE/NAME</c>
-/// order. Their routes precede the base's routes and set <c>continue</c>, so alerts also reach the base's routes. Each route matches only
-/// alerts from its own namespace, unless the strategy disables this restriction.
+/// order. The routes of the resources come first and set <c>continue</c>, so alerts also reach the routes of the base configuration. Each
+/// merged route matches only alerts from its resource's namespace, unless the matcher strategy disables this restriction.
 /// </summary>
-/// <param name="strategy"><c>OnNamespace</c>, <c>OnNamespaceExceptForAlertmanagerNamespace</c> or <c>None</c>.</param>
+/// <param name="strategy">
+/// The matcher strategy: <c>OnNamespace</c>, <c>OnNamespaceExceptForAlertmanagerNamespace</c> or <c>None</c>.
+/// </param>
 /// <param name="own">The Alertmanager's namespace.</param>
 internal sealed class MergedConfiguration(string strategy, string own)
 {
@@ -39,8 +41,8 @@ internal sealed class MergedConfiguration(string strategy, string own)
     }
 
     /// <summary>
-    /// Returns whether an inhibition rule could come from the given AlertmanagerConfig. The rule must be restricted to that resource's
-    /// namespace, unless the strategy disables this restriction.
+    /// Returns true if an inhibition rule could come from the given AlertmanagerConfig. The rule must be restricted to that resource's
+    /// namespace, unless the matcher strategy disables this restriction.
     /// </summary>
     public bool MayBeOf(AlertmanagerConfigDocument config, ConfigMapping inhibition) => Inhibition(config, inhibition) == inhibition;
 

@@ -13,7 +13,10 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// </summary>
 internal sealed partial class PartRendering(ReferencedEntries entries, AlertmanagerVersion version)
 {
-    /// <summary>Alertmanager's names of fields, keyed by <c>Type.field</c>, or by the field alone if every type uses that name.</summary>
+    /// <summary>
+    /// Maps CRD fields to their names in Alertmanager's native format. The key is <c>Type.field</c>, or only the field name if the mapping
+    /// applies to every type.
+    /// </summary>
     private static readonly FrozenDictionary<string, string> Names = new Dictionary<string, string>(StringComparer.Ordinal)
     {
         ["DiscordConfig.apiURL"] = "webhook_url",
@@ -41,7 +44,7 @@ internal sealed partial class PartRendering(ReferencedEntries entries, Alertmana
     /// <summary>Warnings about fields that were omitted because the Alertmanager version does not support them.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
-    /// <param name="type">The name of the type in the field table.</param>
+    /// <param name="type">The name of the CRD type, as listed in <c>fields.txt</c>.</param>
     public ConfigMapping Render(SpecNode part, string type)
     {
         var rendered = new ConfigMapping();
@@ -74,7 +77,7 @@ internal sealed partial class PartRendering(ReferencedEntries entries, Alertmana
             : WordStart().Replace(field, "_").ToLowerInvariant();
 #pragma warning restore CA1308
 
-    /// <summary>Returns whether the Alertmanager version supports a field, and records a warning if it does not.</summary>
+    /// <summary>Returns true if the Alertmanager version supports a field. Otherwise, records a warning and returns false.</summary>
     public bool IsKnown(string type, string field)
     {
         if (VersionGates.FirstOf(type, field) is not { } first || version >= first)

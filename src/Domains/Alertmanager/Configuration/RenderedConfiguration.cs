@@ -15,7 +15,8 @@ public sealed record RenderedConfiguration(
 )
 {
     /// <summary>
-    /// A message if the base Secret or its key is missing, otherwise null. In that case, the base sends no notifications.
+    /// A message if the Secret with the base configuration is missing or lacks the configuration key, otherwise null. In that case, the
+    /// default base configuration is used, which sends no notifications.
     /// </summary>
     public string? MissingBase { get; init; }
 
@@ -24,7 +25,10 @@ public sealed record RenderedConfiguration(
     /// </summary>
     public ConfigurationFiles? ForWhatRuns { get; init; }
 
-    /// <summary>The same AlertmanagerConfigs merged into the last known good base. Null while the current base is usable.</summary>
+    /// <summary>
+    /// The selected AlertmanagerConfigs, merged into the last known good base configuration. Null while the current base configuration is
+    /// usable.
+    /// </summary>
     public ConfigurationFiles? Fallback { get; init; }
 
     public static readonly RenderedConfiguration None = new(null, "nothing has been rendered yet", [], []);

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// </summary>
 internal static partial class SensitiveConfigValues
 {
-    /// <summary>Masks the sensitive values of a configuration in a message.</summary>
+    /// <summary>Masks a configuration's sensitive values wherever they appear in a message.</summary>
     /// <param name="configuration">The original text of the configuration.</param>
     public static string MaskIn(string words, string configuration)
     {

@@ -4,8 +4,9 @@ using GitOpsOperator.Domains.Alertmanager.Spec;
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>
-/// Lists the first Alertmanager version that supports each setting. An older version would reject the entire configuration, including the
-/// receivers of all other teams. The data comes from the struct tags in config/notifiers.go of each minor release since 0.22.
+/// Lists the first Alertmanager version that supports each setting. If the configuration contains an unsupported setting, Alertmanager
+/// rejects the entire configuration, including the receivers of all other teams. The data comes from the struct tags in config/notifiers.go
+/// of each minor release from 0.22 onward.
 /// </summary>
 internal static class VersionGates
 {
@@ -70,7 +71,8 @@ internal static class VersionGates
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <summary>
-    /// Returns the first version that supports a field. Returns null if all managed versions support it, or if the version is unknown.
+    /// Returns the first Alertmanager version that supports a field. Returns null if the field exists in every version that the operator
+    /// supports, or if the first version is unknown.
     /// </summary>
     public static AlertmanagerVersion? FirstOf(string type, string field) =>
         FirstMinor.TryGetValue($"{type}.{field}", out var minor) ? new(0, minor, 0) : null;

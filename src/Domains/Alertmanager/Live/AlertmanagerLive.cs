@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Alertmanager.Spec;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
-/// <summary>One Alertmanager as observed at one moment. It has one shard.</summary>
+/// <summary>The observed state of one Alertmanager at a point in time. An Alertmanager is modeled as a single shard.</summary>
 public sealed record AlertmanagerLive : ServersLive
 {
     public override AlertmanagerNames Names => new(Cluster) { FilesApart = FilesApart };
@@ -40,7 +40,7 @@ public sealed record AlertmanagerLive : ServersLive
     /// </summary>
     public AlertmanagerVersion? KeptVersion { get; init; }
 
-    /// <summary>The configuration rendered from Git. The domain sets this property after the observer has run.</summary>
+    /// <summary>The configuration rendered from Git. <c>AlertmanagerDomain</c> sets this property after the observer has run.</summary>
     public RenderedConfiguration Rendered { get; init; } = RenderedConfiguration.None;
 }
 

@@ -13,7 +13,10 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
     /// <summary>The annotation that stores the digest of the configuration that the operator wrote to a Secret.</summary>
     public const string DigestAnnotation = "gitops-operator.dev/files-digest";
 
-    /// <summary>The annotation on the confirmed Secret that stores <see cref="AlertmanagerLive.KeptVersion"/>.</summary>
+    /// <summary>
+    /// The annotation that stores <see cref="AlertmanagerLive.KeptVersion"/>. The annotation is set on the Secret with the last known good
+    /// configuration.
+    /// </summary>
     public const string KeptVersionAnnotation = "gitops-operator.dev/kept-version";
 
     /// <summary>The directory in which Alertmanager stores its silences and notification log.</summary>
@@ -43,6 +46,6 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
 
     public string Pod(int ordinal) => Pod(0, ordinal);
 
-    /// <summary>Returns whether a PVC's name could belong to an Alertmanager replica.</summary>
+    /// <summary>Returns true if the name of a PVC could belong to an Alertmanager replica.</summary>
     public static bool MayBeClaim(V1ObjectMeta claim) => claim.Name.Contains("-alertmanager-", StringComparison.Ordinal);
 }

@@ -37,8 +37,8 @@ public sealed class AlertmanagerObserver(
         var operated = UpstreamSet.Made(set) ? await upstream.ReadAsync(names, cancellationToken) : null;
         var serviceIsOthers = service is not null && !Ownership.IsOurs(service.Metadata, desired.Owner) && UpstreamSet.Made(service);
 
-        // The operator does not watch Secrets of other owners. If prometheus-operator's Service still exists, assume that its configuration
-        // Secret exists too.
+        // The operator watches only its own Secrets, so prometheus-operator's configuration Secret is not in the cache. Assume that the
+        // Secret exists if prometheus-operator's Service still exists.
         var isLeftBehind = serviceIsOthers && Ours(secrets.Find(space, names.Configuration)) is null;
         var apart = names with { FilesApart = true };
         names = names with

@@ -5,8 +5,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
 /// <summary>
-/// Infers the status of an Alertmanager that listens only on localhost. Readiness comes from the kubelet. The process is assumed to have
-/// loaded the published configuration and joined its peers once enough time has passed.
+/// Infers the status of an Alertmanager that listens only on localhost. Readiness comes from the kubelet. After a delay, the process is
+/// assumed to have loaded the published configuration and joined its peers.
 /// </summary>
 internal static class AssumedServer
 {

@@ -11,13 +11,16 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
 /// <summary>
-/// Reads and writes the Secret that stores the last known good configuration for rollbacks, along with any later rejection. Files are
-/// stored unchanged, so any configuration that fits into the published Secret also fits into this Secret. Optional entries are omitted if
-/// there is not enough space.
+/// Reads and writes the Secret that stores the last known good configuration for rollbacks. The Secret also records whether Alertmanager
+/// rejected a newer configuration. Files are stored unchanged, so any configuration that fits into the Secret that the pods mount also fits
+/// into this Secret. Optional entries are omitted if there is not enough space.
 /// </summary>
 public static class ConfirmedConfiguration
 {
-    /// <summary>The key prefix for files. A file can have any valid Secret key as its name, so the prefix prevents collisions.</summary>
+    /// <summary>
+    /// The prefix of the Secret keys that store files. A file can have any name that is valid as a key, so the prefix prevents collisions
+    /// with the Secret's other entries.
+    /// </summary>
     private const string FilePrefix = "file.";
     private const string RejectedKey = "rejected.json";
     private const string SourcesKey = "sources.json";
@@ -74,7 +77,7 @@ public static class ConfirmedConfiguration
             : null;
     }
 
-    /// <summary>Returns the stored rejection, or null if the entry is missing or invalid.</summary>
+    /// <summary>Returns the stored record of a rejected configuration, or null if the record is missing or invalid.</summary>
     public static RejectedFiles? Rejection(V1Secret secret) => Read<RejectedFiles>(secret, RejectedKey);
 
     public static AlertmanagerVersion? ReadKeptVersion(V1Secret? secret) =>

@@ -7,7 +7,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Live;
 
 /// <summary>
 /// Reads the StatefulSet that prometheus-operator created from the same manifest. This operator must not change the StatefulSet while
-/// prometheus-operator manages it. The Alertmanager resource in the cluster shows whether that is the case.
+/// prometheus-operator manages it. The Alertmanager resource in the Kubernetes cluster shows whether prometheus-operator is still managing
+/// the StatefulSet.
 /// </summary>
 public sealed class UpstreamSet(IKubernetes client)
 {

@@ -10,7 +10,7 @@ using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Planning;
 
-/// <summary>Computes a plan by running the planner against the model until no steps remain.</summary>
+/// <summary>Computes a plan by applying the planner's decisions to a simulated Alertmanager until no steps remain.</summary>
 public static class AlertmanagerForecast
 {
     /// <summary>Returns a short description of the desired state, such as <c>3 replicas of 0.28.0</c>.</summary>
@@ -70,7 +70,8 @@ public static class AlertmanagerForecast
     }
 
     /// <summary>
-    /// Summarizes the change. Only the names of added and removed receivers are listed, because other settings may be secret.
+    /// Summarizes the change. The summary names the added and removed receivers but omits other configuration settings, because those may
+    /// be secret.
     /// </summary>
     private static ImmutableArray<string> Changes(AlertmanagerDesired desired, AlertmanagerLive start)
     {

@@ -58,7 +58,7 @@ internal static class AlertmanagerArguments
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silences={silences}");
         }
 
-        // Prometheus-operator uses a different name for this flag, which no Alertmanager release accepts.
+        // prometheus-operator passes this setting under a different flag name, but no Alertmanager release accepts that name.
         if (version.Minor >= 28 && ByteSize.Parse(spec["limits"]["maxPerSilenceBytes"].NonEmptyText) is { } bytes)
         {
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silence-size-bytes={bytes}");
@@ -93,7 +93,7 @@ internal static class AlertmanagerArguments
 
         if (version.Minor >= 26)
         {
-            // Pod IP addresses are reused. Without the label, a replica of another Alertmanager could be mistaken for a peer.
+            // Pod IP addresses are reused. Without the cluster label, a replica of another Alertmanager could be mistaken for a peer.
             yield return $"--cluster.label={spec["clusterLabel"].Text ?? $"{desired.Cluster.Namespace}/{desired.Cluster.Name}"}";
         }
 

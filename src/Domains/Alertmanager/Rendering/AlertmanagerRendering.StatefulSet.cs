@@ -10,10 +10,12 @@ namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 public static partial class AlertmanagerRendering
 {
     /// <summary>
-    /// Renders the StatefulSet. Pods are created in parallel, as in prometheus-operator. Only the planner restarts pods, because a
+    /// Renders the StatefulSet. Pods are created in parallel, as in prometheus-operator. The operator restarts the pods itself, because a
     /// Kubernetes rolling update does not wait for a new replica to receive the notification log.
     /// </summary>
-    /// <param name="replicas">The replica count. It is excluded from the hash, because it can temporarily differ from the manifest.</param>
+    /// <param name="replicas">
+    /// The replica count. The count is excluded from the hash, because it can temporarily differ from the count in the manifest.
+    /// </param>
     public static V1StatefulSet StatefulSet(AlertmanagerDesired desired, int replicas)
     {
         var rendered = BareStatefulSet(desired);

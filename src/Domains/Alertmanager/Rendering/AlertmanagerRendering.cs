@@ -19,7 +19,7 @@ public static partial class AlertmanagerRendering
 {
     /// <summary>
     /// Renders the headless Service through which replicas discover each other. Replicas get a DNS name even before they are ready. All
-    /// Alertmanagers in the namespace share the Service, so it contains no cluster-specific settings.
+    /// Alertmanagers in the namespace share the Service, so the Service has no instance-specific settings.
     /// </summary>
     public static V1Service GoverningService(AlertmanagerDesired desired) =>
         RenderedHash.WithHash(
@@ -65,7 +65,10 @@ public static partial class AlertmanagerRendering
             Data = files.All.ToDictionary(file => file.Key, file => Encoding.UTF8.GetBytes(file.Value)),
         };
 
-    /// <summary>Renders the Secret that stores the persistent state from <paramref name="live"/>.</summary>
+    /// <summary>
+    /// Renders the Secret in which the operator persists its state for this Alertmanager, such as the last known good configuration. The
+    /// state comes from <paramref name="live"/>.
+    /// </summary>
     public static V1Secret Confirmed(AlertmanagerDesired desired, AlertmanagerLive live)
     {
         var metadata = Metadata(desired, desired.Names.Confirmed, live.Confirmed?.Digest ?? "none");

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 
-/// <summary>Parses sizes in the format of prometheus-operator manifests. Units are powers of 1024, with or without the <c>i</c>.</summary>
+/// <summary>Parses sizes in the format of prometheus-operator manifests. All units are powers of 1024, so MB and MiB are equal.</summary>
 internal static class ByteSize
 {
     private const string Powers = "BKMGTPE";

@@ -11,7 +11,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Alertmanager.Reporting;
 
-/// <summary>Builds the status report of an Alertmanager in the format that all domains share.</summary>
+/// <summary>Builds the status report of an Alertmanager. The report has the same format as the reports for etcd and Prometheus.</summary>
 public static class AlertmanagerReport
 {
     public static ClusterReport Create(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision, string? note)
@@ -52,11 +52,14 @@ public static class AlertmanagerReport
         };
     }
 
-    /// <summary>Annotates each drift entry with the action that the operator takes in the repository's drift mode.</summary>
+    /// <summary>Annotates each drift entry with the operator's response, which depends on the repository's drift mode.</summary>
     public static ImmutableArray<DriftEntry> ExplainDrift(AlertmanagerDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "nothing while spec.paused is true" : null);
 
-    /// <summary>Returns one line for each AlertmanagerConfig: whether it is selected, where it comes from, and why.</summary>
+    /// <summary>
+    /// Returns one line for each AlertmanagerConfig. The line shows the resource's origin, whether the Alertmanager selects the resource,
+    /// and the reason.
+    /// </summary>
     public static IEnumerable<string> Selection(RenderedConfiguration rendered) =>
         [
             .. rendered.Selection.Select(item =>

@@ -26,8 +26,9 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     ];
 
     /// <summary>
-    /// The kind for resources that are read from the API server, which returns v1alpha1 regardless of the original version. The installed
-    /// CRD may be newer than the field table, so unknown fields cause a warning and are ignored.
+    /// The AlertmanagerConfig kind, configured for reading resources from the API server. The API server returns v1alpha1 regardless of the
+    /// version in which a resource was created. The installed CRD may be newer than the operator's built-in schema, so unknown fields cause
+    /// a warning and are ignored.
     /// </summary>
     public static readonly DocumentKind InCluster = new AlertmanagerConfigKind("v1alpha1", FindingSeverity.Warning);
 
@@ -50,7 +51,8 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     public override MetadataStyle MetadataStyle => MetadataStyle.Object;
 
     /// <summary>
-    /// An empty list. The Alertmanager kind declares the rules for both kinds, so that the documentation lists each rule once.
+    /// Always empty. The Alertmanager kind also declares the validation rules for AlertmanagerConfigs, so that the generated documentation
+    /// lists each rule once.
     /// </summary>
     public override ImmutableArray<Rule> Rules => [];
 

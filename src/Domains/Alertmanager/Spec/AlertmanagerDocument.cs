@@ -26,14 +26,18 @@ public sealed record AlertmanagerDocument(
         AlertmanagerVersion.TryParse(Spec["version"].Text, out var version) ? version : Running ?? AlertmanagerVersion.Default;
 
     /// <summary>
-    /// The last known good version, which applies if the manifest specifies no version. Null if it is unknown or was not observed.
+    /// The last known good Alertmanager version, which applies if the manifest specifies no version. Null if that version is unknown or the
+    /// cluster was not observed.
     /// </summary>
     public AlertmanagerVersion? Running { get; init; }
 
     /// <summary>The AlertmanagerConfigs whose manifests in Git are invalid. Their previous versions remain active.</summary>
     public ImmutableArray<ClusterKey> BrokenConfigs { get; init; } = [];
 
-    /// <summary>The unreadable files that may contain more AlertmanagerConfigs. Their previous contents remain active.</summary>
+    /// <summary>
+    /// The unreadable files in Git, which may contain more AlertmanagerConfigs. Resources that were previously loaded from these files
+    /// remain active.
+    /// </summary>
     public UnreadFiles Unread { get; init; } = UnreadFiles.None;
 
     /// <summary>
@@ -41,7 +45,9 @@ public sealed record AlertmanagerDocument(
     /// </summary>
     public string? BaseConfig => Spec["alertmanagerConfiguration"]["name"].NonEmptyText is { } name ? $"{Key.Namespace}/{name}" : null;
 
-    /// <summary>The fields of this manifest and of every AlertmanagerConfig in Git that it references or may select.</summary>
+    /// <summary>
+    /// The fields of this manifest and of every AlertmanagerConfig in Git that the Alertmanager references or may select.
+    /// </summary>
     public override ImmutableSortedDictionary<string, string> Fields =>
         PossibleSelection.Join(
             base.Fields,

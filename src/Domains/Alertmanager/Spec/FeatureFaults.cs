@@ -33,7 +33,8 @@ internal static class FeatureFaults
     /// <param name="read">The spec with the API server's defaults.</param>
     public static void Check(Fields spec, SpecNode read)
     {
-        // Older releases do not receive the flag, and newer releases may have features that the table does not list.
+        // Skip the check for releases outside the range of the feature table. The operator does not pass the flag to older releases, and
+        // newer releases may have features that the table does not list.
         if (OwnArguments.ReleaseOf(read) is not { Major: 0, Minor: >= FirstWithFeatures and <= Newest } version)
         {
             return;

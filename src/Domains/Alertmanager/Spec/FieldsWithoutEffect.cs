@@ -5,7 +5,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
-/// <summary>Fields of an Alertmanager that prometheus-operator knows and this operator does not act on.</summary>
+/// <summary>The Alertmanager fields that prometheus-operator defines but this operator ignores.</summary>
 internal static partial class FieldsWithoutEffect
 {
     private static readonly ImmutableHashSet<string> Harmless =

@@ -37,7 +37,7 @@ internal static class FlagFaults
         && FlagValues.MayBeUrl(url);
 
     /// <summary>
-    /// Returns whether the text is a valid advertise address. The host may be empty, in which case Alertmanager detects its own address.
+    /// Returns true if the text is a valid advertise address. The host may be empty, in which case Alertmanager detects its own address.
     /// </summary>
     private static bool IsAddress(string text) =>
         Split(text) is var (host, port)

@@ -19,7 +19,10 @@ internal static class ServingFaults
     /// <summary>The first version that accepts HTTP headers in the web configuration.</summary>
     private static readonly AlertmanagerVersion FirstWithHeaders = new(0, 25, 0);
 
-    /// <summary>The first version that may be built with a Go release that supports only cipher suites with forward secrecy.</summary>
+    /// <summary>
+    /// The first Alertmanager version that may support only cipher suites with forward secrecy. The supported suites depend on the Go
+    /// release that built Alertmanager.
+    /// </summary>
     private static readonly AlertmanagerVersion ForwardSecrecyOnly = new(0, 27, 0);
 
     public static void Check(Fields spec, SpecNode read)

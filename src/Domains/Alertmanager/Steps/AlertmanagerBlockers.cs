@@ -10,7 +10,8 @@ internal static class AlertmanagerBlockers
     public static readonly BlockerRule Paused = new("alertmanager-paused");
 
     /// <summary>
-    /// A change would delete an Alertmanager's silences, because they are not on a persistent volume and no other replica can receive them.
+    /// A change would delete an Alertmanager's silences. The silences are not on a persistent volume, and no other replica can receive
+    /// them.
     /// </summary>
     /// <remarks>Export the silences as described in the message, or approve the data loss.</remarks>
     public static readonly BlockerRule SilencesInPod = new("silences-in-pod");

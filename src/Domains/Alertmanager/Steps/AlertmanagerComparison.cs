@@ -10,7 +10,7 @@ using GitOpsOperator.Reconcile.Rendering;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-/// <summary>Compares the desired and live states of one Alertmanager. The members have no side effects.</summary>
+/// <summary>Compares the desired and live states of one Alertmanager. This class has no side effects.</summary>
 /// <param name="hashes">The functions that hash the rendered objects.</param>
 public sealed class AlertmanagerComparison(AlertmanagerDesired desired, AlertmanagerLive live, AlertmanagerHashes hashes) : ServerComparison
 {
@@ -30,7 +30,8 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override ConfigurationFiles? DesiredFiles => live.Rendered.Files;
 
     /// <summary>
-    /// The configuration from Git, rendered for the oldest running version. If the base configuration is unusable, this is the fallback.
+    /// The configuration from Git, rendered for the oldest running Alertmanager version. If the base configuration is unusable, the last
+    /// known good base configuration is used instead.
     /// </summary>
     public override ConfigurationFiles? Files
     {
@@ -51,7 +52,10 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     /// <inheritdoc/>
     public override ConfigurationFiles? Fallback => live.Rendered.Fallback;
 
-    /// <summary>The published configuration. Null if no configuration is published or its text is no longer available.</summary>
+    /// <summary>
+    /// The configuration that the operator last wrote to the Secret that the pods mount. Null if no configuration was written or its text
+    /// is no longer available.
+    /// </summary>
     public ConfigurationFiles? PublishedFiles =>
         new[] { DesiredFiles, live.Rendered.ForWhatRuns, Fallback, live.Confirmed }
             .OfType<ConfigurationFiles>()
@@ -146,8 +150,8 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override ImmutableSortedDictionary<string, string> PartsOf(ServerFiles files) => FileParts.GetDigests((ConfigurationFiles)files);
 
     /// <summary>
-    /// Returns whether a replica is serving, has synchronized its state, and is connected to all replicas in its gossip group. Another
-    /// replica can then stop without losing silences or causing duplicate notifications.
+    /// Returns true if a replica is serving, has synchronized its state, and is connected to all replicas with the same gossip settings.
+    /// Another replica can then stop without losing silences or causing duplicate notifications.
     /// </summary>
     public override bool HasCaughtUp(ReplicaLive replica)
     {
@@ -167,8 +171,9 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     public override bool IsAtWork(ReplicaLive replica) => HasCaughtUp(replica);
 
     /// <summary>
-    /// Returns the desired replica count, with one exception. A single replica without a PVC gets a temporary second replica, which
-    /// preserves its state during a restart. The second replica is not needed if the data loss has been approved.
+    /// Returns the number of replicas to run now, which is normally the desired count. A single replica without a PVC gets a temporary
+    /// second replica, so that silences and the notification log survive a restart. The second replica is not added if the data loss has
+    /// been approved.
     /// </summary>
     public override int ReplicasOf(ShardLive shard)
     {
@@ -176,7 +181,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
         return Desired.Replicas == 1 && shard.Set is not null && isAnyToForget ? 2 : Desired.Replicas;
     }
 
-    /// <summary>Whether the current rollout uses a temporary second replica. If so, the different replica count is not drift.</summary>
+    /// <summary>True if the current rollout uses a temporary second replica. The extra replica is then not reported as drift.</summary>
     public bool IsSecondReplicaDue =>
         Desired.Replicas == 1
         && live.Set is { Replicas: 1 or 2 }
@@ -205,15 +210,16 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
     protected override bool IsAppliedAsAsked(ShardSetLive set) => set.DesiredHash == DesiredHash;
 
     /// <summary>
-    /// Whether a second replica exists and the first replica has not synchronized with it yet. This includes a second replica that is about
-    /// to be removed.
+    /// True if a second replica exists and the first replica has not synchronized with it yet. The second replica counts even if it is
+    /// about to be removed.
     /// </summary>
     private bool IsFirstMissing =>
         live.Replicas.Any(replica => replica is { Ordinal: > 0, Terminating: false })
         && !live.Replicas.Any(replica => replica.Ordinal == 0 && HasCaughtUp(replica));
 
     /// <summary>
-    /// Returns whether the confirmed Secret lacks data that is needed to build a fallback, and has enough space to store that data.
+    /// Returns true if the last known good configuration was stored without its sources or its spec, and the Secret has room to add them.
+    /// The operator needs the sources and the spec to build a fallback configuration.
     /// </summary>
     private bool CanCompleteConfirmed()
     {
@@ -227,7 +233,7 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
         return (stored.Sources is null && written.Sources is not null) || (stored.Spec is null && written.Spec is not null);
     }
 
-    /// <summary>Returns whether a replica exceeds the desired replica count and fails to start.</summary>
+    /// <summary>Returns true if a replica cannot start and its ordinal is outside the desired replica count.</summary>
     private bool IsGivenUp(ReplicaLive replica) => replica.Ordinal >= Desired.Replicas && replica.CannotStart;
 
     private bool RunsOlderRelease(ReplicaLive replica) =>

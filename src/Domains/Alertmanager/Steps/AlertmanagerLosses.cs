@@ -49,8 +49,8 @@ internal static class AlertmanagerLosses
             ];
         }
 
-        // The effect is named after the desired gossip settings. The name is therefore stable during a rollout, and an approval for a
-        // different change does not match it.
+        // The name of the data loss includes the desired gossip settings. The name is therefore stable during a rollout, and an approval
+        // for a different change does not cover this loss.
         var wanted = GossipGroup.FromArguments(context.Arguments);
         var runs = pods.Select(replica => replica.Gossip()).FirstOrDefault(group => group != wanted);
         return runs is null

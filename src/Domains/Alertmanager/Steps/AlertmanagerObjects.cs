@@ -7,7 +7,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-/// <summary>Provides the Kubernetes objects that steps write for one Alertmanager.</summary>
+/// <summary>Provides the Kubernetes objects that the steps of a plan write for one Alertmanager.</summary>
 internal sealed class AlertmanagerObjects(AlertmanagerComparison context) : ServerRendering
 {
     private AlertmanagerDesired Desired => context.Desired;

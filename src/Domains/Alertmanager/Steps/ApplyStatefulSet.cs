@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-/// <summary>The server steps that have Alertmanager-specific descriptions.</summary>
+/// <summary>The plan steps that Alertmanager shares with Prometheus but describes with its own wording.</summary>
 public static partial class AlertmanagerStep
 {
     /// <summary>Applies the StatefulSet.</summary>

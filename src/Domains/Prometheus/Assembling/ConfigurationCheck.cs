@@ -5,14 +5,15 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Validates a configuration with promtool and identifies the monitors that make it invalid. The caller can exclude those monitors, so that
-/// one invalid monitor does not block all the others. A configuration with many jobs is validated in batches. The result for a batch is
-/// cached until one of its jobs changes.
+/// Validates a configuration with promtool and identifies the invalid monitors. The caller can exclude those monitors, so that one invalid
+/// monitor does not block all the others. A configuration with many scrape jobs is validated in batches. The result for a batch is cached
+/// until a job in the batch changes.
 /// </summary>
 internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput input)
 {
     /// <summary>
-    /// The target number of jobs in a batch. promtool validates 500 jobs in about 100 ms and needs about a third of that time to start.
+    /// The approximate number of scrape jobs in a batch. promtool validates 500 jobs in about 100 ms. Starting promtool takes about a third
+    /// as long.
     /// </summary>
     private const int JobsOfOnePart = 500;
 
@@ -33,8 +34,8 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         var global = configuration["global"]!;
         if (fault is not null ? await AskAsync(global, [], cancellationToken) is not null : !isDivided)
         {
-            // Either the configuration is valid, or the global section is invalid. Every batch includes the global section, so a search
-            // would blame every monitor.
+            // No search for invalid monitors is needed: either the configuration is valid or its global section is invalid. Every batch
+            // includes the global section, so an error in that section would make every monitor appear invalid.
             return (fault, monitors);
         }
 

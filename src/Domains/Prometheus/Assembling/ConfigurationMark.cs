@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Embeds the digest of a configuration in a setting that has no effect. Prometheus reports the setting unchanged, so the operator can
-/// determine which configuration is loaded.
+/// Embeds the digest of a configuration in a setting that has no effect. Prometheus returns that setting unchanged through its API, so the
+/// operator can determine which configuration is loaded.
 /// </summary>
 internal static class ConfigurationMark
 {
@@ -16,8 +16,9 @@ internal static class ConfigurationMark
         var marker = PrometheusMarkers.Configuration(digest, scraping);
         if (isAgent)
         {
-            // Agents reject rule_files, so the marker is a parameter of a job. The job has no targets and sends no requests. Its interval
-            // is short so that only the real jobs determine the longest scrape interval.
+            // Agents reject rule_files, so the digest marker is stored in a URL parameter of a dummy scrape job. The dummy job has no
+            // targets and sends no requests. A short interval keeps the dummy job from affecting the longest scrape interval of the
+            // configuration.
             SequenceIn(configuration, "scrape_configs")
                 .Add(
                     new ConfigMapping

@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Tracks the monitors that would make a configuration invalid. Each of them falls back to its last known good version. A monitor is
-/// excluded if it has no such version or if that version is also invalid.
+/// Tracks the monitors that would make a configuration invalid. Each such monitor falls back to its last known good version. If that
+/// version is missing or also invalid, the monitor is excluded.
 /// </summary>
 /// <param name="former">The last known good version of each monitor, keyed by <c>Kind namespace/name</c>.</param>
 internal sealed class FaultyMonitors(RenderingInput input, ImmutableDictionary<string, KeptMonitor> former)
@@ -24,13 +24,13 @@ internal sealed class FaultyMonitors(RenderingInput input, ImmutableDictionary<s
 
     public ImmutableDictionary<string, string> LeftOut => _leftOut;
 
-    /// <summary>The rendering input after the exclusions and fallbacks are applied.</summary>
+    /// <summary>The rendering input in which each invalid monitor is excluded or replaced with its last known good version.</summary>
     public RenderingInput Rest => input.Without(_leftOut.Keys).With(_kept.Keys.Select(name => former[name]));
 
-    /// <summary>Records new validation errors. Returns true if they change the rendering input.</summary>
+    /// <summary>Records new validation errors. Returns true if a monitor must be replaced or excluded as a result.</summary>
     /// <param name="faults">
-    /// The error of each monitor. Unknown monitors are ignored, because a job in <c>additionalScrapeConfigs</c> can have a name that
-    /// resembles a monitor's job.
+    /// The error of each monitor. Names that match no monitor are ignored, because a job in <c>additionalScrapeConfigs</c> can be named
+    /// like the job of a monitor.
     /// </param>
     public bool Add(IEnumerable<(string Monitor, string Fault)> faults)
     {

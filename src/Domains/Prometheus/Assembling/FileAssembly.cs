@@ -9,9 +9,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Builds the files that Prometheus pods load from the manifests in Git. The assembly selects monitors and rules, then validates each
-/// PrometheusRule separately so that an invalid one does not block the others. It then renders the configuration with values from the
-/// cluster and validates the result with promtool.
+/// Builds the configuration and rule files of a Prometheus from the manifests in Git. This class selects the monitors and rules, then
+/// validates each PrometheusRule separately so that an invalid one does not block the others. Finally, the class renders the configuration
+/// with the referenced Secret and ConfigMap values and validates the result with promtool.
 /// </summary>
 internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? referenced, ISelectableObjects? cluster, TimeProvider time)
 {
@@ -26,7 +26,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     /// <param name="shards">The number of shards that need a configuration.</param>
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     /// <param name="former">
-    /// Earlier settings whose stored values replace the values in the cluster. Null to read the values from the cluster.
+    /// The last known good Prometheus settings, whose stored Secret and ConfigMap values are used for rendering. Null to read the current
+    /// values from Kubernetes.
     /// </param>
     public Task<RenderedFiles> RenderAsync(
         PrometheusDocument document,
@@ -173,7 +174,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             ? new(files, null, selection.All, notes)
             : await RenderOnceAsync(document, shards, live, former, replaced.AddRange(suspects), cancellationToken);
 
-        // Rules are stored in separate files, so they can be updated even if the previous Prometheus settings are unknown or also invalid.
+        // Rules are stored in separate files. They can therefore be updated even if no configuration can be rendered from either the new or
+        // the previous Prometheus settings.
         RenderedFiles Refuse(string why) =>
             new(null, why, selection.All, notes)
             {
@@ -228,8 +230,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
     private static long SizeOf(MarkedRules rules) => rules.Files.Sum(file => (long)file.Value.Length);
 
     /// <summary>
-    /// Defers rendering of the text that is displayed to users. This is a separate method so that the closure captures only these three
-    /// arguments.
+    /// Defers rendering of the configuration text that is displayed to users. This is a separate method so that the closure captures only
+    /// these three arguments.
     /// </summary>
     private static Lazy<string?> ShownLater(ConfigMapping? tree, bool isDivided, SpecNode spec) =>
         new(() => tree is null ? null : Show(tree, isDivided, spec));
@@ -240,7 +242,8 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             : ShardConfiguration.TextOf(tree, 0, spec);
 
     /// <summary>
-    /// Renders the configuration of one shard and embeds its digest. A removed shard that is retained for its data gets no scrape jobs.
+    /// Renders the configuration of one shard and embeds the digest of that configuration. If the shard was scaled away and is retained
+    /// only for its data, the configuration has no scrape jobs.
     /// </summary>
     private static MarkedText Mark(
         ConfigMapping configuration,

@@ -14,8 +14,8 @@ internal static class LargeMonitors
     /// </summary>
     /// <param name="files">The certificates and keys, keyed by file name.</param>
     /// <returns>
-    /// The last known good version of each chosen monitor, or null to exclude it, keyed by <c>Kind namespace/name</c>. The result is empty
-    /// if the monitors are not the cause of the excess.
+    /// The chosen monitors, keyed by <c>Kind namespace/name</c>. Each value is the last known good version to revert to, or null to exclude
+    /// the monitor. The result is empty if the monitors are not the cause of the excess.
     /// </returns>
     public static ImmutableDictionary<string, KeptMonitor?> Choose(
         long excess,
@@ -38,8 +38,8 @@ internal static class LargeMonitors
             .ChooseToGiveWay(contributions, excess)
             .ToImmutableDictionary(chosen => chosen.Name, chosen => chosen.HasGrown ? before.GetValueOrDefault(chosen.Name) : null);
 
-        // A file that is already active for another monitor does not count as growth. Neither does a renewed certificate, which replaces
-        // the previous one.
+        // A monitor has not grown if it only starts using a file that another monitor already uses. A renewed certificate is not growth
+        // either, because it replaces the previous certificate.
         long BytesAtWork(string monitor, IEnumerable<Share> shared) =>
             Math.Max(Sum(shared), before.GetValueOrDefault(monitor)?.Assets.Values.Sum(BytesOf) ?? 0);
     }
@@ -49,8 +49,8 @@ internal static class LargeMonitors
     private static long BytesOf(string content) => Encoding.UTF8.GetByteCount(content);
 
     /// <summary>
-    /// Divides the size of each file among the monitors that use it. Files that the Prometheus resource itself uses are skipped, because
-    /// removing a monitor would not free them.
+    /// Divides the size of each file among the monitors that use the file. If the Prometheus resource itself uses a file, that file is
+    /// skipped, because removing a monitor would not free any space.
     /// </summary>
     private static IEnumerable<Share> SharesOf(IReadOnlyDictionary<string, string> files, IEnumerable<ValueUse> uses) =>
         from file in uses.Where(use => use.File is not null && files.ContainsKey(use.File)).GroupBy(use => use.File!)

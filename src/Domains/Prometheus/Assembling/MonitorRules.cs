@@ -11,9 +11,9 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 internal static class MonitorRules
 {
     /// <summary>
-    /// The minimum Prometheus version for each service discovery and for each field that affects which targets are discovered
-    /// (https://github.com/prometheus/prometheus/blob/main/CHANGELOG.md). On an older version, the entire job is rejected. An entry with a
-    /// null field applies to the whole service discovery.
+    /// The minimum Prometheus version for each service discovery, and for each field that affects which targets are discovered
+    /// (https://github.com/prometheus/prometheus/blob/main/CHANGELOG.md). If the Prometheus version is below the minimum, the entire job is
+    /// rejected. An entry whose <c>Field</c> is null applies to the whole service discovery.
     /// </summary>
     private static readonly (string Discovery, string? Field, PrometheusVersion Since)[] Needed =
     [

@@ -7,11 +7,12 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Builds up to three variants of the files of a Prometheus. The first matches the manifests in Git. The second is compatible with the
-/// running pods while a pod change is pending. The third uses the previous settings while the new settings are rejected.
+/// Builds up to three variants of the configuration and rule files of a Prometheus. The first variant matches the manifests in Git. The
+/// second is compatible with the running pods and is used until the pods are updated. The third is based on the previous Prometheus
+/// settings and is used if the new settings are rejected.
 /// </summary>
 /// <param name="referenced">
-/// Reads Secrets and ConfigMaps. Null if no cluster is available, in which case every referenced value is assumed to exist.
+/// Reads Secrets and ConfigMaps. Null if no Kubernetes cluster is available, in which case every referenced value is assumed to exist.
 /// </param>
 /// <param name="cluster">The monitors, rules and namespace labels in the Kubernetes cluster. Null if no cluster is available.</param>
 /// <param name="time">The clock that measures the grace period of monitors whose Secrets are missing.</param>
@@ -65,7 +66,7 @@ public sealed class PrometheusAssembly(
     }
 
     /// <summary>Returns files that the running pods can load, or null if no such files can be rendered.</summary>
-    /// <param name="desired">The files for the unmodified manifest.</param>
+    /// <param name="desired">The files that were rendered from the manifest exactly as it is in Git.</param>
     private async Task<PrometheusFiles?> ForWhatRunsAsync(
         PrometheusFiles desired,
         PrometheusDocument document,
@@ -85,8 +86,8 @@ public sealed class PrometheusAssembly(
         var mounted = PrometheusLayout.Mounted(live);
         if (files.Jobs.Length > mounted.JobSecrets && live.Confirmed is { Shards: [{ ScrapingShards: > 0 }, ..] } confirmed)
         {
-            // The running pods do not mount enough job Secrets. Keep the current jobs until the pods are replaced, but update the rules
-            // now.
+            // The running pods do not mount all Secrets that the new scrape jobs need. Keep the current jobs until the pods are replaced,
+            // but update the rules now.
             files = confirmed with
             {
                 Rules = [.. files.Rules.Take(confirmed.Rules.Length)],
@@ -98,8 +99,8 @@ public sealed class PrometheusAssembly(
     }
 
     /// <summary>
-    /// Renders the monitors and rules from Git with the last known good Prometheus settings. Returns null if those settings are unknown, if
-    /// rendering fails, or if the pods do not mount enough job Secrets.
+    /// Renders the monitors and rules from Git with the last known good Prometheus settings. Returns null if those settings are unknown or
+    /// if rendering fails. Also returns null if the scrape jobs need more Secrets than the pods mount.
     /// </summary>
     private async Task<RenderedFiles?> FallbackAsync(PrometheusDocument document, PrometheusLive live, CancellationToken cancellationToken)
     {

@@ -7,12 +7,12 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// Derives a Prometheus spec that uses the running version, shard count and retention. Pods can load the files for this spec while a change
-/// to those settings is pending. This class has no side effects.
+/// Derives a Prometheus spec that keeps the version, shard count and retention of the running pods. While a change to those settings is
+/// pending, the pods can still load files that are rendered from the derived spec. This class has no side effects.
 /// </summary>
 internal static class RunningSpec
 {
-    /// <summary>Returns the adjusted spec, or null if no adjustment is needed.</summary>
+    /// <summary>Returns the derived spec, or null if the running pods can use the given spec unchanged.</summary>
     public static SpecNode? Find(SpecNode spec, PrometheusLive live)
     {
         if (live.Confirmed is not { Shards: [var first, ..] } || (live.VersionLeftServing ?? live.Version) is not { } runs)
@@ -31,7 +31,8 @@ internal static class RunningSpec
         {
             changed["shards"] = first.ScrapingShards;
 
-            // Keep the old strategy too. The old shard count may be too low for the zones in Git, which would leave a zone unscraped.
+            // Keep the old sharding strategy too. The old shard count may be too low for the zones in Git, and one zone would then not be
+            // scraped.
             if (live.Confirmed.Own?.Spec["shardingStrategy"] is { } strategy)
             {
                 changed["shardingStrategy"] = strategy.Exists ? JsonNode.Parse(strategy.ToString()) : null;
@@ -48,8 +49,8 @@ internal static class RunningSpec
     }
 
     /// <summary>
-    /// Returns the longest current retention that exceeds the desired retention, or null. Newer Prometheus versions apply retention on a
-    /// configuration reload, and the deleted data cannot be recovered.
+    /// Returns the longest retention currently in use, or null if the desired retention is not shorter. Newer Prometheus versions apply a
+    /// shorter retention as soon as they reload the configuration, and the deleted data cannot be recovered.
     /// </summary>
     private static Retention? LongestKept(SpecNode spec, PrometheusLive live) =>
         live

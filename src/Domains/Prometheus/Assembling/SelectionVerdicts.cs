@@ -18,7 +18,9 @@ internal sealed class SelectionVerdicts(PrometheusDocument document, SelectionCa
     /// <summary>Messages for the authors of the excluded resources.</summary>
     public IEnumerable<string> Notes => _objects.Select(item => item.LeftOut).OfType<string>();
 
-    /// <summary>The source file of each included resource. A resource whose manifest is unreadable keeps its previous path.</summary>
+    /// <summary>
+    /// The path in Git of each included resource. If the manifest of a resource is unreadable, the previously recorded path is used.
+    /// </summary>
     public ImmutableSortedDictionary<string, string> Sources
     {
         get

@@ -5,10 +5,11 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
 /// A rendered configuration in which invalid monitors do not block the valid ones. An invalid monitor keeps its last known good version, as
-/// if the API server had rejected the change. If it has no such version, it is excluded.
+/// if the API server had rejected the change. A monitor without such a version is excluded.
 /// </summary>
 /// <param name="Fault">
-/// promtool's remaining error for the whole configuration, with secrets masked. Null if there is no error or promtool is unavailable.
+/// The error that promtool still reports after the invalid monitors are replaced or excluded, with secrets masked. Null if there is no
+/// error or promtool is unavailable.
 /// </param>
 internal sealed record SoundRendering(RenderingWithValues Rendering, PromtoolFault? Fault)
 {

@@ -7,8 +7,8 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
-/// The active monitors and rules whose manifests have been unreadable since this operator process started. They keep their last known good
-/// version.
+/// The monitors and rules that Prometheus has loaded, but whose manifests this operator process has never been able to read. These
+/// resources keep their last known good version.
 /// </summary>
 internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, ImmutableArray<ClusterKey> Rules)
 {
@@ -34,7 +34,7 @@ internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, Immut
             && (document.BrokenObjects.Contains(key) || document.Unread.MayContain(atWork.Sources?.GetValueOrDefault(NameOf(key)), files));
     }
 
-    /// <summary>Returns the active resources that came from a file in Git that cannot be read now.</summary>
+    /// <summary>Returns the loaded monitors and rules whose source files in Git are currently unreadable.</summary>
     public static IEnumerable<ClusterKey> FindInUnreadFiles(PrometheusDocument document, PrometheusFiles? atWork)
     {
         if (document.Unread.IsEmpty || atWork?.Sources is not { } sources)
@@ -57,8 +57,9 @@ internal sealed record UnreadObjects(ImmutableArray<KeptMonitor> Monitors, Immut
     }
 
     /// <summary>
-    /// Returns the keys of the active PrometheusRules. If the files have no recorded sources, the keys are derived from file names, which
-    /// join namespace and name with a hyphen. The split can be ambiguous, but every possible split maps back to the same file.
+    /// Returns the keys of the PrometheusRules in the given files. If the sources of the files were not recorded, each key is derived from
+    /// a file name of the form <c>namespace-name</c>. A file name with several hyphens yields several possible keys, but all of those keys
+    /// refer to the same file.
     /// </summary>
     private static IEnumerable<ClusterKey> RulesOf(PrometheusFiles files, string @namespace)
     {

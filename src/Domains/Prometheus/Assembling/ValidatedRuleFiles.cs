@@ -14,9 +14,9 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 /// restart.
 /// </summary>
 /// <param name="Files">The content of each rule file, keyed by file name.</param>
-/// <param name="Faults">The error of each invalid PrometheusRule, and whether an earlier version remains active.</param>
+/// <param name="Faults">The error of each invalid PrometheusRule, and whether its last known good version remains active.</param>
 /// <param name="Unread">
-/// The PrometheusRules whose manifests this process has never been able to read. Their last known good versions remain active.
+/// The PrometheusRules whose manifests this operator process has never been able to read. Their last known good versions remain active.
 /// </param>
 internal sealed record ValidatedRuleFiles(
     ImmutableSortedDictionary<string, string> Files,
@@ -27,7 +27,9 @@ internal sealed record ValidatedRuleFiles(
     /// <summary>Warnings about rule fields that were omitted because the Prometheus version does not support them.</summary>
     public ImmutableArray<string> Notes { get; init; } = [];
 
-    /// <summary>The size limit of one PrometheusRule. It leaves room for the file's name and the marker.</summary>
+    /// <summary>
+    /// The size limit of one PrometheusRule. The limit leaves room in the ConfigMap for the file name and the digest marker.
+    /// </summary>
     private const int MaxBytes = PrometheusLimits.MaxRuleMapBytes - (4 << 10);
 
     /// <param name="selected">The selected resources. Kinds other than PrometheusRule are ignored.</param>
@@ -94,7 +96,7 @@ internal sealed record ValidatedRuleFiles(
                     : (rule, text, null);
             }
 
-            // Validate the previous file too, because a different Prometheus version may reject it.
+            // Validate the last known good file too, because the Prometheus version may have changed since that file was loaded.
             var kept = FormerOf(rule.Key, names[rule]);
             return (rule, kept is not null && await FaultOfAsync(kept) is null ? kept : null, $"promtool refuses it: {fault}");
         }

@@ -16,8 +16,9 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Domains.Prometheus.Bindings;
 
 /// <summary>
-/// Writes the selection result to the status of monitors and rules that users created in the Kubernetes cluster. The writes are best
-/// effort. Reconciliation is unaffected if the operator lacks permission or the CRD has no <c>status.bindings</c> field.
+/// Records in <c>status.bindings</c> whether a Prometheus selects a monitor or rule. This applies only to resources that users created in
+/// the Kubernetes cluster. The writes are best effort. Reconciliation is unaffected if the operator lacks permission or the CRD has no
+/// <c>status.bindings</c> field.
 /// </summary>
 public sealed partial class BindingWriter(
     IKubernetes client,
@@ -28,7 +29,8 @@ public sealed partial class BindingWriter(
 )
 {
     /// <summary>
-    /// The delay before retrying a kind whose status could not be written. An administrator may grant the permission in the meantime.
+    /// The delay before the operator retries status writes for a resource kind after a rejection. An administrator may grant the missing
+    /// permission in the meantime.
     /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
@@ -41,7 +43,9 @@ public sealed partial class BindingWriter(
     /// <summary>The kinds whose status cannot be written, each with the timestamp of the last rejection.</summary>
     private readonly Dictionary<string, long> _refused = [];
 
-    /// <summary>Queues the selection result of a Prometheus for writing. This method is thread-safe.</summary>
+    /// <summary>
+    /// Queues the selection results of a Prometheus, to be written to the status of the monitors and rules. This method is thread-safe.
+    /// </summary>
     public void Offer(ClusterKey prometheus, ImmutableArray<SelectedObject> selection)
     {
         _pending[prometheus] = selection;
@@ -123,7 +127,7 @@ public sealed partial class BindingWriter(
     /// <returns>The reason that the status of this kind cannot be written, or null if it is writable.</returns>
     private async Task<string?> PatchAsync(string kind, CustomObject item, JsonArray bindings, CancellationToken cancellationToken)
     {
-        // Other controllers write to the same list, so the patch requires the observed resourceVersion.
+        // Other controllers also write to status.bindings, so the patch is conditional on the observed resourceVersion.
         var patch = new JsonObject
         {
             ["metadata"] = new JsonObject { ["resourceVersion"] = item.Metadata.ResourceVersion, ["uid"] = item.Metadata.Uid },

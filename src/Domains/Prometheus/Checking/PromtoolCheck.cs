@@ -7,17 +7,19 @@ namespace GitOpsOperator.Domains.Prometheus.Checking;
 
 /// <summary>
 /// Validates configuration and rule files with <c>FOLDER/VERSION/promtool</c>. If no promtool matches the Prometheus version exactly, the
-/// nearest one with the same major version is used. Results are cached by content.
+/// nearest promtool with the same major version is used. Results are cached by file content.
 /// </summary>
 public sealed class PromtoolCheck : IDisposable
 {
     /// <summary>
-    /// The time and memory limits for one resource. The largest Kubernetes object takes about a second, but some user-written expressions
-    /// never finish.
+    /// The time and memory limits for validating one resource. Validating the largest possible Kubernetes object takes about a second, but
+    /// promtool never finishes on some user-written expressions.
     /// </summary>
     private static readonly ReadingCost OfOneObject = new(TimeSpan.FromSeconds(5), 256L << 20);
 
-    /// <summary>The time and memory limits for a whole configuration. Ten thousand jobs take a few seconds.</summary>
+    /// <summary>
+    /// The time and memory limits for validating a whole configuration. Validating ten thousand scrape jobs takes a few seconds.
+    /// </summary>
     private static readonly ReadingCost OfAll = new(TimeSpan.FromSeconds(20), 384L << 20);
 
     /// <summary>The feature flags that promtool supports. promtool prints a warning for any other flag.</summary>
@@ -46,7 +48,7 @@ public sealed class PromtoolCheck : IDisposable
     private readonly PrometheusVersion[] _versions;
 
     /// <param name="folder">
-    /// The folder that contains the promtool versions. If it does not exist, only the running Prometheus validates the files.
+    /// The folder that contains the promtool versions. If the folder does not exist, only the running Prometheus validates the files.
     /// </param>
     public PromtoolCheck(string folder)
     {
@@ -70,7 +72,8 @@ public sealed class PromtoolCheck : IDisposable
     }
 
     /// <summary>
-    /// Returns true if the available promtool is from an older minor release and may not support every feature of this version.
+    /// Returns true if the available promtool is from an older minor release than the given Prometheus version. Such a promtool may not
+    /// support every feature of that Prometheus.
     /// </summary>
     public bool IsOlder(PrometheusVersion version) =>
         Reader(version) is { } reader && (reader.Major, reader.Minor).CompareTo((version.Major, version.Minor)) < 0;
@@ -85,7 +88,8 @@ public sealed class PromtoolCheck : IDisposable
     ) => CheckAsync(version, [text], () => text, OfRules(features), OfOneObject, cancellationToken);
 
     /// <summary>
-    /// Validates many rule files in batches and caches the valid ones. Starting promtool takes longer than validating a typical file.
+    /// Validates many rule files in batches and caches the result for each valid file. Batching saves time, because starting promtool takes
+    /// longer than validating a typical file.
     /// </summary>
     public async Task ReadAheadAsync(
         PrometheusVersion version,
@@ -132,9 +136,9 @@ public sealed class PromtoolCheck : IDisposable
     }
 
     /// <summary>
-    /// Validates a batch and bisects it on failure. Invalid files are later validated individually to obtain their error messages. A batch
-    /// has the same limits as a single file, so a file that never finishes is found quickly. A batch that is merely too large succeeds
-    /// after it is split.
+    /// Validates a batch of rule files and bisects the batch if validation fails. Invalid files are later validated individually to obtain
+    /// their error messages. A batch has the same time and memory limits as a single file, so a file that makes promtool hang is found
+    /// quickly. If a batch fails only because of its size, validation succeeds after the split.
     /// </summary>
     private async Task ReadTogetherAsync(PrometheusVersion reader, string[] texts, string[] command, CancellationToken cancellationToken)
     {

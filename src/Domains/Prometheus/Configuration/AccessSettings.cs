@@ -76,7 +76,7 @@ internal static class AccessSettings
         }
     }
 
-    /// <param name="owner">The mapping that contains the proxy fields.</param>
+    /// <param name="owner">The section of the manifest that contains the proxy fields.</param>
     public static void AddProxy(this ConfigMapping target, RenderingContext context, string space, SpecNode owner)
     {
         target.Copy("proxy_url", owner["proxyUrl"]);

@@ -40,7 +40,7 @@ public static partial class ConfigurationSecrets
     /// <summary>Returns a copy of the node in which every sensitive value is replaced with a placeholder.</summary>
     public static ConfigNode Mask(ConfigNode node) => Mask(node, within: false);
 
-    /// <summary>Masks the sensitive values of a configuration in a message that may quote it.</summary>
+    /// <summary>Masks a configuration's sensitive values wherever they appear in a message.</summary>
     /// <param name="configuration">The unmasked configuration text.</param>
     public static string MaskIn(string words, string configuration)
     {
@@ -104,7 +104,8 @@ public static partial class ConfigurationSecrets
     }
 
     /// <summary>
-    /// Returns true if a field is sensitive. Lists count too, because a job's <c>params</c> are lists and may contain a token.
+    /// Returns true if a field is sensitive. A field with a list value can also be sensitive, because the <c>params</c> of a job are lists
+    /// and may contain a token.
     /// </summary>
     private static bool IsSecret(string key, ConfigNode value) =>
         Sections.Contains(key) || (value is ConfigScalar or ConfigSequence && Fields.Contains(key));

@@ -6,8 +6,8 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Computes a digest of each resource's contribution to the files of a Prometheus. Monitors are keyed by <c>Kind namespace/name</c>, and
-/// rules are keyed by file name.
+/// Computes a digest of the text that each resource adds to the configuration or rule files of a Prometheus. Monitors are keyed by <c>Kind
+/// namespace/name</c>, and rules are keyed by file name.
 /// </summary>
 internal static class FileParts
 {

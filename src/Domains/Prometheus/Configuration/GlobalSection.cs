@@ -91,8 +91,8 @@ internal static partial class GlobalSection
     }
 
     /// <summary>
-    /// Escapes each dollar sign that does not start a variable. Prometheus 2 expands variables in external labels only because the operator
-    /// enables that feature, so literal dollar signs must be preserved.
+    /// Escapes each dollar sign that does not start a variable. The operator enables variable expansion in the external labels of
+    /// Prometheus 2, and the expansion must not alter literal dollar signs.
     /// </summary>
     private static string WithLiteralDollars(string value) => LiteralDollar().Replace(value, "$$$$");
 

@@ -11,9 +11,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Distributes jobs across separate files when they do not fit into one Secret. The kubelet updates each mounted Secret independently, and
-/// Prometheus rejects a job that appears in two files. A monitor's jobs therefore remain in the same file unless the number of files
-/// changes.
+/// Distributes scrape jobs across separate files if the jobs do not fit into one Secret. The kubelet updates each mounted Secret
+/// independently, and Prometheus rejects a job that appears in two files. A monitor's jobs therefore never move to another file unless the
+/// number of files changes.
 /// </summary>
 public static class JobFiles
 {
@@ -24,17 +24,18 @@ public static class JobFiles
     private static readonly ConditionalWeakTable<MarkedJobs, JobText[]> JobsOf = [];
 
     /// <summary>
-    /// Returns the glob pattern for the job files. The pattern includes the file count, so it does not match files from an earlier
-    /// distribution.
+    /// Returns the glob pattern for the files that contain the scrape jobs. The pattern includes the number of files, so leftover files no
+    /// longer match after that number changes.
     /// </summary>
     public static string Pattern(int count) => string.Create(CultureInfo.InvariantCulture, $"{Folder}/*-of-{count}.yaml");
 
     public static string NameOf(int index, int count) => string.Create(CultureInfo.InvariantCulture, $"{index}-of-{count}.yaml");
 
     /// <param name="atLeast">The current number of job files, or 0 if no job files exist.</param>
-    /// <param name="before">The previous files. A file is reused if its jobs have not changed.</param>
+    /// <param name="before">The previous job files. A file is reused if its jobs have not changed.</param>
     /// <returns>
-    /// The job files, or an empty array if the jobs do not fit, for example because one monitor's jobs exceed the capacity of a Secret.
+    /// The job files, or an empty array if the jobs do not fit into the allowed number of Secrets. For example, the jobs of a single
+    /// monitor may exceed the capacity of a Secret.
     /// </returns>
     internal static ImmutableArray<MarkedJobs> Distribute(ConfigSequence jobs, int atLeast, ImmutableArray<MarkedJobs> before)
     {
@@ -66,7 +67,7 @@ public static class JobFiles
 
     /// <summary>Returns the content of a job file for one shard.</summary>
     /// <param name="spec">The Prometheus spec.</param>
-    /// <param name="generation">The generation in which the file is written, or null for the first generation.</param>
+    /// <param name="generation">The generation marker that identifies this rewrite of the file, or null for the first write.</param>
     public static string Write(MarkedJobs jobs, int index, int shard, SpecNode spec, string? generation) =>
         ShardConfiguration.ForShard(
             jobs.Text.Replace(
@@ -79,8 +80,8 @@ public static class JobFiles
         );
 
     /// <summary>
-    /// Builds a job file that starts with a marker job without targets. Prometheus lists the marker with its other jobs, which shows which
-    /// version of the file is loaded.
+    /// Builds a file of scrape jobs. The first job is a marker that has no targets and has the file's digest in its name. Prometheus lists
+    /// the marker among its jobs, so the operator can determine which version of the file is loaded.
     /// </summary>
     private static MarkedJobs Mark(int index, JobText[] jobs)
     {

@@ -30,7 +30,8 @@ internal sealed class JobText
     public int Bytes { get; }
 
     /// <summary>
-    /// The hash that assigns the job to a file or batch. All jobs of a monitor have the same hash, so they are never separated.
+    /// The hash that assigns the job to a file or to a promtool batch. All jobs of a monitor have the same hash, so they are never
+    /// separated.
     /// </summary>
     public uint Place { get; }
 

@@ -27,7 +27,7 @@ internal static class KubernetesDiscovery
     /// <summary>Returns the prefix of the meta labels that describe an endpoint.</summary>
     public static string EndpointLabel(string role) => $"__meta_kubernetes_{(role == EndpointSlice ? EndpointSlice : "endpoint")}";
 
-    /// <param name="owner">The monitor's namespace, which is watched by default.</param>
+    /// <param name="owner">The monitor's namespace. By default, Prometheus discovers targets in this namespace.</param>
     /// <param name="secrets">The namespace of the Secrets, or null to use the monitor's namespace.</param>
     public static ConfigMapping Discover(
         RenderingContext context,
@@ -64,7 +64,9 @@ internal static class KubernetesDiscovery
         }
     }
 
-    /// <summary>Adds selectors that the API server evaluates, which reduces the number of objects that Prometheus watches.</summary>
+    /// <summary>
+    /// Adds selectors that the API server evaluates. Server-side filtering reduces the number of objects that Prometheus watches.
+    /// </summary>
     public static void AddSelectors(this ConfigMapping discovery, RenderingContext context, SpecNode monitor, params string[] roles)
     {
         var query = ObjectSelection.ByApiServer(monitor) ? ObjectSelection.AsQuery(monitor["selector"]) : null;

@@ -11,12 +11,12 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// <param name="AtWork">The last known good files, or null if no files have been loaded yet.</param>
 internal sealed record LackingMonitors(ClusterKey Prometheus, PrometheusFiles? AtWork, IncompleteParts Incomplete)
 {
-    /// <summary>Records whether the values that a monitor refers to are available.</summary>
+    /// <summary>Records whether the Secret and ConfigMap values that a monitor refers to are available.</summary>
     /// <param name="monitor">The monitor's name, in the format <c>Kind namespace/name</c>.</param>
     /// <param name="lack">The problem with the monitor's references, or null if all values are available.</param>
     /// <returns>
-    /// The last known good version to keep, with the reason. Null if all values are available, the grace period has expired, or no earlier
-    /// version exists.
+    /// The monitor's last known good version and the reason to keep that version. Null if all values are available, if the grace period has
+    /// expired, or if the monitor has no last known good version.
     /// </returns>
     public (KeptMonitor Monitor, string Why)? Judge(string monitor, Lack? lack)
     {
@@ -34,6 +34,6 @@ internal sealed record LackingMonitors(ClusterKey Prometheus, PrometheusFiles? A
     }
 }
 
-/// <summary>Describes a value that a monitor refers to but that is unavailable.</summary>
-/// <param name="IsMissing">True if the value is missing. False if the operator cannot determine whether it exists.</param>
+/// <summary>Describes an unavailable Secret or ConfigMap value that a monitor refers to.</summary>
+/// <param name="IsMissing">True if the value does not exist. False if the operator cannot determine whether the value exists.</param>
 internal sealed record Lack(string Reason, bool IsMissing);

@@ -4,7 +4,10 @@ using GitOpsOperator.Domains.Prometheus.Live;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Extracts monitors from the last known good files, so that a monitor that fails to render can keep its previous jobs.</summary>
+/// <summary>
+/// Extracts the scrape jobs of each monitor from the last known good configuration. If a monitor fails to render, the operator keeps using
+/// these jobs.
+/// </summary>
 internal static class MonitorsAtWork
 {
     private static readonly ImmutableDictionary<string, KeptMonitor> None = ImmutableDictionary<string, KeptMonitor>.Empty;

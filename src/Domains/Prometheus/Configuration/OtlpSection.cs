@@ -34,8 +34,8 @@ internal static class OtlpSection
     }
 
     /// <summary>
-    /// Rejects unsupported or conflicting settings. Omitting them instead would make Prometheus name series differently than the user
-    /// intended.
+    /// Rejects unsupported or conflicting settings. If these settings were only omitted, Prometheus would name series differently than the
+    /// user intended.
     /// </summary>
     private static void Check(RenderingContext context, SpecNode settings)
     {

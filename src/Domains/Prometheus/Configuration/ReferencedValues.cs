@@ -8,8 +8,8 @@ public sealed class ReferencedValues
     public static readonly ReferencedValues None = new(_ => null);
 
     /// <summary>
-    /// Returns a placeholder for every value. Rendering with this instance finds all references, including those that would be skipped
-    /// after a missing value.
+    /// An instance that returns a placeholder for every value. Rendering with this instance finds every reference to a Secret or ConfigMap.
+    /// With real values, a missing value could cause later references to be skipped.
     /// </summary>
     public static readonly ReferencedValues Assumed = new(_ => ConfigurationSecrets.Mark);
 
@@ -50,7 +50,8 @@ public sealed class ReferencedValues
     public ReferencedValues Masked() => new(Mask) { Original = this };
 
     /// <summary>
-    /// The unmasked values, which a masked copy uses to produce the same file names. Null if this instance is not masked.
+    /// The unmasked values from which this masked copy was made. They ensure that both instances produce the same file names. Null if this
+    /// instance is not masked.
     /// </summary>
     private ReferencedValues? Original { get; init; }
 
@@ -75,7 +76,7 @@ public readonly record struct ValueReference(bool IsSecret, string Namespace, st
     public override string ToString() => $"{(IsSecret ? "Secret" : "ConfigMap")} {Namespace}/{Name}, key {Key}";
 }
 
-/// <summary>One use of a value by a job, whether or not the value exists.</summary>
+/// <summary>A reference from a scrape job or configuration section to a Secret or ConfigMap value. The value may not exist.</summary>
 /// <param name="Job">The job or section that needs the value.</param>
 /// <param name="File">The name of the file that stores the value, or null if the value is inlined in the configuration.</param>
 public sealed record ValueUse(string Job, ValueReference Reference, string? File);

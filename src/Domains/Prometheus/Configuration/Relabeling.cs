@@ -7,7 +7,8 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 internal static partial class Relabeling
 {
     /// <summary>
-    /// A rule that copies the job name to a temporary label, so that user rules can still read it after <c>job</c> is overwritten.
+    /// A rule that copies the job name to a temporary label, so that user rules can still read the original name after <c>job</c> is
+    /// overwritten.
     /// </summary>
     public static ConfigMapping RememberJobName =>
         new() { { "source_labels", Labels("job") }, { "target_label", "__tmp_prometheus_job_name" } };
@@ -55,8 +56,8 @@ internal static partial class Relabeling
         labels.Select(label => CopyIfSet(LabelName(label), $"__meta_kubernetes_{kind}_label_{LabelName(label)}"));
 
     /// <summary>
-    /// Appends the rule that enforces the namespace label. The rule comes last so that the monitor's own rules cannot override it. Monitors
-    /// listed in <c>excludedFromEnforcement</c> are exempt.
+    /// Appends the relabeling rule that enforces the namespace label. The rule comes last so that the monitor's own rules cannot override
+    /// the label. Monitors listed in <c>excludedFromEnforcement</c> are exempt.
     /// </summary>
     public static ConfigSequence WithEnforcedNamespace(
         RenderingContext context,

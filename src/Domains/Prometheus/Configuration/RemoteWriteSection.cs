@@ -131,7 +131,9 @@ internal static class RemoteWriteSection
         rendered.Add("queue_config", queue);
     }
 
-    /// <param name="hasOwn">True if the message format includes metadata with the samples, so that metadata is not sent separately.</param>
+    /// <param name="hasOwn">
+    /// True if the remote write message format already includes metadata with the samples. Metadata is then not sent separately.
+    /// </param>
     private static void AddMetadata(ConfigMapping rendered, RenderingContext context, SpecNode settings, bool hasOwn)
     {
         if (settings.Exists && context.Admits(VersionGates.RemoteWrite.MetadataConfig))

@@ -6,8 +6,8 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Caches the rendered jobs of one Prometheus. A cached job depends only on the manifests of its monitor and of the Prometheus, so only
-/// changed monitors are rendered again. An entry lives as long as its monitor's manifest is in memory.
+/// Caches the rendered scrape jobs of one Prometheus, so that only changed monitors are rendered again. A cached job depends only on the
+/// monitor's manifest and the Prometheus manifest. A cache entry is kept for as long as the monitor's manifest is in memory.
 /// </summary>
 internal sealed class RenderedJobs
 {
@@ -46,8 +46,8 @@ internal sealed class RenderedJobs
         _faults.GetValue(monitor, one => string.Join("; ", find(one)));
 
     /// <summary>
-    /// Distributes the jobs across files when they do not fit into one Secret. A previous file is reused if its jobs are unchanged and it
-    /// is still in memory.
+    /// Distributes the scrape jobs across files if the jobs do not fit into one Secret. A file from the previous call is reused if the file
+    /// is still in memory and its jobs have not changed.
     /// </summary>
     /// <inheritdoc cref="JobFiles.Distribute"/>
     public ImmutableArray<MarkedJobs> Divide(ConfigSequence jobs, int atLeast)
@@ -59,8 +59,8 @@ internal sealed class RenderedJobs
     }
 
     /// <summary>
-    /// Returns the jobs of a monitor and renders them on a cache miss. Jobs that use a Secret or ConfigMap are never cached, because the
-    /// value can change.
+    /// Returns the scrape jobs of a monitor, rendering them on a cache miss. Jobs that use a Secret or ConfigMap are never cached, because
+    /// the referenced value can change.
     /// </summary>
     public ImmutableArray<ConfigNode> Get(
         RenderingContext context,

@@ -16,7 +16,9 @@ internal sealed class RenderingContext(RenderingInput input)
 
     public PrometheusVersion Version => input.Version;
 
-    /// <summary>The job or section that is being rendered. Warnings and errors are attributed to it.</summary>
+    /// <summary>
+    /// The scrape job or configuration section that is being rendered. New warnings and errors are attributed to this job or section.
+    /// </summary>
     public string Job { get; set; } = "";
 
     /// <summary>The number of shards, which is at least 1.</summary>
@@ -31,7 +33,7 @@ internal sealed class RenderingContext(RenderingInput input)
 
     public ImmutableArray<ValueUse> Uses => [.. _uses];
 
-    /// <summary>The number of notes and value uses recorded so far.</summary>
+    /// <summary>The number of messages (warnings and errors) and the number of Secret or ConfigMap references recorded so far.</summary>
     public (int Notes, int Uses) Left => (_notes.Count, _uses.Count);
 
     public ImmutableArray<RenderingNote> NotesSince(int count) => [.. _notes.Skip(count)];

@@ -45,7 +45,8 @@ public sealed record RenderingInput
     public ImmutableSortedDictionary<string, string>? OwnValues { get; init; }
 
     /// <summary>
-    /// The YAML list that <c>additionalScrapeConfigs</c> refers to, or null if there is no list. The next two properties work the same way.
+    /// The YAML list from the Secret that <c>additionalScrapeConfigs</c> refers to, or null if there is no list. The next two properties
+    /// likewise hold the text of the Secrets that their manifest fields refer to.
     /// </summary>
     public string? AdditionalScrapeConfigs { get; init; }
 
@@ -111,7 +112,8 @@ public sealed record RenderingOptions
     public bool EndpointSlices { get; init; }
 
     /// <summary>
-    /// True if every job drops all targets on shards beyond the shard count. A removed shard can then serve queries without scraping.
+    /// True if shards whose index is outside the current shard count drop all targets. A shard that was scaled away can then serve queries
+    /// without scraping.
     /// </summary>
     public bool OnlyActiveShardsScrape { get; init; }
 

@@ -9,9 +9,9 @@ using GitOpsOperator.Reconcile.Writing;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// A configuration rendered with the values of Secrets and ConfigMaps in the cluster. A monitor with a missing value keeps its last known
-/// good version for a few minutes. It is then excluded, as in prometheus-operator. If the Prometheus resource itself refers to a missing
-/// value, the configuration cannot be used.
+/// A configuration rendered with the values of Secrets and ConfigMaps in the cluster. If a monitor refers to a missing value, the monitor
+/// keeps its last known good version for a few minutes. The monitor is then excluded, as in prometheus-operator. If the Prometheus resource
+/// itself refers to a missing value, the configuration cannot be used.
 /// </summary>
 /// <param name="Shown">The configuration with Secret values masked, for display to users.</param>
 /// <param name="Assets">The certificate and key files, keyed by file name.</param>
@@ -45,7 +45,8 @@ internal sealed record RenderingWithValues(
         var bare = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Assumed });
         ImmutableArray<ValueUse> configured = [.. bare.Uses, .. fragments.Select(fragment => fragment.Use)];
 
-        // Pods are not changed while the previous settings are active, so values that only pods need are not required in that case.
+        // While the last known good Prometheus settings are in use, the operator does not change pods. The Secret values that only a new
+        // pod would need are therefore not required.
         var isForPods = input.OwnValues is null;
         var web = isForPods ? PrometheusServer.Web(input.Spec) : null;
         ImmutableArray<ValueUse> uses =
@@ -131,8 +132,8 @@ internal sealed record RenderingWithValues(
     }
 
     /// <summary>
-    /// Creates a use for a value that a pod mounts. The value must exist before the pod is created, because a pod waits indefinitely for a
-    /// missing Secret.
+    /// Creates a reference to a value that a pod mounts. The value must exist before the pod is created, because a pod waits indefinitely
+    /// for a missing Secret.
     /// </summary>
     private static ValueUse Use(string @namespace, NamedEntry named) =>
         new($"{named.Section}.{named.Field}", Reference(@namespace, named.Entry), named.Path);
@@ -141,8 +142,8 @@ internal sealed record RenderingWithValues(
         new(entry.IsSecret, @namespace, entry.Name, entry.Key);
 
     /// <summary>
-    /// Returns the reason that a value is unusable, or null if it is usable. Files must contain PEM data, because one invalid certificate
-    /// or key makes Prometheus reject the whole configuration.
+    /// Returns the reason that a Secret or ConfigMap value is unusable, or null if the value is usable. Values that are stored as files
+    /// must contain PEM data, because one invalid certificate or key makes Prometheus reject the whole configuration.
     /// </summary>
     private static string? FaultOf(ValueUse use, ReferencedValues values)
     {
@@ -246,8 +247,8 @@ internal sealed record RenderingWithValues(
     }
 
     /// <summary>
-    /// Returns the monitor that a job belongs to, as <c>Kind namespace/name</c>. Returns null for a section of the Prometheus resource
-    /// itself.
+    /// Returns the monitor that a scrape job belongs to, as <c>Kind namespace/name</c>. Returns null if the name identifies a configuration
+    /// section that comes from the Prometheus resource itself.
     /// </summary>
     internal static string? MonitorOf(string job) =>
         job.Split('/') switch

@@ -6,15 +6,16 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
 /// Assigns rule files to ConfigMaps. Prometheus tracks alert state by file path, and the path includes the ConfigMap's name. Moving a file
-/// would restart the <c>for</c> period of its firing alerts, so a file remains in its ConfigMap as long as it fits.
+/// would restart the <c>for</c> period of its firing alerts. A file therefore moves only if it no longer fits into its ConfigMap.
 /// </summary>
 public static class RuleDistribution
 {
-    /// <param name="before">The current assignment, which is empty if no rule files exist yet.</param>
+    /// <param name="before">The current assignment of files to ConfigMaps. Empty if no rule files exist yet.</param>
     /// <param name="mounted">
-    /// The number of ConfigMaps that the pods mount. These are filled first, because mounting another ConfigMap restarts the pods.
+    /// The number of ConfigMaps that the pods mount. These ConfigMaps are filled first, because mounting another ConfigMap restarts the
+    /// pods.
     /// </param>
-    /// <returns>The files of each ConfigMap, keyed by file name. A ConfigMap in the middle of the list may be empty.</returns>
+    /// <returns>The files of each ConfigMap, keyed by file name. A ConfigMap in the middle of the returned array may be empty.</returns>
     public static ImmutableArray<ImmutableSortedDictionary<string, string>> Distribute(
         ImmutableSortedDictionary<string, string> files,
         ImmutableArray<MarkedRules> before,
@@ -70,8 +71,8 @@ public static class RuleDistribution
             ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
 
         /// <summary>
-        /// The size limit for adding a new file, which leaves room for existing files to grow. An empty ConfigMap accepts a file of the
-        /// maximum size.
+        /// The size up to which this ConfigMap accepts new files. The limit leaves room for existing files to grow. If the ConfigMap is
+        /// empty, the limit is the maximum size of a ConfigMap.
         /// </summary>
         public int LimitForNew => _bytes == 0 ? PrometheusLimits.MaxRuleMapBytes : PrometheusLimits.RuleMapBytes;
 

@@ -15,7 +15,7 @@ public static class RuleFile
     /// <summary>The name of the file that contains the digest of the other rule files in its ConfigMap.</summary>
     public const string MarkerFile = PrometheusMarkers.RuleFile;
 
-    /// <summary>The rendered texts of each manifest, keyed by the enforced label and the omitted fields.</summary>
+    /// <summary>Caches the rule file texts of each PrometheusRule, keyed by the enforced namespace label and the omitted fields.</summary>
     private static readonly ConditionalWeakTable<MonitoringDocument, ConcurrentDictionary<string, string>> Texts = [];
 
     /// <summary>The rule group fields that only Thanos supports.</summary>
@@ -25,8 +25,8 @@ public static class RuleFile
 
     /// <summary>
     /// Returns the file name of each PrometheusRule. Prometheus tracks alert state by file name and group name, so the file name never
-    /// depends on the content. Names can collide, as for <c>a/b-c</c> and <c>a-b/c</c>. In that case, the rule with the longer namespace
-    /// uses an underscore, which is not allowed in Kubernetes names.
+    /// depends on the content. Two resources such as <c>a/b-c</c> and <c>a-b/c</c> would get the same file name. In that case, the resource
+    /// with the longer namespace uses an underscore as the separator. Kubernetes names cannot contain underscores, so the result is unique.
     /// </summary>
     public static IReadOnlyDictionary<MonitoringDocument, string> NamesOf(IEnumerable<MonitoringDocument> rules) =>
         rules
@@ -43,7 +43,7 @@ public static class RuleFile
             )
             .ToDictionary(file => file.Rule, file => file.Name);
 
-    /// <summary>Returns the file name that a PrometheusRule has if there is no collision.</summary>
+    /// <summary>Returns the file name of a PrometheusRule, assuming that no other rule has the same file name.</summary>
     public static string NameOf(ClusterKey rule) => $"{rule.Namespace}-{rule.Name}.yaml";
 
     /// <summary>
@@ -51,7 +51,10 @@ public static class RuleFile
     /// </summary>
     public static string TextOf(MonitoringDocument rule, PrometheusVersion version) => TextOf(rule, version, label: null);
 
-    /// <summary>Returns the rule file for a specific Prometheus, which may restrict the rules to the series of their namespace.</summary>
+    /// <summary>
+    /// Returns the rule file for a specific Prometheus. If that Prometheus enforces a namespace label, the rules read only the series of
+    /// their own namespace.
+    /// </summary>
     public static string TextOf(MonitoringDocument rule, RenderingInput input) =>
         TextOf(rule, input.Version, Relabeling.EnforcedLabel(input.Spec, rule.Key.Namespace, rule.Key.Name, MonitorKind.PrometheusRule));
 

@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Rewrites a PromQL expression so that it reads only series with a given label value. Each selector gets a matcher for the label, which
-/// replaces any existing matcher for that label. prometheus-operator enforces namespaces in the same way.
+/// Rewrites a PromQL expression so that it reads only series with a given label value. The rewrite adds a matcher for the label to each
+/// selector and removes any existing matcher for that label. prometheus-operator enforces namespaces in the same way.
 /// </summary>
 internal sealed partial class ScopedExpression
 {
@@ -242,7 +242,8 @@ internal sealed partial class ScopedExpression
     private static partial Regex Number();
 
     /// <summary>
-    /// Matches the label name of a matcher. A quoted string that is not followed by an operator is a metric name and does not match.
+    /// Matches the label name in a PromQL label matcher. A quoted string matches only if an operator follows, because the string is
+    /// otherwise a metric name.
     /// </summary>
     [GeneratedRegex(
         """\A(?<name>[a-zA-Z_][a-zA-Z0-9_]*|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`)\s*(?:=|!)""",

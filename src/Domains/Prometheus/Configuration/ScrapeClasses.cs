@@ -3,8 +3,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Resolves scrape classes, which hold settings that many jobs share. A job uses the class that it names, or otherwise the default class if
-/// one exists.
+/// Resolves scrape classes, which hold settings that many jobs share. A job that names no class uses the default class, if a default
+/// exists.
 /// </summary>
 internal static class ScrapeClasses
 {

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// <summary>Renders the settings that are common to all kinds of jobs.</summary>
 internal static class ScrapeSettings
 {
-    /// <summary>The first version in which the global limits apply to jobs that do not set their own.</summary>
+    /// <summary>The first Prometheus version that applies the global limits to jobs without limits of their own.</summary>
     private static readonly VersionGate GlobalLimits = VersionGates.Since("global limits", "2.45.0");
 
     private static readonly (string Field, string Enforced, VersionGate Gate)[] Limits =
@@ -134,7 +134,7 @@ internal static class ScrapeSettings
         }
     }
 
-    /// <summary>Adds the global limits, which apply to every job that does not set its own.</summary>
+    /// <summary>Adds the global limits, which apply to every job without limits of its own.</summary>
     public static void AddGlobalLimits(this ConfigMapping global, RenderingContext context)
     {
         var size = context.Spec["bodySizeLimit"];
@@ -158,7 +158,9 @@ internal static class ScrapeSettings
         }
     }
 
-    /// <summary>Returns true if a job's size limit is within the enforced limit. A size that is 0 or invalid means unlimited.</summary>
+    /// <summary>
+    /// Returns true if a job's body size limit does not exceed the enforced limit. A limit that is 0 or invalid is treated as unlimited.
+    /// </summary>
     private static bool IsWithin(string? own, string enforced) =>
         PrometheusSize.TryParse(own, out var bytes)
         && bytes > 0

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 public static class SelectedObjects
 {
     /// <summary>
-    /// The version for a new Prometheus whose manifest does not specify one. It is the newest version that the operator is tested with.
+    /// The version for a new Prometheus whose manifest specifies no version. This is the newest version that the operator is tested with.
     /// </summary>
     public static readonly PrometheusVersion DefaultVersion = PrometheusVersion.Parse("3.5.3");
 

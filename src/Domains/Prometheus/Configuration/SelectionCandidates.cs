@@ -6,8 +6,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// The resources that a Prometheus can select, with the origin of each. They come from its Git repository and, if enabled, from the
-/// Kubernetes cluster. Git takes precedence, so a cluster object with the same kind, namespace and name is ignored.
+/// The monitors and rules that a Prometheus can select, with the origin of each. The resources come from the Git repository of the
+/// Prometheus and, optionally, from the Kubernetes cluster. If Git and the cluster contain a resource with the same kind, namespace and
+/// name, the copy in the cluster is ignored.
 /// </summary>
 internal sealed class SelectionCandidates
 {
@@ -45,7 +46,7 @@ internal sealed class SelectionCandidates
     public ImmutableArray<MonitoringDocument> Objects { get; }
 
     /// <param name="unread">
-    /// The active resources whose files in Git are unreadable. Their copies in the cluster must not replace them.
+    /// The loaded resources whose files in Git are unreadable. A copy in the Kubernetes cluster must not replace such a resource.
     /// </param>
     public static SelectionCandidates Collect(PrometheusDocument document, ISelectableObjects? cluster, IEnumerable<ClusterKey> unread) =>
         new(
@@ -61,8 +62,8 @@ internal sealed class SelectionCandidates
         );
 
     /// <summary>
-    /// Returns the labels of a namespace. If the API server has reported no labels, returns the labels that every namespace has. Returns
-    /// null if the operator cannot read namespaces.
+    /// Returns the labels of a namespace. If the API server has reported no labels, returns the built-in labels that every namespace has.
+    /// Returns null if the operator cannot read namespaces.
     /// </summary>
     public IReadOnlyDictionary<string, string>? LabelsOf(string @namespace)
     {
@@ -80,8 +81,8 @@ internal sealed class SelectionCandidates
         IsOfCluster(item) ? SelectableObjects.Place : $"{item.Location.Path}:{item.Location.Line}";
 
     /// <summary>
-    /// Returns warnings about the selection of cluster objects. An invalid object is reported if it might have been selected. Ignored
-    /// fields are reported only for selected objects.
+    /// Returns warnings about the monitors and rules in the Kubernetes cluster. An invalid resource is reported if the Prometheus might
+    /// have selected it. Ignored fields are reported only for selected resources.
     /// </summary>
     public IEnumerable<string> NotesOn(IReadOnlySet<ClusterKey> selected) =>
         [
@@ -102,7 +103,8 @@ internal sealed class SelectionCandidates
         ];
 
     /// <summary>
-    /// Returns true if an invalid object might be selected. Only its namespace is checked, because its labels may be unreadable.
+    /// Returns true if the Prometheus might select an invalid resource. The label selector is not evaluated, because the labels of the
+    /// resource may be unreadable. The namespace is still checked.
     /// </summary>
     private bool MayBeSelected(Finding finding) =>
         finding.Subject is not { } broken || MonitorSelection.LooksInto(_prometheus, broken, LabelsOf(broken.Namespace));

@@ -5,9 +5,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Produces the configuration for one shard. prometheus-operator replaces placeholders with a sidecar in each pod. This operator
-/// substitutes the shard number in advance, and Prometheus expands <c>${POD_NAME}</c> in its external labels. Prometheus 2 needs the
-/// <c>expand-external-labels</c> feature for the expansion.
+/// Produces the configuration for one shard. prometheus-operator uses a sidecar in each pod to replace the placeholders for the shard
+/// number and pod name. This operator instead substitutes the shard number in advance, and Prometheus itself expands <c>${POD_NAME}</c> in
+/// the external labels. Prometheus 2 needs the <c>expand-external-labels</c> feature for the expansion.
 /// </summary>
 public static class ShardConfiguration
 {

@@ -138,7 +138,7 @@ internal static class Sharding
         };
 
     /// <summary>
-    /// Adds sharding rules unless the job already has a <c>hashmod</c> rule, which means that the user controls sharding.
+    /// Adds sharding rules unless the job already has a <c>hashmod</c> rule. Such a rule indicates that the user controls sharding.
     /// </summary>
     public static void AddShardingIfMissing(this ConfigSequence rules, RenderingContext context)
     {

@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>
-/// Lists the versions that support each configuration key, based on the Prometheus changelog and prometheus-operator's version checks. Keys
-/// that are not listed exist in every supported version.
+/// Lists the Prometheus versions that support each configuration key. The data comes from the Prometheus changelog and from
+/// prometheus-operator's version checks. Keys that are not listed exist in every supported version.
 /// </summary>
 internal static class VersionGates
 {

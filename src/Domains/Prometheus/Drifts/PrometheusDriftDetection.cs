@@ -15,8 +15,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Drifts;
 
 /// <summary>
-/// Detects drift for a Prometheus without making API calls. It compares the rendered objects with the watch cache, and the desired state
-/// with the state that each process reports. Secret contents are compared and displayed only as digests.
+/// Detects drift for a Prometheus without making API calls. The rendered objects are compared with the watch cache. The desired state is
+/// also compared with the state that each Prometheus process reports. Secret contents are compared and displayed only as digests.
 /// </summary>
 internal sealed class PrometheusDriftDetection(KubernetesView view)
 {
@@ -52,13 +52,14 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
     {
         foreach (var index in s.ActiveShards.Union(s.Live.Shards.Select(shard => shard.Index)).Order())
         {
-            // A removed shard that is not retained has no desired state to compare with.
+            // A shard that was scaled away has a desired state only if the shard is retained for its data.
             if (index >= s.Desired.Shards && (s.Live.Shard(index) is not { Set: not null } removed || s.Desired.IsLeaving(removed)))
             {
                 continue;
             }
 
-            // While a change from Git is being applied, the plan controls the replica count, so a different count is not drift.
+            // While a change from Git is being applied, the plan controls the replica count. A count that differs from the manifest is then
+            // not drift.
             var replicas = s.IsReached ? null : s.Live.Shard(index)?.Set?.Replicas;
             var set = PrometheusRendering.StatefulSet(s.Desired, index, replicas ?? s.Desired.Replicas);
 
@@ -185,7 +186,7 @@ internal sealed class PrometheusDriftDetection(KubernetesView view)
     /// <param name="expected">True if the object must exist.</param>
     /// <param name="digest">The object's digest annotation, or null if the object does not exist.</param>
     /// <param name="written">The object as the operator wrote it, or null if that content is no longer known.</param>
-    /// <param name="bare">Returns an object without its data.</param>
+    /// <param name="bare">A function that returns a copy of an object without the <c>data</c> field.</param>
     private static IEnumerable<DriftFact> Content<T>(
         string target,
         bool expected,

@@ -6,8 +6,9 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Kubelets;
 
 /// <summary>
-/// Renders the objects that let Prometheus discover kubelets, which a Service selector cannot match. The labels and ports are the same as
-/// in prometheus-operator, because the kube-prometheus ServiceMonitor depends on them. This class has no side effects.
+/// Renders the objects that let Prometheus discover kubelets. A Service selector cannot match kubelets, because they are not pods. The
+/// labels and ports are the same as in prometheus-operator, because the kube-prometheus ServiceMonitor depends on them. This class has no
+/// side effects.
 /// </summary>
 public static class KubeletRendering
 {
@@ -109,8 +110,8 @@ public static class KubeletRendering
     }
 
     /// <summary>
-    /// Returns true if this operator or prometheus-operator manages the slice. The rendered slices cover all nodes, so they replace such a
-    /// slice.
+    /// Returns true if this operator or prometheus-operator manages the EndpointSlice. Such a slice can be replaced, because the newly
+    /// rendered slices cover all nodes.
     /// </summary>
     public static bool IsReplaced(V1EndpointSlice slice) =>
         slice.GetLabel(ManagerLabel) is ObjectLabels.FieldManager or "prometheus-operator";

@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Domains.Prometheus.Kubelets;
 
 /// <summary>
-/// Maintains a Service with the addresses of all kubelets while this operator is the leader. It is the equivalent of prometheus-operator's
-/// <c>--kubelet-service</c> flag.
+/// Maintains a Service with the addresses of all kubelets while this operator is the leader. This is the equivalent of
+/// prometheus-operator's <c>--kubelet-service</c> flag.
 /// </summary>
 public sealed partial class KubeletService(
     IKubernetes client,
@@ -39,7 +39,7 @@ public sealed partial class KubeletService(
     private long _writtenAt;
     private string? _reported;
 
-    /// <summary>True if another operator was found writing the same objects and this operator skipped its write.</summary>
+    /// <summary>True if this operator skipped a write because another operator writes the same objects.</summary>
     private bool _yielded;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -71,8 +71,8 @@ public sealed partial class KubeletService(
     }
 
     /// <summary>
-    /// Synchronizes the Service, Endpoints and EndpointSlices with the nodes. If the nodes have not changed and no renewal is due, listing
-    /// the nodes is the only API call.
+    /// Synchronizes the Service, Endpoints and EndpointSlices with the nodes. If the nodes have not changed and no periodic reapply is due,
+    /// the only API call is the request that lists the nodes.
     /// </summary>
     /// <returns>A warning without a trailing period, or null if there is no problem.</returns>
     internal async Task<string?> SyncAsync(CancellationToken cancellationToken)
@@ -154,7 +154,8 @@ public sealed partial class KubeletService(
     }
 
     /// <summary>
-    /// Applies the new slices before it deletes the old ones. A node that moves may briefly appear in two slices, but it is never missing.
+    /// Applies the new EndpointSlices before deleting the old ones. A node that moves between slices may briefly appear in both, but the
+    /// node is never missing.
     /// </summary>
     private async Task WriteSlicesAsync(V1Service written, ImmutableArray<KubeletAddress> addresses, CancellationToken cancellationToken)
     {

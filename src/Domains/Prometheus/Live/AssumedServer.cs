@@ -4,7 +4,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>The markers of the files that are stored in Kubernetes for a shard.</summary>
+/// <summary>The digest and generation markers of a shard's files, as currently stored in Secrets and ConfigMaps.</summary>
 /// <param name="WrittenAt">The time of the most recent write, according to the API server's clock.</param>
 public sealed record PublishedFiles(
     string? ConfigurationDigest,
@@ -13,13 +13,13 @@ public sealed record PublishedFiles(
     DateTime? WrittenAt
 )
 {
-    /// <summary>The markers of the separate job files.</summary>
+    /// <summary>The digest markers of the scrape job files, which hold the jobs that do not fit into the configuration Secret.</summary>
     public ImmutableSortedSet<string> JobMarks { get; init; } = [];
 }
 
 /// <summary>
-/// Infers the state of a process that listens only on loopback and cannot be queried. Readiness comes from the kubelet. The process is
-/// assumed to have loaded the published files once enough time has passed.
+/// Infers the state of a Prometheus process that listens only on loopback and cannot be queried. Readiness comes from the kubelet. After a
+/// delay, the process is assumed to have loaded the files that the operator last wrote.
 /// </summary>
 internal static class AssumedServer
 {
@@ -33,7 +33,7 @@ internal static class AssumedServer
             return null;
         }
 
-        // A pod that this operator did not create mounts different files.
+        // If this operator did not create the pod, the pod does not mount the files that this operator wrote.
         var hasLoaded = replica.TemplateHash is not null && LocalServer.HasLoaded(pod, published.WrittenAt, now);
         return new(
             pod.GetLabel("app.kubernetes.io/version") ?? "unknown",

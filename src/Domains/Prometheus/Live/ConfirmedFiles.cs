@@ -7,9 +7,9 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// Reads and writes the Secret that stores the last known good files, which every pod has loaded successfully. The operator restores these
-/// files if a newer version is rejected, and records the rejection in the same Secret. The files are compressed, because they cover all
-/// shards.
+/// Reads and writes the Secret that stores the last known good files. These are the configuration and rule files that every pod has loaded
+/// successfully. If Prometheus rejects newer files, the operator restores the stored files and records the rejection in the same Secret.
+/// The stored files are compressed, because they cover all shards.
 /// </summary>
 public static class ConfirmedFiles
 {
@@ -18,7 +18,8 @@ public static class ConfirmedFiles
     public const string ShownKey = "shown.json";
 
     /// <summary>
-    /// The size limit of the decompressed JSON. Escaping can expand each byte of <see cref="PrometheusLimits.AllFilesBytes"/> to six bytes.
+    /// The size limit of the decompressed JSON. The limit is six times <see cref="PrometheusLimits.AllFilesBytes"/>, because JSON escaping
+    /// can expand one byte to six.
     /// </summary>
     private const int MaxFilesLength = 6 * PrometheusLimits.AllFilesBytes;
 
@@ -94,7 +95,8 @@ public static class ConfirmedFiles
     public static RejectedFiles? Rejection(V1Secret secret) => Unpack<RejectedFiles>(EntryOf(secret, RejectedKey), bytes => bytes);
 
     /// <summary>
-    /// Returns the recorded digest of each replica. If no digests are stored, the result is empty and the operator records them again.
+    /// Returns the recorded digest of the configuration and rules that each replica reported. If no digests are stored, the result is empty
+    /// and the operator records new digests.
     /// </summary>
     public static ImmutableSortedDictionary<string, ShownByReplica> Shown(V1Secret secret) =>
         Unpack<Dictionary<string, ShownByReplica>>(EntryOf(secret, ShownKey), bytes => bytes)

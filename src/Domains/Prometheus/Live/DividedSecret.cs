@@ -5,19 +5,22 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// Stores a Secret entry that may exceed the Kubernetes size limit. An oversized entry is split across additional Secrets, which the main
-/// Secret lists. The additional Secrets are written first and under unused names, so an interrupted write leaves the old content intact.
+/// Stores a Secret entry that may exceed the Kubernetes size limit. An oversized entry is split across additional Secrets, and the main
+/// Secret lists their names. The additional Secrets are written first and get names that the old content does not use. An interrupted write
+/// therefore leaves the old content intact.
 /// </summary>
 public static class DividedSecret
 {
-    /// <summary>The suffix of the key that lists the Secrets that contain a split entry.</summary>
+    /// <summary>
+    /// The key suffix of the entry that lists the additional Secrets. Those Secrets contain the parts of an oversized entry.
+    /// </summary>
     private const string PartsSuffix = ".parts";
 
     private static readonly string[] Sets = ["a", "b"];
 
     /// <summary>
-    /// Returns the Secrets in the order in which they must be written. The main Secret is last, and it no longer contains the entry if the
-    /// entry was split.
+    /// Returns the Secrets in the order in which they must be written, with the main Secret last. If the entry was split, the entry is
+    /// removed from the main Secret.
     /// </summary>
     /// <param name="find">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
     public static IReadOnlyList<V1Secret> Divide(V1Secret secret, string key, Func<string, V1Secret?> find)
@@ -51,7 +54,7 @@ public static class DividedSecret
     }
 
     /// <summary>
-    /// Returns the content of an entry and reassembles it if it was split. Returns null if the entry is missing or incomplete.
+    /// Returns the content of an entry, reassembled from several Secrets if necessary. Returns null if the entry is missing or incomplete.
     /// </summary>
     /// <param name="find">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
     public static byte[]? Read(V1Secret secret, string key, Func<string, V1Secret?> find)
@@ -104,7 +107,7 @@ public static class DividedSecret
         }
         catch (JsonException)
         {
-            // The list was corrupted by a manual edit. Treat the entry as missing, which means that no rollback is possible.
+            // A manual edit corrupted the list of additional Secrets. Treat the entry as missing, even though no rollback is then possible.
             return null;
         }
     }

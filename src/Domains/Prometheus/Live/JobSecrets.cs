@@ -5,7 +5,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>Reads the Secrets that hold the jobs that do not fit into the configuration Secret.</summary>
+/// <summary>Reads the additional Secrets that hold the scrape jobs if the configuration Secret is too small for the jobs.</summary>
 internal static class JobSecrets
 {
     /// <summary>Returns the markers that a process reports after it loads the job files, ordered by Secret index.</summary>
@@ -13,7 +13,7 @@ internal static class JobSecrets
         jobs.Select((one, index) => PrometheusMarkers.Jobs(index, one.Digest, one.Generation));
 
     /// <summary>
-    /// Returns the job files of a configuration, or null if any of them is missing or belongs to a different configuration.
+    /// Returns the scrape job files of a configuration. Returns null if any file is missing or belongs to a different configuration.
     /// </summary>
     public static ImmutableArray<FurtherFilesLive>? Read(V1Secret? configuration, Func<int, V1Secret?> jobsOf)
     {

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// The inputs that the Prometheus resource itself contributed to its files. They allow the files to be rendered again with different
-/// monitors and rules.
+/// The settings of the Prometheus resource from which a configuration was rendered. With these settings, the operator can render the
+/// configuration again for different monitors and rules.
 /// </summary>
 /// <param name="Values">The Secret and ConfigMap values that the Prometheus resource's own settings use.</param>
 public sealed record OwnSettings(SpecNode Spec, ImmutableSortedDictionary<string, string> Values)

@@ -21,13 +21,22 @@ public sealed record PrometheusDesired(
     /// <summary>The last commit that changed each monitor or rule file, keyed by path.</summary>
     public ImmutableDictionary<string, string> PartCommits { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>The last active version, which is used if the manifest does not specify a version. Null for a new Prometheus.</summary>
+    /// <summary>
+    /// The Prometheus version that was last rolled out. This version is used if the manifest specifies no version. Null for a new
+    /// Prometheus.
+    /// </summary>
     public PrometheusVersion? Running { get; init; }
 
-    /// <summary>Returns a copy that uses the last active version and a pod layout that mounts all files.</summary>
+    /// <summary>
+    /// Returns a copy of the desired state that is adjusted to the observed state. The copy defaults to the version that was last rolled
+    /// out, and its pods mount all required configuration and rule files.
+    /// </summary>
     public PrometheusDesired For(PrometheusLive live) => WithRoomFor(live) with { Running = live.VersionInForce };
 
-    /// <summary>Returns a copy with a pod layout that mounts all files of the observed state, and with the observed node count.</summary>
+    /// <summary>
+    /// Returns a copy of the desired state that uses the observed node count. The pods of the copy mount enough ConfigMaps and Secrets for
+    /// both the rendered files and the last known good files.
+    /// </summary>
     public PrometheusDesired WithRoomFor(PrometheusLive live) =>
         this with
         {
@@ -64,8 +73,8 @@ public sealed record PrometheusDesired(
     public override int Replicas => OnEachNode ? Nodes : (int)Math.Clamp(Spec["replicas"].WholeNumber ?? 1, 0, 1000);
 
     /// <summary>
-    /// Returns true if a removed shard's pods are to be deleted after the other shards take over its targets. Agent shards are never
-    /// retained. Server shards are retained for queries according to <see cref="ShardRetention"/>.
+    /// Returns true if a shard was scaled away and its pods must be deleted after the other shards take over its targets. The pods of an
+    /// agent shard are always deleted. The pods of a server shard can be retained for queries (see <see cref="ShardRetention"/>).
     /// </summary>
     public override bool IsLeaving(ShardLive shard) =>
         base.IsLeaving(shard) && (IsAgent || shard.IsRetentionOver || ShardRetention.FromSpec(Spec).Period == TimeSpan.Zero);
@@ -88,13 +97,14 @@ public sealed record RenderedFiles(
     public static readonly RenderedFiles None = new(null, "nothing has been rendered yet", [], []);
 
     /// <summary>
-    /// The same monitors and rules, rendered for the running version, shard count and retention. Null if <see cref="Files"/> already
-    /// matches the running pods.
+    /// The files for the same monitors and rules as <see cref="Files"/>, but with the version, shard count and retention of the running
+    /// pods. Null if no separate files are needed for the running pods.
     /// </summary>
     public PrometheusFiles? ForWhatRuns { get; init; }
 
     /// <summary>
-    /// The same monitors and rules, rendered with the last known good Prometheus settings. Null unless the new settings were rejected.
+    /// The files for the monitors and rules in Git, rendered with the last known good Prometheus settings. Null unless the new settings
+    /// were rejected.
     /// </summary>
     public PrometheusFiles? Fallback { get; init; }
 }
@@ -104,8 +114,8 @@ public sealed record RenderedFiles(
 public sealed record SelectedObject(string Name, string Place, bool IsIn, string Reason)
 {
     /// <summary>
-    /// The reason that the current manifest of a selected resource is not applied, or null if there is no error. An earlier version may
-    /// still be included.
+    /// The reason that the current manifest of a selected resource is not applied, or null if there is no error. The configuration may
+    /// still include the resource's last known good version.
     /// </summary>
     public string? Fault { get; init; }
 

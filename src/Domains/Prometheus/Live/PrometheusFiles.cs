@@ -8,11 +8,11 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// All files that the pods of one Prometheus load. The files contain digest markers that Prometheus reports through its API. A
-/// configuration has its marker in an unmatched <c>rule_files</c> pattern or, for agents, in a job without targets. Rules have their marker
-/// in the label of a rule that produces no samples. The operator can therefore identify the loaded files without comparing Prometheus'
-/// normalized output with the original. A generation marker distinguishes rewritten files from manual edits (see
-/// <see cref="PrometheusMarkers"/>).
+/// All files that the pods of one Prometheus load. The files contain digest markers that Prometheus reports through its API. The operator
+/// can therefore identify the loaded files without comparing Prometheus' normalized output with the original files. In a server
+/// configuration, the marker is a <c>rule_files</c> pattern that matches no files. In an agent configuration, the marker is a job without
+/// targets. In rule files, the marker is a label on a rule that produces no samples. An additional generation marker distinguishes a file
+/// that the operator rewrote from a manually edited file (see <see cref="PrometheusMarkers"/>).
 /// </summary>
 /// <param name="Shards">The configuration of each shard.</param>
 /// <param name="Rules">The rule files of each ConfigMap.</param>
@@ -33,7 +33,10 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
         init => _shown = value;
     }
 
-    /// <summary>The separate job files for all scraping shards. Empty if the configuration contains all jobs.</summary>
+    /// <summary>
+    /// The files that hold the scrape jobs if the jobs do not fit into the configuration Secret. All scraping shards use these files. Empty
+    /// if the configuration contains all jobs.
+    /// </summary>
     public ImmutableArray<MarkedJobs> Jobs { get; init; } = [];
 
     /// <summary>
@@ -43,7 +46,8 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     public ImmutableSortedDictionary<string, string>? Sources { get; init; }
 
     /// <summary>
-    /// The job files of newly added shards, which already use the new shard count while the existing shards still use the old count.
+    /// The scrape job files of newly added shards. These files already use the new shard count, while the existing shards still use the old
+    /// count.
     /// </summary>
     public ImmutableArray<MarkedJobs> JobsOfNewShards { get; init; } = [];
 
@@ -62,13 +66,14 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     }
 
     /// <summary>
-    /// Returns true if a shard already scrapes its share of the targets while the first shard still uses the old shard count.
+    /// Returns true if a shard was just added. Such a shard already uses the new shard count, while the first shard still uses the old
+    /// count.
     /// </summary>
     public bool IsNewShard(int shard) => shard > 0 && Shards[shard].ScrapingShards > Shards[0].ScrapingShards;
 
     /// <summary>
-    /// Returns a copy that includes the additional shards of the desired files. The new shards start scraping before the existing shards
-    /// drop any targets. Some targets are temporarily scraped twice, but no target is missed.
+    /// Returns a copy of these files plus the configurations of the shards that <c>desired</c> adds. The new shards start scraping before
+    /// the existing shards drop any targets. Some targets are temporarily scraped twice, but no target is missed.
     /// </summary>
     public PrometheusFiles WithNewShardsOf(PrometheusFiles desired)
     {
@@ -99,7 +104,9 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
 /// <summary>A configuration that contains its own digest marker.</summary>
 public sealed record MarkedText(string Digest, string Text)
 {
-    /// <summary>True if the configuration has a section for jobs. False for a removed shard that is retained only for its data.</summary>
+    /// <summary>
+    /// True if the configuration has a section for scrape jobs. False for a shard that was scaled away and is retained only for its data.
+    /// </summary>
     public bool Scrapes =>
         (Text.Contains("scrape_configs:", StringComparison.Ordinal) || Text.Contains("scrape_config_files:", StringComparison.Ordinal))
         && !Text.Contains(PrometheusMarkers.Configuration(Digest, scrapingShards: 0), StringComparison.Ordinal);

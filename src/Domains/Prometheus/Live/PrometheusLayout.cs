@@ -5,8 +5,8 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// Determines how many rule ConfigMaps and job Secrets the pods of a Prometheus mount. Every change restarts the pods, so the numbers grow
-/// in large steps and never shrink.
+/// Determines the layout of a Prometheus pod: how many rule ConfigMaps and how many Secrets with scrape jobs the pod mounts. Changing
+/// either number restarts the pods, so the numbers grow in large steps and never shrink.
 /// </summary>
 public static class PrometheusLayout
 {
@@ -14,11 +14,11 @@ public static class PrometheusLayout
     public const int FirstJobSecrets = 8;
     public const int MaxJobSecrets = 512;
 
-    /// <summary>The name of the volume that projects all job Secrets.</summary>
+    /// <summary>The name of the projected volume that combines all Secrets with scrape jobs.</summary>
     public const string JobVolume = "jobs";
 
     /// <summary>
-    /// The minimum layout. prometheus-operator mounts the same number of rule ConfigMaps, which is enough for most installations.
+    /// The minimum number of mounts. prometheus-operator also mounts three rule ConfigMaps, and three are enough for most installations.
     /// </summary>
     public static readonly FileLayout Smallest = new(RuleMaps: 3, JobSecrets: 0);
 
@@ -26,7 +26,10 @@ public static class PrometheusLayout
     public static FileLayout SmallestOf(ClusterKey cluster) =>
         PrometheusMode.FromKey(cluster).IsAgent ? new(RuleMaps: 0, JobSecrets: 0) : Smallest;
 
-    /// <summary>Returns a layout that covers the rendered files, the last known good files and the existing mounts.</summary>
+    /// <summary>
+    /// Returns a layout with enough mounts for both the rendered files and the last known good files. The layout also includes every
+    /// existing mount.
+    /// </summary>
     public static FileLayout FromLive(PrometheusLive live)
     {
         var layout = SmallestOf(live.Cluster) with { FilesApart = live.FilesApart };
@@ -39,8 +42,8 @@ public static class PrometheusLayout
     }
 
     /// <summary>
-    /// Returns the layout that the pods of all shards mount. If this operator manages no set yet, the layout allows the maximum number of
-    /// job Secrets.
+    /// Returns the number of rule ConfigMaps and scrape job Secrets that every shard mounts. If this operator manages no StatefulSet or
+    /// DaemonSet for the Prometheus yet, the result allows the maximum number of Secrets.
     /// </summary>
     public static FileLayout Mounted(PrometheusLive? live)
     {

@@ -19,7 +19,9 @@ public sealed record PrometheusLive : ServersLive
     /// <summary>The digest annotation of each rule ConfigMap, by index. An entry is null if the ConfigMap does not exist.</summary>
     public ImmutableArray<string?> RuleDigests { get; init; } = [];
 
-    /// <summary>The generation of each rule ConfigMap, by index. An entry is null for the first generation.</summary>
+    /// <summary>
+    /// The generation marker of each rule ConfigMap, by index. An entry is null if the operator has not rewritten the ConfigMap.
+    /// </summary>
     public ImmutableArray<string?> RuleGenerations { get; init; } = [];
 
     /// <summary>The markers that a process reports after it loads the current rule ConfigMaps.</summary>
@@ -28,13 +30,18 @@ public sealed record PrometheusLive : ServersLive
             .Select((digest, index) => PrometheusMarkers.Combine(digest, RuleGenerations.ElementAtOrDefault(index)))
             .OfType<string>();
 
-    /// <summary>The StatefulSets or DaemonSets that remain from a different <c>spec.mode</c>.</summary>
+    /// <summary>The StatefulSets or DaemonSets that are left over from a previous <c>spec.mode</c>.</summary>
     public ImmutableArray<OtherModeLive> OtherMode { get; init; } = [];
 
-    /// <summary>The digest that each replica reported when its loaded files were last verified, keyed by pod name.</summary>
+    /// <summary>
+    /// The digest of the configuration and rules that each replica reported when the operator last verified the replica, keyed by pod name.
+    /// </summary>
     public ImmutableSortedDictionary<string, ShownByReplica> Shown { get; init; } = ImmutableSortedDictionary<string, ShownByReplica>.Empty;
 
-    /// <summary>The version and retention at the last convergence, or null if the Prometheus has never converged.</summary>
+    /// <summary>
+    /// The version and retention at the time when the desired state was last fully applied. Null if the desired state has never been fully
+    /// applied.
+    /// </summary>
     public KeptHistory? Kept { get; init; }
 
     /// <summary>The time at which each removed shard stopped scraping, keyed by shard index.</summary>
@@ -52,27 +59,29 @@ public sealed record PrometheusLive : ServersLive
         ?? Kept?.Version;
 
     /// <summary>
-    /// The last version that was fully rolled out, which is used if the manifest does not specify a version. The sets are not a reliable
-    /// source, because they may still have a version from a reverted commit. Null for a new Prometheus.
+    /// The last version that was fully rolled out. This version is used if the manifest specifies no version. The StatefulSets are only a
+    /// fallback source, because they may still have a version from a reverted commit. Null for a new Prometheus.
     /// </summary>
     public PrometheusVersion? VersionInForce => Kept?.Version ?? Version;
 
     /// <summary>
-    /// The old version for which files are rendered while no pod with the newest template can start. Null once such a pod starts. Files are
-    /// then rendered for the new version, and the old pods keep their loaded configuration.
+    /// The old Prometheus version that is still serving while no pod with the newest template can start. The operator renders the
+    /// configuration for this old version. The value becomes null when a new pod starts. The configuration is then rendered for the new
+    /// version, and the old pods keep the configuration that they have loaded.
     /// </summary>
     public PrometheusVersion? VersionLeftServing => VersionWithoutFiles is null ? OldestLeft : null;
 
     /// <summary>
-    /// An old version that is still serving but cannot receive compatible files, or null. The old version reads retention from flags, and
-    /// the new version reads it from the configuration. A new pod could start at any time and would find no retention in files for the old
-    /// version.
+    /// The old Prometheus version that is still serving during a stuck upgrade, if the operator cannot safely render a configuration for
+    /// that version. Otherwise null. The old version reads retention from flags, but the new version reads retention from the
+    /// configuration. A configuration for the old version would have no retention setting, and a new pod could start with that
+    /// configuration at any time.
     /// </summary>
     public PrometheusVersion? VersionWithoutFiles => HasRetentionInFiles && OldestLeft is { } left && !ReadsRetention(left) ? left : null;
 
     /// <summary>
-    /// The oldest version that is serving while no pod with the newest template can start, for example because the image is missing. Null
-    /// if the rollout is not stuck in this way.
+    /// The oldest version that is still serving during a stuck rollout, or null if the rollout is not stuck. A rollout is stuck if no pod
+    /// with the newest template can start, for example because the image is missing.
     /// </summary>
     private PrometheusVersion? OldestLeft
     {
@@ -107,7 +116,9 @@ public sealed record PrometheusLive : ServersLive
     /// </summary>
     public RenderedFiles Rendered { get; init; } = RenderedFiles.None;
 
-    /// <summary>All sets of files whose content is available.</summary>
+    /// <summary>
+    /// Every variant of the configuration and rule files whose content is known: the rendered variants and the last known good files.
+    /// </summary>
     public IEnumerable<PrometheusFiles> KnownFiles =>
         new[] { Rendered.Files, Rendered.ForWhatRuns, Rendered.Fallback, Confirmed }.OfType<PrometheusFiles>();
 
@@ -118,7 +129,7 @@ public sealed record PrometheusLive : ServersLive
             : PrometheusFiles.Combine(Shards.Select(shard => shard.ConfigurationDigest ?? ""), RuleDigests.OfType<string>());
 
     /// <summary>
-    /// Returns true if a new shard has not discovered its targets yet. Until it has, the existing shards keep scraping those targets.
+    /// Returns true if a new shard has not discovered its targets yet. The existing shards keep scraping those targets in the meantime.
     /// </summary>
     /// <param name="shards">The desired number of shards.</param>
     public bool WaitsForShares(int shards)
@@ -140,10 +151,12 @@ public sealed record OtherModeLive(string Kind, string Name, string Uid)
     public bool IsOthers { get; init; }
 }
 
-/// <summary>The digest that a replica reported while its markers matched the most recently written files.</summary>
+/// <summary>
+/// The digest of the configuration and rules that a replica reported after loading the files that the operator last wrote.
+/// </summary>
 /// <param name="Of">
-/// Identifies the inputs: the files, the pod template and the version. If the inputs are unchanged but the reported digest differs, the
-/// process has loaded a manual edit.
+/// A digest of the replica's inputs: the files, the pod template and the Prometheus version. If the reported digest changes while these
+/// inputs do not, the process has loaded a manually edited file.
 /// </param>
 /// <param name="Digest">See <see cref="PrometheusProcess.Shown"/>.</param>
 public sealed record ShownByReplica(string Of, string Digest);

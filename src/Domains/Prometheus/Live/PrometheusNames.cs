@@ -46,7 +46,7 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
         return name.EndsWith(ApartSuffix, StringComparison.Ordinal) ? ShardOf(name[..^ApartSuffix.Length]) : null;
     }
 
-    /// <summary>Returns the name of one of a shard's job Secrets.</summary>
+    /// <summary>Returns the name of one of the Secrets that hold a shard's scrape jobs.</summary>
     public string Jobs(int shard, int index) => string.Create(CultureInfo.InvariantCulture, $"{Shard(shard)}-jobs-{index}");
 
     /// <summary>The name of the Secret that stores the last known good files.</summary>
@@ -59,12 +59,15 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     public int? RulesOf(string name) => NumberOf(name, FilesApart ? $"{Base}-rules-" : $"{Base}-rulefiles-");
 
     /// <summary>
-    /// Returns the mount folder of a rule ConfigMap. The folder is the same even if the ConfigMap is named differently, because Prometheus
-    /// tracks alert state by path.
+    /// Returns the mount folder of a rule ConfigMap. The folder does not depend on the ConfigMap's actual name, because Prometheus tracks
+    /// alert state by path.
     /// </summary>
     public string RuleFolder(int index) => Numbered($"{Base}-rulefiles-", index);
 
-    /// <summary>Returns the volume name of a rule ConfigMap. It is the folder name, unless that name is too long for Kubernetes.</summary>
+    /// <summary>
+    /// Returns the volume name of a rule ConfigMap. The volume is named after the mount folder, unless that name is too long for
+    /// Kubernetes.
+    /// </summary>
     public string RuleVolume(int index) =>
         RuleFolder(index) is { Length: <= VolumeName.MaxLength } name ? name : Numbered(ShortRuleVolume, index);
 

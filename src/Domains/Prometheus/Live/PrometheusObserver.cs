@@ -236,7 +236,9 @@ public sealed class PrometheusObserver(
     private static bool IsOthers(ClusterKey cluster, IKubernetesObject<V1ObjectMeta>? item, OwnerId owner) =>
         item is not null && !Ownership.IsOurs(item.Metadata, owner) && UpstreamSets.Made(cluster, item);
 
-    /// <summary>Returns the sets that prometheus-operator created or has reclaimed, keyed by shard index.</summary>
+    /// <summary>
+    /// Returns the StatefulSets or DaemonSets that prometheus-operator created or has taken back from this operator, keyed by shard index.
+    /// </summary>
     private async Task<Dictionary<int, OperatedSet>> OperatedAsync(
         ClusterKey cluster,
         string kind,
@@ -257,8 +259,9 @@ public sealed class PrometheusObserver(
     }
 
     /// <summary>
-    /// Returns true if objects from prometheus-operator occupy the names that this operator needs for its files. For servers, the cached
-    /// rule ConfigMap shows this without an API call. Agents have no rules, so their configuration Secret is read by name.
+    /// Returns true if prometheus-operator's Secrets or ConfigMaps already have the names that this operator would use. For servers, the
+    /// check looks up the rule ConfigMap in the watch cache and needs no API call. Agents have no rules, so the check reads their
+    /// configuration Secret from the API server.
     /// </summary>
     private async Task<bool> HasFilesOfOthersAsync(PrometheusNames names, OwnerId owner, CancellationToken cancellationToken) =>
         names.Mode.IsAgent
@@ -266,7 +269,8 @@ public sealed class PrometheusObserver(
             : IsOthers(names.Cluster, view.ConfigMaps.Find(names.Cluster.Namespace, names.Rules(0)), owner);
 
     /// <summary>
-    /// Returns true if an adopted Prometheus already stores its files under different names than prometheus-operator does.
+    /// Returns true if this operator already uses alternative Secret and ConfigMap names for a Prometheus that it adopted from
+    /// prometheus-operator.
     /// </summary>
     private static bool HasFilesApart(PrometheusNames names, IEnumerable<V1StatefulSet> sets, IEnumerable<string> secrets)
     {

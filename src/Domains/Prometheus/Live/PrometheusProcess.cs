@@ -27,13 +27,13 @@ public sealed record PrometheusProcess(
 
     public string? ConfigurationMark => PrometheusMarkers.Combine(ConfigurationDigest, ConfigurationGeneration);
 
-    /// <summary>The markers of the loaded job files.</summary>
+    /// <summary>The digest markers of the loaded scrape job files.</summary>
     public ImmutableSortedSet<string> JobMarks { get; init; } = [];
 
     /// <summary>The digest of the configuration and rules that the process reports, or null if they were not queried.</summary>
     public string? Shown { get; init; }
 
-    /// <summary>The active retention, or null if the process does not report it.</summary>
+    /// <summary>The retention in effect, or null if the process does not report a retention.</summary>
     public Retention? Retention { get; init; }
 
     /// <summary>The number of shards that share the targets in the loaded configuration, or 0 if this shard scrapes no targets.</summary>

@@ -16,7 +16,8 @@ internal sealed class ReplicaObserver(
 {
     /// <summary>
     /// The time that Prometheus needs to pick up new targets after a reload. Service discovery and the scrape manager each forward targets
-    /// every five seconds (discovery/manager.go and scrape/manager.go in Prometheus). The rest allows for the initial discovery requests.
+    /// every five seconds (discovery/manager.go and scrape/manager.go in Prometheus). The remaining five seconds allow for the initial
+    /// discovery requests.
     /// </summary>
     private static readonly TimeSpan Settle = TimeSpan.FromSeconds(15);
 
@@ -34,7 +35,9 @@ internal sealed class ReplicaObserver(
     public void Note(string podUid, ReloadError? refusal) => _reader.Note(podUid, refusal);
 
     /// <param name="pods">The pods, sorted by ordinal.</param>
-    /// <param name="published">The files that a process is assumed to have loaded if it listens only on loopback.</param>
+    /// <param name="published">
+    /// The files that the operator last wrote. A process that listens only on loopback is assumed to have loaded these files.
+    /// </param>
     /// <param name="filesWrittenAt">The time at which the configuration was last written, or null if no configuration exists.</param>
     public async Task<ReplicaLive[]> ObserveAsync(
         PrometheusDesired desired,

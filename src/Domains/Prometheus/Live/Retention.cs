@@ -12,10 +12,10 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
 
     private const string Or = " or ";
 
-    /// <summary>The text that identifies this retention in an approval to shorten the retention.</summary>
+    /// <summary>The text that names this retention when a user approves the data loss from shortening the retention.</summary>
     public string Effect => $"retention {Text}";
 
-    /// <summary>The limit in manifest syntax, or null if the limit is not set.</summary>
+    /// <summary>The time limit in manifest syntax, or null if no time limit is set.</summary>
     public string? TimeText => Time is null ? null : Text.Split(Or)[0];
 
     /// <inheritdoc cref="TimeText"/>
@@ -31,7 +31,7 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
         return Parse(time ?? (size is null ? DefaultTime : null), size);
     }
 
-    /// <summary>Reads the retention from command-line flags. Returns null if the flags do not set it.</summary>
+    /// <summary>Reads the retention from command-line flags. Returns null if no retention flag is set.</summary>
     public static Retention? OfArguments(IEnumerable<string> arguments)
     {
         var given = arguments.ToArray();

@@ -6,9 +6,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// Determines how long the pods of removed shards are retained for queries (<c>spec.shardRetentionPolicy</c>). The behavior follows
-/// prometheus-operator, with two exceptions. Pods are retained if the manifest sets no policy. They are also retained if deleting them
-/// would delete their data.
+/// Determines how long the pods of a shard are retained for queries after the shard is scaled away (<c>spec.shardRetentionPolicy</c>). The
+/// behavior follows prometheus-operator, with two exceptions. Pods are retained if the manifest sets no policy. Pods are also retained if
+/// their data would be deleted with them.
 /// </summary>
 /// <param name="Period">
 /// The retention period, measured from the time that the shard stops scraping. Null to retain the pods indefinitely.

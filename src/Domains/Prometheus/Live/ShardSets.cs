@@ -5,16 +5,16 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// Distinguishes the sets of one Prometheus from those of another Prometheus with an overlapping name. For example,
-/// <c>prometheus-main-shard-1</c> can be the second shard of <c>main</c> or the first shard of <c>main-shard-1</c>.
+/// Determines which Prometheus a StatefulSet belongs to if the name is ambiguous. For example, <c>prometheus-main-shard-1</c> can be the
+/// second shard of <c>main</c> or the first shard of <c>main-shard-1</c>.
 /// </summary>
 internal static class ShardSets
 {
     private const string UpstreamGroup = "monitoring.coreos.com/";
 
     /// <summary>
-    /// Returns the sets whose names match shards of this Prometheus, keyed by shard index. A set of another Prometheus is included only if
-    /// a desired shard needs its name.
+    /// Returns the StatefulSets whose names match shards of this Prometheus, keyed by shard index. A StatefulSet of another Prometheus is
+    /// included only if its name conflicts with a desired shard.
     /// </summary>
     public static Dictionary<int, V1StatefulSet> ByShard(PrometheusDesired desired, IEnumerable<V1StatefulSet> sets)
     {
@@ -25,7 +25,9 @@ internal static class ShardSets
             .ToDictionary(entry => entry.Index!.Value, entry => entry.Set);
     }
 
-    /// <summary>Returns true if this operator or prometheus-operator created the set for a different Prometheus.</summary>
+    /// <summary>
+    /// Returns true if this operator or prometheus-operator created the StatefulSet or DaemonSet for a different Prometheus.
+    /// </summary>
     public static bool IsOfAnother(PrometheusDesired desired, IKubernetesObject<V1ObjectMeta> set)
     {
         var cluster = Ownership.IsOurs(set.Metadata, desired.Owner)

@@ -7,9 +7,9 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
 /// <summary>
-/// Reads the StatefulSets and DaemonSets that prometheus-operator created or has reclaimed for the same resource. This operator must not
-/// modify a set while prometheus-operator manages it. The Prometheus or PrometheusAgent object in the cluster shows whether that is the
-/// case.
+/// Reads the StatefulSets and DaemonSets that prometheus-operator created, or has taken back, for the same Prometheus. This operator must
+/// not modify a workload while prometheus-operator manages the workload. The Prometheus or PrometheusAgent object in the Kubernetes cluster
+/// shows whether prometheus-operator is still managing the workload.
 /// </summary>
 public sealed class UpstreamSets(IKubernetes client)
 {
@@ -29,7 +29,9 @@ public sealed class UpstreamSets(IKubernetes client)
         Plural = "prometheusagents",
     };
 
-    /// <summary>Returns the reason that the sets cannot be adopted yet, or null if adoption is not blocked.</summary>
+    /// <summary>
+    /// Returns the reason that prometheus-operator's workloads cannot be adopted yet, or null if adoption is not blocked.
+    /// </summary>
     public static Blocker? Blocks(PrometheusLive live) =>
         OperatorFor(live.Cluster)
             .Blocks(
@@ -47,7 +49,7 @@ public sealed class UpstreamSets(IKubernetes client)
     /// <summary>Returns true if prometheus-operator created the object.</summary>
     public static bool Made(ClusterKey cluster, IKubernetesObject<V1ObjectMeta> item) => OperatorFor(cluster).Made(item.Metadata);
 
-    /// <summary>Reads a set from the API server. Returns null if the set no longer exists.</summary>
+    /// <summary>Reads a StatefulSet or DaemonSet from the API server. Returns null if the workload no longer exists.</summary>
     /// <param name="kind">The workload kind: StatefulSet or DaemonSet.</param>
     public Task<OperatedSet?> ReadAsync(ClusterKey cluster, string kind, string name, CancellationToken cancellationToken) =>
         kind == NodeSet.Kind

@@ -7,8 +7,8 @@ using GitOpsOperator.Reconcile.Plans;
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>
-/// Computes a text diff for each job, section and rule file of two configurations. The input already has Secret values masked. Sensitive
-/// fields are masked again, because a user may have written a credential directly into a manifest.
+/// Computes a text diff for each job, section and rule file of two configurations. Values from Secrets are already masked in the input.
+/// This class also masks all sensitive fields, because a user may have written a credential directly into a manifest.
 /// </summary>
 internal static class ConfigurationDiff
 {

@@ -9,13 +9,15 @@ using GitOpsOperator.Reconcile.Recording;
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
 /// <summary>
-/// The recorded observation of one reconcile pass, together with the states that the model predicts next. Manifests and configurations are
-/// omitted, because they are large and may contain secrets.
+/// The recorded observation of one reconcile pass, together with the states that the model predicts for the next pass. Manifests and
+/// configurations are omitted, because they are large and may contain secrets.
 /// </summary>
-/// <param name="Seen">The observed state of each item, keyed by name. Items that do not exist have no entry.</param>
+/// <param name="Seen">
+/// The observed state of each item, such as a StatefulSet, pod or PVC, keyed by name. Items that do not exist have no entry.
+/// </param>
 /// <param name="Possible">
-/// The states that each item can have in the next observation. They include the current state, the state after the chosen step, and any
-/// state that follows from either without operator action.
+/// The states that each item can have in the next observation. These are the current state and the state after the chosen step. Any state
+/// that can follow without operator action is also included.
 /// </param>
 /// <param name="Plan">The plan that was computed from this observation.</param>
 public sealed record PrometheusFacts(

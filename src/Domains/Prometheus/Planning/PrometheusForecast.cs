@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>Computes a plan by applying the planner's decisions to the model until no steps remain.</summary>
+/// <summary>Computes a plan by applying the planner's decisions to a simulated Prometheus until no steps remain.</summary>
 public static class PrometheusForecast
 {
     /// <summary>
@@ -69,7 +69,7 @@ public static class PrometheusForecast
     /// </summary>
     private static Blocker? Release(PrometheusLive start) => start.Foreign.IsEmpty ? UpstreamSets.Blocks(start) : null;
 
-    /// <summary>Computes only the steps, without the summary and warnings.</summary>
+    /// <summary>Computes the steps of a plan, without the summary and warnings.</summary>
     /// <param name="more">The number of replicas that are not simulated.</param>
     internal static Forecast<PrometheusLive, ServerStep> Follow(
         PrometheusDesired desired,

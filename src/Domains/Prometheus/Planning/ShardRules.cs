@@ -8,8 +8,8 @@ namespace GitOpsOperator.Domains.Prometheus.Planning;
 internal static class ShardRules
 {
     /// <summary>
-    /// Waits for new shards to discover their targets before the existing shards drop any. The wait is skipped if the configuration was
-    /// rejected, because no new shards are created then.
+    /// Waits for new shards to discover their targets before the existing shards drop any targets. The wait is skipped if the configuration
+    /// was rejected, because the operator creates no new shards in that case.
     /// </summary>
     public static Progress? Shares(PrometheusComparison context) =>
         context.WaitsForShards && !context.IsRejected

@@ -5,12 +5,15 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>Warns when the zones change. Every shard then passes targets to other shards, so no reload order can avoid a gap.</summary>
+/// <summary>
+/// Warns if the list of zones for zone-aware sharding changes. Every shard then hands targets over to other shards. Some targets are
+/// temporarily not scraped, regardless of the order in which the shards reload.
+/// </summary>
 internal static class ShardingAdvice
 {
     public static IEnumerable<string> ListZoneChangeWarnings(PrometheusDesired desired, PrometheusLive live)
     {
-        // Scaling from or to a single shard causes no gap, because that shard scrapes all targets during the transition.
+        // Scaling from or to a single shard causes no gap in scraping, because that shard scrapes all targets during the transition.
         if (
             live.Confirmed is { Own: { } before, Shards: [{ ScrapingShards: > 1 }, ..] }
             && desired.Shards > 1

@@ -28,12 +28,14 @@ internal static partial class UpgradeAdvice
     ];
 
     /// <summary>
-    /// The first version in which native histograms are enabled in the configuration and their feature flag has no effect.
+    /// The first version that enables native histograms through the configuration file. From this version on, the feature flag for native
+    /// histograms has no effect.
     /// </summary>
     private static readonly PrometheusVersion NativeHistogramsSince = PrometheusVersion.Parse("3.9.0");
 
     /// <summary>
-    /// Returns the warnings for an upgrade from the oldest running version. The result is empty if no process runs an older version.
+    /// Returns the warnings for an upgrade from the oldest running version. The result is empty if no process is older than the desired
+    /// version.
     /// </summary>
     public static ImmutableArray<string> List(PrometheusDesired desired, PrometheusLive live)
     {
@@ -197,7 +199,9 @@ internal static partial class UpgradeAdvice
     [GeneratedRegex("\\b(le|quantile)\\s*=\\s*[\"'](\\d+)[\"']")]
     private static partial Regex WholeBound();
 
-    /// <summary>Matches an integer bound among the alternatives of a regular expression, as in <c>le=~"0.1|1"</c>.</summary>
+    /// <summary>
+    /// Matches a histogram bucket bound that is written as an integer in a regex matcher, such as the <c>1</c> in <c>le=~"0.1|1"</c>.
+    /// </summary>
     [GeneratedRegex("\\b(le|quantile)\\s*[=!]~\\s*[\"'](?:[^\"']*\\|)?\\(?(\\d+)\\)?(?:\\|[^\"']*)?[\"']")]
     private static partial Regex WholeBoundInRegex();
 

@@ -5,7 +5,9 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
-/// <summary>The volume for log files that a manifest specifies without a folder. The logs are deleted with the pod.</summary>
+/// <summary>
+/// The volume that stores a log file if the manifest specifies a file name without a folder. The logs are deleted with the pod.
+/// </summary>
 internal static class LogVolume
 {
     public static V1Volume Volume => new() { Name = LogFiles.Volume, EmptyDir = new V1EmptyDirVolumeSource() };

@@ -7,9 +7,9 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
 /// <summary>
-/// Produces the per-node configuration for DaemonSet agents, each of which discovers only the pods of its own node. All agents mount the
-/// same file, and Prometheus does not expand variables in selectors. As in prometheus-operator, a second container substitutes the node
-/// name. That container runs a shell from the Prometheus image.
+/// Produces the per-node configuration for DaemonSet agents. Each agent discovers only the pods of its own node. However, all agents mount
+/// the same file, and Prometheus does not expand variables in selectors. A second container therefore inserts the node name into the file,
+/// as in prometheus-operator. That container runs a shell from the Prometheus image.
 /// </summary>
 internal static class NodeConfiguration
 {
@@ -20,7 +20,8 @@ internal static class NodeConfiguration
     private const string Variable = "NODE_NAME";
 
     /// <summary>
-    /// The volume for the substituted configuration. It is backed by memory, because the configuration may contain passwords.
+    /// The volume for the configuration that contains the node name. The volume is backed by memory, because the configuration may contain
+    /// passwords.
     /// </summary>
     public static V1Volume Volume =>
         new()

@@ -8,8 +8,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
 /// <summary>
-/// Renders the Prometheus command line in the same order as prometheus-operator. A flag is omitted if the version reads that setting from
-/// the configuration file.
+/// Renders the Prometheus command line in the same order as prometheus-operator. A flag is omitted if the Prometheus version reads that
+/// setting from the configuration file.
 /// </summary>
 internal static class PrometheusArguments
 {
@@ -176,7 +176,8 @@ internal static class PrometheusArguments
         var compaction = ThanosBlocks.CompactionOf(spec);
         if (compaction == Compaction.Never)
         {
-            // Equal minimum and maximum block durations disable compaction, which tools that upload blocks require.
+            // Tools that upload blocks require compaction to be disabled. Setting the minimum and maximum block durations to the same value
+            // disables compaction.
             var length = spec["thanos"]["blockSize"].NonEmptyText ?? "2h";
             yield return $"--storage.tsdb.max-block-duration={length}";
             yield return $"--storage.tsdb.min-block-duration={length}";
@@ -186,7 +187,7 @@ internal static class PrometheusArguments
             yield return $"--storage.tsdb.delay-compact-file.path={data}/{ThanosBlocks.UploadsFile}";
         }
 
-        // Otherwise, blocks with out-of-order samples would be compacted before they are uploaded.
+        // Disable overlapping compaction. Otherwise, blocks with out-of-order samples would be compacted before they are uploaded.
         if (
             ThanosBlocks.AreUploaded(spec)
             && spec["tsdb"]["outOfOrderTimeWindow"].Exists
@@ -198,7 +199,8 @@ internal static class PrometheusArguments
     }
 
     /// <summary>
-    /// Returns true if a value of 0 means unlimited. The flag is omitted in that case, because Prometheus would reject every query.
+    /// Returns true if a field is set to 0 to request no limit. The flag is omitted in that case, because a flag value of 0 would make
+    /// Prometheus reject every query.
     /// </summary>
     private static bool IsNoLimit(string field, string value) => field == "maxSamples" && value == "0";
 

@@ -15,9 +15,9 @@ public static partial class PrometheusRendering
     internal const string DataFolder = PrometheusNames.DataFolder;
 
     /// <summary>
-    /// Returns the version from the manifest, or otherwise the running version, or otherwise the default. The running version takes
-    /// precedence over the default so that changing the operator version does not change the Prometheus version. An older Prometheus may be
-    /// unable to read the stored data.
+    /// Returns the Prometheus version to deploy. The order of precedence is the manifest's version, the running version and the default
+    /// version. Preferring the running version ensures that changing the operator version does not change the Prometheus version. After a
+    /// downgrade, Prometheus might be unable to read the stored data.
     /// </summary>
     public static PrometheusVersion VersionOf(PrometheusDesired desired) =>
         PrometheusVersion.TryParse(desired.Spec["version"].Text, out var version)

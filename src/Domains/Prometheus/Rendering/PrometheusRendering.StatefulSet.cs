@@ -12,10 +12,10 @@ namespace GitOpsOperator.Domains.Prometheus.Rendering;
 public static partial class PrometheusRendering
 {
     /// <summary>
-    /// Renders the StatefulSet of a shard. By default, pods are created in parallel, as in prometheus-operator. Only the planner restarts
-    /// pods, because a Kubernetes rolling update can make both replicas unavailable.
+    /// Renders the StatefulSet of a shard. By default, pods are created in parallel, as in prometheus-operator. The operator restarts the
+    /// pods itself, because a Kubernetes rolling update can make both replicas unavailable.
     /// </summary>
-    /// <param name="replicas">The replica count. It is excluded from the hashes, because scaling does not restart pods.</param>
+    /// <param name="replicas">The replica count. The count is excluded from the hashes, because scaling does not restart pods.</param>
     public static V1StatefulSet StatefulSet(PrometheusDesired desired, int shard, int replicas)
     {
         var rendered = BareStatefulSet(desired, shard);
@@ -30,7 +30,9 @@ public static partial class PrometheusRendering
     /// <summary>Returns a hash of the StatefulSet that covers every field except the replica count.</summary>
     public static string StatefulSetHash(PrometheusDesired desired, int shard) => HashOf(BareStatefulSet(desired, shard));
 
-    /// <summary>Returns a hash of exactly the settings that require a pod restart. For example, the volume size is not included.</summary>
+    /// <summary>
+    /// Returns a hash that changes if and only if the pods need a restart. For example, the volume size does not affect the hash.
+    /// </summary>
     public static string TemplateHash(PrometheusDesired desired, int shard) => TemplateHash(BareStatefulSet(desired, shard));
 
     private static string TemplateHash(V1StatefulSet bare)

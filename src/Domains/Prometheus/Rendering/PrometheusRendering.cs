@@ -23,8 +23,8 @@ public static partial class PrometheusRendering
 
     /// <summary>
     /// Renders the headless Service that provides a DNS name for every replica. All Prometheus instances in a namespace share the Service,
-    /// so it has no instance-specific metadata. Port settings that any instance has needed are kept. Otherwise, the instances would revert
-    /// each other's changes.
+    /// so the Service has no instance-specific metadata. Port settings that another instance added are preserved. Otherwise, reconciling
+    /// one instance would revert the settings of another.
     /// </summary>
     /// <param name="there">The hash of the existing Service, or null if the Service does not exist.</param>
     public static V1Service GoverningService(PrometheusDesired desired, string? there)
@@ -99,8 +99,8 @@ public static partial class PrometheusRendering
     }
 
     /// <summary>
-    /// Renders the Secret with a shard's uncompressed configuration and the files that it refers to. They share one Secret so that the
-    /// kubelet updates them atomically.
+    /// Renders the Secret that contains a shard's uncompressed configuration and the referenced certificate and key files. With a single
+    /// Secret, the kubelet updates all of these files atomically.
     /// </summary>
     /// <param name="generation">The generation marker, or null for the first write.</param>
     public static V1Secret Configuration(PrometheusDesired desired, PrometheusFiles files, int shard, string? generation = null)
@@ -130,11 +130,11 @@ public static partial class PrometheusRendering
         return secret;
     }
 
-    /// <summary>Renders one of the Secrets for the jobs that do not fit into a shard's configuration.</summary>
+    /// <summary>Renders one of the Secrets that hold a shard's scrape jobs if the jobs do not fit into the configuration Secret.</summary>
     /// <param name="generation">The generation marker, or null for the first write.</param>
     public static V1Secret Jobs(PrometheusDesired desired, PrometheusFiles files, int shard, int index, string? generation = null)
     {
-        // Take the shard's zone from the spec that the configuration was rendered with, which may differ from the spec in Git.
+        // Determine the shard's zone from the spec that was used to render the configuration. That spec may differ from the spec in Git.
         var spec = files.Own is { } own && !files.IsNewShard(shard) ? own.Spec : desired.Spec;
         var jobs = files.JobsOf(shard);
         return new()
@@ -168,7 +168,10 @@ public static partial class PrometheusRendering
                 ),
         };
 
-    /// <summary>Renders the Secret that persists the operator's state for this Prometheus, taken from <paramref name="live"/>.</summary>
+    /// <summary>
+    /// Renders the Secret in which the operator persists its state for this Prometheus, such as the last known good files. The state comes
+    /// from <paramref name="live"/>.
+    /// </summary>
     public static V1Secret Confirmed(PrometheusDesired desired, PrometheusLive live)
     {
         var metadata = Metadata(desired, desired.Names.Confirmed, live.Confirmed?.Digest ?? "none");

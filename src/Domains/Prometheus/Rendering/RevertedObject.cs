@@ -8,9 +8,12 @@ namespace GitOpsOperator.Domains.Prometheus.Rendering;
 /// <summary>Renders the state to which a drifted object is reverted. This class has no side effects.</summary>
 internal static class RevertedObject
 {
-    /// <summary>Returns the reverted object, or null if the object no longer exists or its original content is unknown.</summary>
+    /// <summary>
+    /// Returns the object as the operator originally wrote it. Returns null if the object no longer exists or its original content is
+    /// unknown.
+    /// </summary>
     /// <param name="target">The kind and name, in the format of <see cref="DriftFact.Target"/>.</param>
-    /// <param name="generation">The new generation for rewritten files, or null to keep the current generation.</param>
+    /// <param name="generation">The new generation marker for rewritten files, or null to keep the current marker.</param>
     public static IKubernetesObject<V1ObjectMeta>? Render(
         PrometheusDesired desired,
         PrometheusLive live,
@@ -74,7 +77,9 @@ internal static class RevertedObject
             ? PrometheusRendering.Rules(desired, files, index, generation ?? live.RuleGenerations.ElementAtOrDefault(index))
             : null;
 
-    /// <summary>Returns the state that results from rewriting an object's files with a new generation.</summary>
+    /// <summary>
+    /// Returns the live state that results from rewriting the files in a Secret or ConfigMap with a new generation marker.
+    /// </summary>
     public static PrometheusLive InGeneration(PrometheusLive live, string target, string generation)
     {
         var names = live.Names;

@@ -126,7 +126,8 @@ internal static class ThanosSidecar
                     ("prometheus.ready_timeout", thanos["readyTimeout"].NonEmptyText),
                     ("prometheus.get_config_timeout", Since(29, thanos["getConfigTimeout"])),
                     ("prometheus.get_config_interval", Since(29, thanos["getConfigInterval"])),
-                    // The sidecar connects to localhost, which the certificate may not include as a name.
+                    // Skip certificate verification. The sidecar connects to localhost, and the certificate of Prometheus may not be valid
+                    // for that name.
                     ("prometheus.http-client", isEncrypted ? "{tls_config: {insecure_skip_verify: true}}" : null),
                 ]
         )

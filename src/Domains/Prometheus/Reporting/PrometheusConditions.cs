@@ -72,8 +72,8 @@ internal static class PrometheusConditions
     }
 
     /// <summary>
-    /// Builds the Degraded condition. It is true if a replica is down or a selected resource is invalid, even if no targets or alerts are
-    /// affected.
+    /// Builds the Degraded condition. The condition is true if a replica is down or a selected resource is invalid, even if no targets or
+    /// alerts are affected.
     /// </summary>
     private static Condition Degraded(PrometheusComparison situation, SelectedObject[] faults)
     {

@@ -11,7 +11,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
 
-/// <summary>Builds the status report of a Prometheus in the format that all domains share.</summary>
+/// <summary>Builds the status report of a Prometheus. The report has the same format as the reports for etcd and Alertmanager.</summary>
 public static class PrometheusReport
 {
     private const int MaxFindings = 100;
@@ -46,13 +46,13 @@ public static class PrometheusReport
         };
     }
 
-    /// <summary>Adds to each drift entry the action that the operator takes in the repository's drift mode.</summary>
+    /// <summary>Annotates each drift entry with the operator's response, which depends on the repository's drift mode.</summary>
     public static ImmutableArray<DriftEntry> ExplainDrift(PrometheusDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "nothing while spec.paused is true" : null);
 
     /// <summary>
-    /// Truncates the list of notes. Thousands of resources can be invalid, and each of them already has a row in the list of selected
-    /// resources.
+    /// Truncates the list of warnings, because thousands of resources can be invalid. Each invalid resource already has a row in the
+    /// report's list of selected resources.
     /// </summary>
     private static ImmutableArray<string> Bounded(ImmutableArray<string> notes) =>
         notes.Length <= MaxFindings

@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
 
-/// <summary>Reports the state of each monitor and rule, so that its author can see whether it is loaded.</summary>
+/// <summary>Reports the state of each monitor and rule, so that authors can see whether Prometheus has loaded their resources.</summary>
 internal static partial class SelectedParts
 {
     private const int ShownDigits = 8;
@@ -53,8 +53,8 @@ internal static partial class SelectedParts
     private static string PathOf(string place) => place[..Math.Max(0, place.LastIndexOf(':'))];
 
     /// <summary>
-    /// Returns the rendered text of a resource. For a rule, both possible file names are looked up, because names can collide (see
-    /// <see cref="RuleFile.NamesOf"/>).
+    /// Returns the rendered text of a resource. For a PrometheusRule, the lookup tries both the normal file name and the name that is used
+    /// after a collision (see <see cref="RuleFile.NamesOf"/>).
     /// </summary>
     private static string? TextOf(Dictionary<string, string>? texts, SelectedObject item) =>
         item.Name.Split(' ', '/') is [var kind, var space, var name] && kind == MonitoringKind.PrometheusRule.Name

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// </summary>
 internal static class LogFiles
 {
-    /// <summary>The folder for log files that a manifest specifies without a folder.</summary>
+    /// <summary>The folder that stores a log file if the manifest specifies a file name without a folder.</summary>
     public const string Folder = "/var/log/prometheus";
 
     /// <summary>The name of the volume that is mounted at the log folder.</summary>
@@ -35,7 +35,8 @@ internal static class LogFiles
     public static bool HasFolder(string file) => file.Contains('/', StringComparison.Ordinal);
 
     /// <summary>
-    /// Returns true if the pod may need <see cref="Volume"/>. The volume is omitted for versions that do not support the log file.
+    /// Returns true if the pod may need <see cref="Volume"/>. Even then, the volume is omitted if the Prometheus version does not support
+    /// the log file.
     /// </summary>
     public static bool HaveVolume(SpecNode spec) =>
         !IsMounted(spec, Folder) && Files.Any(file => spec[file.Name].NonEmptyText is { } path && !HasFolder(path));
@@ -71,8 +72,8 @@ internal static class LogFiles
                 $"{Shown.Quoted(file)} is where Prometheus cannot write, and it refuses a configuration that names it; give a name "
                 + "without a folder, such as query.log, or mount a volume there by spec.volumes and spec.volumeMounts";
 
-            // Report an error only if failure is certain. A custom image may declare a volume, and the scrape failure log is not opened if
-            // no jobs exist.
+            // Report an error only if Prometheus will definitely fail to open the file. Otherwise, only warn. A custom image may declare a
+            // writable volume, and Prometheus does not open the scrape failure log if no jobs exist.
             if (field == OfQueries && read["image"].NonEmptyText is null)
             {
                 spec.Error(field, fault, PrometheusRules.RefusedByPrometheus);

@@ -5,8 +5,8 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// Detects errors that field types cannot express and that make Prometheus reject its whole configuration. Each error is reported at its
-/// location in the manifest. promtool detects the remaining errors.
+/// Detects errors that pass schema validation but make Prometheus reject its whole configuration. Each error is reported at its location in
+/// the manifest. promtool detects the remaining errors.
 /// </summary>
 internal sealed class MonitorFaults(FindingList findings)
 {

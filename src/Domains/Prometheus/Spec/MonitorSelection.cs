@@ -4,7 +4,7 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>Whether a Prometheus selects a resource, and why.</summary>
-/// <param name="Reason">A message for users that names the selector that matched or the condition that failed.</param>
+/// <param name="Reason">A message for users. The message names the matching selector or the failed condition.</param>
 public sealed record SelectionResult(bool IsSelected, string Reason);
 
 /// <summary>
@@ -24,7 +24,7 @@ public static class MonitorSelection
         ["enforcedNamespaceLabel", "excludedFromEnforcement", "arbitraryFSAccessThroughSMs", "ignoreNamespaceSelectors"];
 
     /// <param name="namespaceLabels">
-    /// The labels of the resource's namespace, or null if only the labels that every namespace has are known.
+    /// The labels of the resource's namespace, or null if only the built-in namespace labels are known.
     /// </param>
     public static SelectionResult Evaluate(
         MonitoringDocument prometheus,

@@ -5,8 +5,9 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// A prometheus-operator manifest. The domain of its key is the kind in lowercase, such as <c>prometheus</c> or <c>servicemonitor</c>. A
-/// Prometheus defines a cluster, whereas monitors and rules are selected resources.
+/// A prometheus-operator manifest. The <c>Domain</c> part of the manifest's key is the kind in lowercase, such as <c>prometheus</c> or
+/// <c>servicemonitor</c>. A Prometheus manifest defines a cluster that the operator manages. Monitors and rules are resources that such a
+/// cluster selects.
 /// </summary>
 /// <param name="Spec">The spec with the API server's defaults applied.</param>
 public sealed record MonitoringDocument(
@@ -32,7 +33,8 @@ public sealed record MonitoringDocument(
     public bool DefinesCluster => Kind == MonitoringKind.Prometheus.Name || Kind == MonitoringKind.PrometheusAgent.Name;
 
     /// <summary>
-    /// The StatefulSet names of the first two shards. The names of further shards differ from the second only in their number.
+    /// The StatefulSet names of the first two shards. Further shards follow the naming pattern of the second shard, with a different
+    /// number.
     /// </summary>
     public override IEnumerable<string> SetNames =>
         DefinesCluster

@@ -4,7 +4,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// Loads the fields of all prometheus-operator kinds from <c>fields.txt</c>. The table extends the table of built-in Kubernetes types.
+/// Loads the schema of all prometheus-operator kinds from <c>fields.txt</c>. This schema extends the schema of the built-in Kubernetes
+/// types.
 /// </summary>
 internal static partial class MonitoringFieldTable
 {

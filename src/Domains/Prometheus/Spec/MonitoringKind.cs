@@ -11,8 +11,8 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 public sealed class MonitoringKind : DocumentKind
 {
     /// <summary>
-    /// The metadata rules for a Prometheus. The name is validated for a single shard. <see cref="ShardNames"/> validates it for multiple
-    /// shards.
+    /// The validation rules for the metadata of a Prometheus. The name check assumes a single shard. <see cref="ShardNames"/> validates the
+    /// name for multiple shards.
     /// </summary>
     private static readonly MetadataStyle OfPrometheus = MetadataStyle.Cluster with
     {
@@ -69,7 +69,9 @@ public sealed class MonitoringKind : DocumentKind
     public static readonly MonitoringKind PrometheusRule = new("PrometheusRule", "v1", "groups[].partial_response_strategy");
     public static readonly MonitoringKind ScrapeConfig = new("ScrapeConfig", "v1alpha1");
 
-    /// <summary>All kinds. The first two define clusters, and the others are selected resources.</summary>
+    /// <summary>
+    /// All supported kinds. Prometheus and PrometheusAgent come first, followed by the kinds of resources that they select.
+    /// </summary>
     public static readonly ImmutableArray<DocumentKind> All =
     [
         Prometheus,
@@ -82,8 +84,8 @@ public sealed class MonitoringKind : DocumentKind
     ];
 
     /// <summary>
-    /// The selectable kinds, configured for reading objects from the API server. The installed CRDs may be newer than the field table. An
-    /// unknown field therefore produces a warning and is ignored, as it would be by an older prometheus-operator.
+    /// The monitor and rule kinds, configured for reading objects from the API server. The installed CRDs may be newer than the operator's
+    /// built-in schema. An unknown field therefore produces a warning and is ignored, as it would be by an older prometheus-operator.
     /// </summary>
     public static readonly ImmutableArray<MonitoringKind> InCluster =
     [
@@ -92,7 +94,7 @@ public sealed class MonitoringKind : DocumentKind
             .Select(kind => new MonitoringKind(kind.Name, kind.Version) { UnknownFields = FindingSeverity.Warning }),
     ];
 
-    /// <summary>The kinds in the same API group that this domain does not manage.</summary>
+    /// <summary>The other kinds in the same API group, which the Prometheus module does not manage.</summary>
     public override ImmutableArray<RelatedKind> Related =>
         this == Prometheus
             ? [new(ApiGroup, ["Alertmanager", "AlertmanagerConfig", "ThanosRuler"], "prometheus-operator", "let that one go on with it")]
@@ -123,7 +125,9 @@ public sealed class MonitoringKind : DocumentKind
 
     public override ProjectedKind? Projected => this == Prometheus ? new(Domain, "ManagedPrometheus", "managedprometheuses") : null;
 
-    /// <summary>True for Prometheus and PrometheusAgent. The resources that they select belong to their cluster.</summary>
+    /// <summary>
+    /// True for Prometheus and PrometheusAgent. False for monitors and rules, which belong to the Prometheus that selects them.
+    /// </summary>
     public override bool DefinesCluster => this == Prometheus || this == PrometheusAgent;
 
     public override string SummaryNoun =>
@@ -141,7 +145,10 @@ public sealed class MonitoringKind : DocumentKind
         UnreadFiles unread
     ) => PrometheusDocument.Create((MonitoringDocument)document, all, broken) with { Unread = unread };
 
-    /// <summary>The validation rules of the domain. Only one kind declares them, so that the documentation lists each rule once.</summary>
+    /// <summary>
+    /// The validation rules for Prometheus, monitor and rule manifests. Only the Prometheus kind returns the rules, so that the generated
+    /// documentation lists each rule once.
+    /// </summary>
     public override ImmutableArray<Rule> Rules => this == Prometheus ? PrometheusRules.All : [];
 
     public override MetadataStyle MetadataStyle => DefinesCluster ? OfPrometheus : MetadataStyle.Object;
@@ -192,7 +199,7 @@ public sealed class MonitoringKind : DocumentKind
         DefinesCluster ? [] : UnknownClasses(document, all);
 
     /// <summary>
-    /// Warns if a monitor names a scrape class that a selecting Prometheus does not define. That Prometheus excludes the monitor, as in
+    /// Warns if a Prometheus selects a monitor but does not define the monitor's scrape class. That Prometheus excludes the monitor, as in
     /// prometheus-operator.
     /// </summary>
     private static IEnumerable<Finding> UnknownClasses(ClusterDocument document, IReadOnlyCollection<ClusterDocument> all)

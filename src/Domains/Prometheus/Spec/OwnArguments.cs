@@ -125,8 +125,8 @@ internal static class OwnArguments
         PrometheusVersion.TryParse(version.Text, out var known) ? (known.Major, known.Minor) : null;
 
     /// <summary>
-    /// Returns the sidecar's release, which defaults to the newest known release. Returns null if the manifest sets a custom image without
-    /// a version.
+    /// Returns the Thanos release of the sidecar. The default is the newest known release. Returns null if the manifest sets a custom image
+    /// without a version.
     /// </summary>
     private static (int Major, int Minor)? ReleaseOfSidecar(SpecNode thanos) =>
         Release(thanos["version"]) ?? (HasText(thanos["image"]) ? null : PrometheusFlags.Sidecar.Newest);
@@ -141,8 +141,8 @@ internal static class OwnArguments
         spec["thanos"]["objectStorageConfig"].Exists || HasText(spec["thanos"]["objectStorageConfigFile"]);
 
     /// <summary>
-    /// Returns true if Prometheus compacts blocks after the sidecar has uploaded them. This requires Prometheus 3.9 and Thanos 0.41. A
-    /// manifest without a version is rendered for an older Prometheus.
+    /// Returns true if Prometheus compacts blocks after the sidecar has uploaded them. This requires at least Prometheus 3.9 and Thanos
+    /// 0.41. If the manifest specifies no Prometheus version, a version before 3.9 is assumed.
     /// </summary>
     private static bool CompactsAfterUpload(SpecNode spec) =>
         Uploads(spec)

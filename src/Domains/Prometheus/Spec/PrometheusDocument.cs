@@ -24,22 +24,22 @@ public sealed record PrometheusDocument(
     public const string DefaultImageRepository = "quay.io/prometheus/prometheus";
 
     /// <summary>
-    /// The annotation that controls whether monitors and rules are also selected from the Kubernetes cluster, provided that the operator
-    /// watches them. The value is <c>Git</c> or <c>GitAndCluster</c>.
+    /// The annotation that controls whether a Prometheus also selects monitors and rules from the Kubernetes cluster. The value is
+    /// <c>Git</c> or <c>GitAndCluster</c>. Selecting from the cluster works only if the operator is configured to watch those resources.
     /// </summary>
     public const string ObjectsFromAnnotation = "gitops-operator.dev/objects-from";
 
     /// <summary>
-    /// Whether the annotation allows resources from the cluster. Null if the annotation is absent, in which case the operator's
-    /// configuration applies.
+    /// True if the <c>objects-from</c> annotation allows monitors and rules from the Kubernetes cluster. Null if the annotation is absent,
+    /// in which case the operator's configuration applies.
     /// </summary>
     public bool? TakesFromCluster => Annotations.TryGetValue(ObjectsFromAnnotation, out var from) ? from == "GitAndCluster" : null;
 
     private Lazy<ImmutableSortedDictionary<string, string>>? _fields;
 
     /// <summary>
-    /// The fields of the manifest and of all resources in Git that it might select. They are collected lazily, because there can be ten
-    /// thousand monitors and most commits do not change them.
+    /// The fields of the Prometheus manifest and of all resources in Git that the Prometheus might select. The fields are collected lazily,
+    /// because there can be ten thousand monitors and most commits do not change them.
     /// </summary>
     public override ImmutableSortedDictionary<string, string> Fields => _fields?.Value ?? base.Fields;
 
@@ -49,7 +49,8 @@ public sealed record PrometheusDocument(
     public ImmutableArray<ClusterKey> BrokenObjects { get; init; } = [];
 
     /// <summary>
-    /// The unreadable files, which may contain further monitors and rules. The resources that they previously contained remain active.
+    /// The unreadable files in Git, which may contain further monitors and rules. Resources that were previously loaded from these files
+    /// remain active.
     /// </summary>
     public UnreadFiles Unread { get; init; } = UnreadFiles.None;
 

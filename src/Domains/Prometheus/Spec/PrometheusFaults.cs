@@ -7,11 +7,12 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Validates the constraints of a Prometheus or PrometheusAgent manifest that field types cannot express.</summary>
+/// <summary>Checks a Prometheus or PrometheusAgent manifest for errors that schema validation cannot detect.</summary>
 internal static partial class PrometheusFaults
 {
     /// <summary>
-    /// The first release that may lack cipher suites without forward secrecy. Go 1.22 removed these suites from its defaults.
+    /// The first Prometheus release that may support only cipher suites with forward secrecy. Go 1.22 removed the other suites from its
+    /// defaults.
     /// </summary>
     private static readonly PrometheusVersion ForwardSecrecyOnly = PrometheusVersion.Parse("2.50.0");
 
@@ -63,7 +64,8 @@ internal static partial class PrometheusFaults
         };
 
     /// <summary>
-    /// Returns true if the name belongs to a volume of a rule ConfigMap. If the Prometheus name is long, these volume names omit it.
+    /// Returns true if the name belongs to a volume of a rule ConfigMap. These volume names include the name of the Prometheus, unless the
+    /// result would be too long.
     /// </summary>
     private static bool IsOfRules(string name, ClusterKey cluster)
     {
@@ -114,7 +116,8 @@ internal static partial class PrometheusFaults
     }
 
     /// <summary>
-    /// Checks <c>scrapeTimeout</c> against the default interval. <see cref="MonitorFaults"/> checks it against an explicit interval.
+    /// Checks <c>scrapeTimeout</c> against the default scrape interval. If the manifest sets an interval, <see cref="MonitorFaults"/>
+    /// performs the check.
     /// </summary>
     private static void CheckTimeout(Fields spec, SpecNode read)
     {

@@ -3,8 +3,8 @@ using GitOpsOperator.Reconcile.Serving;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// The command-line flags of Prometheus and the Thanos sidecar. Their sources are documented in <c>flags.txt</c> and
-/// <c>thanos-flags.txt</c>.
+/// The command-line flags of Prometheus and the Thanos sidecar. The files <c>flags.txt</c> and <c>thanos-flags.txt</c> document where the
+/// flag lists come from.
 /// </summary>
 internal static class PrometheusFlags
 {
@@ -13,9 +13,11 @@ internal static class PrometheusFlags
     public static readonly ProgramFlags Prometheus = new("Prometheus", typeof(PrometheusFlags), "prometheus-flags.txt");
     public static readonly ProgramFlags Sidecar = new("Thanos", typeof(PrometheusFlags), "thanos-flags.txt");
 
-    /// <summary>Returns whether a flag is for server mode only, according to <c>--help</c>. An agent does not start with it.</summary>
+    /// <summary>
+    /// Returns true if a flag is valid only in server mode, according to <c>--help</c>. An agent fails to start if the flag is set.
+    /// </summary>
     public static bool IsOfServers(string name) => OfServers.Any(start => name.StartsWith(start, StringComparison.Ordinal));
 
-    /// <summary>Returns whether a flag is for agent mode only. A server does not start with it.</summary>
+    /// <summary>Returns true if a flag is valid only in agent mode. A server fails to start if the flag is set.</summary>
     public static bool IsOfAgents(string name) => Prometheus.TypeOf(name) == "agent";
 }

@@ -7,8 +7,9 @@ using GitOpsOperator.Specs.Reading;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// Provides the StatefulSet names of a Prometheus, which match those of prometheus-operator, and the names derived from them. Every shard
-/// after the first has a numeric suffix. A name that is valid for one shard can therefore be too long for several shards.
+/// Provides the StatefulSet names of a Prometheus and the names of related objects. The StatefulSet names match those of
+/// prometheus-operator. Every shard after the first has a numeric suffix. A Prometheus name that is valid with one shard can therefore be
+/// too long with several shards.
 /// </summary>
 internal static partial class ShardNames
 {
@@ -28,7 +29,10 @@ internal static partial class ShardNames
         }
     }
 
-    /// <summary>Returns the operator's object named <c>FIRST_SHARD-SUFFIX</c>, or null if the operator creates no such object.</summary>
+    /// <summary>
+    /// Checks whether the operator uses the name of the first StatefulSet plus <c>-SUFFIX</c> for one of its own objects. Returns a
+    /// description of that object, or null if the operator does not use the name.
+    /// </summary>
     public static OwnObject? FindObject(string suffix, SpecNode spec)
     {
         if (Further().Match(suffix) is { Success: true } shard)
@@ -37,7 +41,8 @@ internal static partial class ShardNames
             return isThere ? new(FindingSeverity.Error, "spec.shards") : null;
         }
 
-        // Only the "confirmed" Secret always exists. The other Secrets exist only after an adoption or if there are many monitors.
+        // Only the "confirmed" Secret always exists. The other Secrets exist only if the Prometheus was adopted from prometheus-operator or
+        // has many monitors.
         if (!Secret().IsMatch(suffix))
         {
             return null;

@@ -10,7 +10,10 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// <param name="fields">The field paths below <c>spec</c>. In a path, <c>[]</c> matches any list index.</param>
 public sealed partial class UnsupportedFields(IEnumerable<string> fields)
 {
-    /// <summary>The unsupported fields that are errors, because ignoring them would leave the sidecar's connections unencrypted.</summary>
+    /// <summary>
+    /// The unsupported fields that cause an error instead of a warning. Ignoring these fields would leave the connections of the Thanos
+    /// sidecar unencrypted.
+    /// </summary>
     private static readonly ImmutableHashSet<string> Protecting =
     [
         "spec.thanos.grpcServerTlsConfig.ca",
@@ -19,8 +22,9 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
     ];
 
     /// <summary>
-    /// The suffix of the <c>optional</c> field in a Secret key selector. Both operators usually ignore the field and report a missing key
-    /// anyway. The field takes effect only if Kubernetes evaluates the selector, or for the three additional configuration fragments.
+    /// The path suffix of the <c>optional</c> field in a Secret key selector. This operator and prometheus-operator usually ignore the
+    /// field and report a missing key anyway. The field takes effect if Kubernetes itself evaluates the selector. The field also takes
+    /// effect in <c>additionalScrapeConfigs</c>, <c>additionalAlertRelabelConfigs</c> and <c>additionalAlertManagerConfigs</c>.
     /// </summary>
     private const string Optional = ".optional";
 

@@ -3,7 +3,10 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Rejects a limit of 0 in settings for which Prometheus would block all requests instead of removing the limit.</summary>
+/// <summary>
+/// Rejects a value of 0 for the limits on concurrent queries and connections. Prometheus does not treat 0 as unlimited and would block all
+/// requests.
+/// </summary>
 internal static class ZeroLimits
 {
     private static readonly (string Part, string Field, string Flag, string Waiting, int Default)[] Limits =

@@ -4,8 +4,8 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>
-/// The settings for zone-aware sharding (<c>shardingStrategy: {mode: Topology}</c>). Each shard scrapes the monitors' targets in one zone,
-/// which avoids cross-zone traffic. Shards in the same zone divide its targets by address.
+/// The settings for zone-aware sharding (<c>shardingStrategy: {mode: Topology}</c>). To avoid cross-zone traffic, each shard scrapes the
+/// monitors' targets in only one zone. If a zone has several shards, the zone's targets are divided among them by address.
 /// </summary>
 /// <param name="Zones">The values of the node label <see cref="NodeLabel"/>.</param>
 /// <param name="PerZone">The number of shards in each zone, which is at least 1.</param>
@@ -65,8 +65,9 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     }
 
     /// <summary>
-    /// Returns the zone of a shard. Zones are assigned round-robin, so adding a shard to each zone does not move the existing shards. This
-    /// also lets resharding use the same modulo arithmetic as without zones, in which shard i of n owns remainder i.
+    /// Returns the zone of a shard. Zones are assigned round-robin, so adding a shard to each zone does not move the existing shards. With
+    /// this assignment, resharding can use the same arithmetic with or without zones: shard i of n scrapes the targets whose hash modulo n
+    /// is i.
     /// </summary>
     public string ZoneOf(int shard) => Zones[shard % Zones.Length];
 

@@ -5,14 +5,14 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 /// <summary>
-/// Compares the first upgraded replica with a replica of the previous version. The upgraded replica must scrape about as many targets and
-/// must not have more failing rules.
+/// Compares the first upgraded replica with a replica of the previous version. The upgraded replica must scrape about as many targets as
+/// the old replica and must not have more failing rules.
 /// </summary>
 internal static class FirstReplica
 {
     /// <summary>
-    /// The minimum ratio between the target counts of the new and old replica. Some targets are always down, and they differ between
-    /// replicas.
+    /// The minimum target count of the new replica, as a fraction of the old replica's count. An equal count is not required, because some
+    /// targets are always down and each replica sees different failures.
     /// </summary>
     private const double LeastShare = 0.9;
 

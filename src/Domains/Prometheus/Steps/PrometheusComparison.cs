@@ -86,7 +86,7 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     public override bool IsRestartedByHand => Desired.Spec["updateStrategy"]["type"].Text == "OnDelete";
 
     /// <summary>
-    /// True if new shards have not discovered their targets yet. Until they have, the existing shards keep scraping those targets.
+    /// True if new shards have not discovered their targets yet. The existing shards keep scraping those targets in the meantime.
     /// </summary>
     public bool WaitsForShards => Desired.Replicas > 0 && live.WaitsForShares(Desired.Shards);
 
@@ -126,8 +126,8 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     }
 
     /// <summary>
-    /// Returns false if new pods read retention from the configuration and these files do not set it. Such a pod would delete all data
-    /// older than the default of 15 days.
+    /// Returns true if a new pod can safely start with these files. The files are unsafe if the pod reads retention from the configuration
+    /// and the files set no retention. Such a pod would delete all data older than the default of 15 days.
     /// </summary>
     public override bool CanStartWith(ServerFiles files) =>
         !live.HasRetentionInFiles || ((PrometheusFiles)files).Shards[0].Text.Contains("\n    retention:\n", StringComparison.Ordinal);
@@ -161,8 +161,8 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
     }
 
     /// <summary>
-    /// Returns true if a process reports the expected markers but different content than was recorded earlier. The process must have loaded
-    /// a manual edit that was reverted before the operator observed it.
+    /// Returns true if a process has loaded a manually edited file that was restored before the operator observed the edit. Such a process
+    /// reports the expected digest markers, but its configuration or rules differ from those that it reported previously.
     /// </summary>
     public override bool HasReadAnEdit(ShardLive shard, ReplicaLive replica) =>
         ShownBy(shard, replica) is { } shows
@@ -204,7 +204,10 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
             };
     }
 
-    /// <summary>The digest that each replica with the published files reports, keyed by pod name.</summary>
+    /// <summary>
+    /// The digest of the configuration and rules that each replica reports, keyed by pod name. A replica is included only if it has loaded
+    /// the files that the operator last wrote.
+    /// </summary>
     private ImmutableSortedDictionary<string, ShownByReplica> Shown =>
         Current
             .Select(entry => (Name: Replica(entry.Shard, entry.Replica), Shows: ShownBy(entry.Shard, entry.Replica)))

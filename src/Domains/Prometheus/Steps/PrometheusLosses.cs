@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Approvals;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
-/// <summary>Detects the irreversible effects of a change on the data that a Prometheus stores. This class has no side effects.</summary>
+/// <summary>Detects whether a change would irreversibly affect the data that a Prometheus stores. This class has no side effects.</summary>
 internal static class PrometheusLosses
 {
     /// <summary>
@@ -31,7 +31,8 @@ internal static class PrometheusLosses
             yield break;
         }
 
-        // Use the longest retention, so that the effect does not change until the last process has applied the new retention.
+        // Compare with the longest retention in use, so that the reported data loss does not change until the last process has applied the
+        // new retention.
         var before = longer
             .Select(entry => entry.Retention)
             .MaxBy(retention => (retention.Time ?? TimeSpan.MaxValue, retention.Bytes ?? long.MaxValue))!;
@@ -70,8 +71,8 @@ internal static class PrometheusLosses
     }
 
     /// <summary>
-    /// Returns a shard's current retention as its processes report it. The fallbacks are the StatefulSet's flags and then the recorded
-    /// retention.
+    /// Returns the current retention that a shard's processes report. If no process reports a retention, the StatefulSet's flags are used.
+    /// The retention that the operator recorded is the last fallback.
     /// </summary>
     private static (string Name, Retention Retention, HistoryLive? History)[] Kept(PrometheusComparison s, ShardLive shard)
     {
@@ -103,8 +104,8 @@ internal static class PrometheusLosses
             : [];
 
     /// <summary>
-    /// Reports the data loss from moving to persistent volumes. The effect is reported until the last replica has a volume, so that the
-    /// approval remains valid.
+    /// Reports the data loss from moving to persistent volumes. The loss is reported until the last replica has a volume, so that the
+    /// user's approval remains valid for the whole rollout.
     /// </summary>
     private static IEnumerable<DataEffect> Storage(PrometheusComparison s)
     {
@@ -130,7 +131,7 @@ internal static class PrometheusLosses
         }
     }
 
-    /// <summary>Reports the data loss from scaling down, which occurs only if the data is deleted with the removed replicas.</summary>
+    /// <summary>Reports the data loss from scaling down. Data is lost only if it is deleted together with the removed replicas.</summary>
     private static IEnumerable<DataEffect> Replicas(PrometheusComparison s)
     {
         if (KeptVolumes.Has(s.Desired.Spec))

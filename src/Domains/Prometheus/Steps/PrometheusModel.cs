@@ -65,8 +65,8 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
         };
 
     /// <summary>
-    /// Predicts the status of a process after a reload. The version is unchanged. The retention changes only if the version reads it from
-    /// the configuration.
+    /// Predicts the status of a process after a configuration reload. A reload never changes the Prometheus version. The retention changes
+    /// only if that version reads retention from the configuration.
     /// </summary>
     protected override PrometheusProcess AnswerAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica)
     {
@@ -107,7 +107,10 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
                 }
         );
 
-    /// <summary>Returns the generation for the next write. A new generation forces a reload even if the content is unchanged.</summary>
+    /// <summary>
+    /// Returns the generation marker for the next write of the files. A new marker forces a reload even if the rest of the content is
+    /// unchanged.
+    /// </summary>
     private static string? GenerationAfter(PrometheusLive live) => live.Confirmed is null ? null : NextGeneration;
 
     private static int ScrapingShards(PrometheusLive live, ShardLive shard) =>

@@ -7,8 +7,8 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
-/// <summary>Provides the Kubernetes objects that steps write for one Prometheus.</summary>
-/// <param name="desired">The desired state, with a pod layout that mounts all files.</param>
+/// <summary>Provides the Kubernetes objects that the steps of a plan write for one Prometheus.</summary>
+/// <param name="desired">The desired state, in which the pods mount all required configuration and rule files.</param>
 internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLive live, KubernetesView view) : ServerRendering
 {
     /// <inheritdoc/>
@@ -33,7 +33,7 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
 
     /// <summary>
     /// Writes the rules before the configurations, so that a configuration never refers to missing rule files. When shards are added, only
-    /// their configurations are written. The existing configurations and rules remain unchanged.
+    /// the configurations of the new shards are written. The existing configurations and rules remain unchanged.
     /// </summary>
     public override async Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken)
     {

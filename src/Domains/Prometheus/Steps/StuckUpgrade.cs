@@ -3,9 +3,9 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.S
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 /// <summary>
-/// Detects a stuck upgrade to a version that reads retention from the configuration. The upgrade is stuck if no pod of the new version can
-/// start. The replicas of a shard share one configuration, which cannot suit both versions. Without the retention setting, the new pod
-/// would delete data. With the setting, older versions fail to start.
+/// Detects a stuck upgrade to a Prometheus version that reads retention from the configuration. The upgrade is stuck if no pod of the new
+/// version can start. The replicas of a shard share one configuration, and no configuration works for both versions. If the configuration
+/// sets no retention, a new pod deletes data. If the configuration sets a retention, the old version fails to start.
 /// </summary>
 internal static class StuckUpgrade
 {

@@ -4,17 +4,21 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 /// <summary>
 /// Calculates which shards scrape which targets. Shard <c>i</c> of <c>n</c> scrapes the targets whose hash modulo <c>n</c> is <c>i</c>.
-/// During resharding, shards use different values of <c>n</c>. Coverage is then checked for every remainder of their least common multiple.
+/// During resharding, shards use different values of <c>n</c>. To verify that no target is dropped, the check computes the least common
+/// multiple of those values and tests every possible remainder.
 /// </summary>
 internal static class TargetShares
 {
     /// <summary>
-    /// The maximum number of remainders to check. Above this limit, which requires hundreds of shards, the check is skipped and loading is
-    /// allowed.
+    /// The maximum number of hash remainders that the check for dropped targets tests. Above this limit, the check is skipped and the
+    /// replica may load the new files. Reaching the limit requires hundreds of shards.
     /// </summary>
     private const long MaxClasses = 100_000;
 
-    /// <summary>Returns true if a replica can load the files without dropping a target that no other replica has discovered.</summary>
+    /// <summary>
+    /// Returns true if a replica can load the files without leaving any target unscraped. Every target that the replica would drop must
+    /// already be scraped by another replica.
+    /// </summary>
     public static bool CanLoad(PrometheusComparison s, ShardLive shard, ReplicaLive replica, PrometheusFiles files)
     {
         var has = Find(shard, replica);

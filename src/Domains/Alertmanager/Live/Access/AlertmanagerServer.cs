@@ -8,11 +8,12 @@ internal static class AlertmanagerServer
 {
     public static readonly ServingContainer Container = new("alertmanager", AlertmanagerNames.WebPort);
 
-    /// <summary>The server when it listens only on localhost.</summary>
+    /// <summary>Describes an Alertmanager that listens only on localhost.</summary>
     public static readonly LocalServer Local = new(AlertmanagerNames.WebPort);
 
     /// <summary>
-    /// Renders the web configuration file, or returns null if the manifest needs no such file. The directory matches prometheus-operator.
+    /// Renders the web configuration file, or returns null if the manifest needs no such file. prometheus-operator uses the same directory
+    /// for the file.
     /// </summary>
     public static PodFile? Web(SpecNode spec) => WebConfiguration.Render(spec, "/etc/alertmanager/web_config");
 }

@@ -8,8 +8,8 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 internal static class Clouds
 {
     /// <summary>
-    /// The first Prometheus version for which certain newer settings are rendered. prometheus-operator began rendering these settings when
-    /// it added support for this version. Omitting them for older versions keeps existing configurations unchanged.
+    /// The minimum Prometheus version for the cloud discovery settings that prometheus-operator added together with its support for that
+    /// version. These settings are omitted for older versions, so that existing configurations do not change.
     /// </summary>
     private static readonly PrometheusVersion LaterSettings = PrometheusVersion.Parse("3.8.0");
 

@@ -61,7 +61,7 @@ internal static class DiscoveryParts
         entry => entry.Rendered.CopyNonEmpty(entry.Context, gate, entry.Source[field]);
 
     /// <summary>
-    /// Renders a Secret value that the service discovery needs in order to work. If the value is missing, the configuration is rejected.
+    /// Renders a Secret value that the service discovery requires. If the value is missing, the configuration is rejected.
     /// </summary>
     public static DiscoveryPart NeededSecret(string field, string key) =>
         entry =>
@@ -103,7 +103,8 @@ internal static class DiscoveryParts
         };
 
     /// <summary>
-    /// Warns about fields that are valid in a manifest but that prometheus-operator does not render for this service discovery.
+    /// Warns about fields that have no effect. The fields are valid in a manifest, but prometheus-operator does not render them for this
+    /// service discovery.
     /// </summary>
     public static DiscoveryPart Ignored(params string[] fields) =>
         entry =>

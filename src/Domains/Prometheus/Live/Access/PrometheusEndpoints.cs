@@ -21,8 +21,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     private readonly ServerClient _client = new(time, connections);
 
     /// <summary>
-    /// Returns the status of a process, or null if the process is unresponsive. A CPU-starved process responds to the readiness check
-    /// quickly but is slow on other requests, so those requests have a longer deadline.
+    /// Returns the status of a Prometheus process, or null if the process is unresponsive. All requests except the readiness check have an
+    /// extended deadline, because a CPU-starved process responds quickly only to that check.
     /// </summary>
     public async Task<PrometheusProcess?> StatusAsync(ServerAddress server, CancellationToken cancellationToken)
     {
@@ -42,8 +42,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     }
 
     /// <summary>
-    /// Returns the number of scraped and healthy targets, or null if the request fails. A server is queried for its <c>up</c> series, and
-    /// an agent for its target list.
+    /// Returns the number of scraped targets and the number of healthy targets, or null if the request fails. For a server, the counts come
+    /// from the <c>up</c> series. For an agent, they come from the target list.
     /// </summary>
     public Task<ScrapedTargets?> TargetsAsync(ServerAddress server, CancellationToken cancellationToken)
     {
@@ -110,7 +110,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             .ToImmutableSortedSet(StringComparer.Ordinal);
         var text = Text(configuration, "yaml") ?? "";
 
-        // Search only the marker's own section. A monitor that was copied from a running configuration may contain markers too.
+        // Search only the configuration section in which the operator places the digest marker. Other sections may contain markers too, if
+        // a user copied a monitor from a running configuration.
         var marks = (areAgents ? AgentJob() : RuleFiles()).Match(text).Value;
         var marker = ConfigurationMarker().Match(marks);
         return new(
@@ -135,8 +136,9 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     }
 
     /// <summary>
-    /// Returns the markers of the loaded job files, read from the list of scrape pools. The configuration API omits the content of job
-    /// files, and Prometheus reports no error if a file pattern has no matches.
+    /// Returns the digest markers of the loaded scrape job files. The markers are read from the list of scrape pools, because the
+    /// configuration API omits the content of those files. A successful reload is no proof either, because Prometheus reports no error if a
+    /// file pattern matches no files.
     /// </summary>
     private static async Task<ImmutableSortedSet<string>> JobMarksAsync(ServerSession session, CancellationToken cancellationToken) =>
         [
@@ -148,8 +150,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         ];
 
     /// <summary>
-    /// Returns the longest scrape interval of any job. The first match is the global interval, which is used only if the text contains no
-    /// jobs.
+    /// Returns the longest scrape interval of any job. The first interval in the configuration text is the global interval, which is
+    /// returned only if the text contains no jobs.
     /// </summary>
     private static TimeSpan LongestInterval(string configuration)
     {
@@ -172,8 +174,8 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
     private static List<JsonElement> Groups(JsonElement data) => [.. data.GetProperty("groups").EnumerateArray()];
 
     /// <summary>
-    /// Identifies the marker group by its name and file. Labels are not enough, because user rules that were exported from a running
-    /// Prometheus can have the same labels.
+    /// Returns true if a rule group is the operator's marker group, based on the group's name and file. Labels cannot identify the marker
+    /// group, because rules that a user exported from a running Prometheus can have the same labels.
     /// </summary>
     private static bool IsMarker(JsonElement group) =>
         Text(group, "name") == PrometheusMarkers.RuleGroup

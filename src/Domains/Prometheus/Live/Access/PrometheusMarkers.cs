@@ -3,33 +3,33 @@ using System.Globalization;
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 
 /// <summary>
-/// Defines the markers that the operator embeds in files to determine which files a process has loaded. The digest identifies the content.
-/// A manual edit leaves the digest marker unchanged, so a rewritten file also contains a generation. Each rewrite uses a new generation. A
-/// process that reports the new generation has therefore loaded the rewritten file.
+/// Defines the markers that the operator embeds in files to determine which files a Prometheus process has loaded. A digest marker
+/// identifies the content that the operator wrote, but a manual edit leaves that marker unchanged. The operator therefore adds a new
+/// generation marker each time it rewrites a file. A process that reports the new generation has loaded the rewritten file.
 /// </summary>
 public static class PrometheusMarkers
 {
-    /// <summary>The prefix of the digest in a folder name under <c>rule_files</c>.</summary>
+    /// <summary>The prefix of the dummy folder name in <c>rule_files</c> that contains the configuration's digest.</summary>
     public const string ConfigurationPrefix = "gitops-operator-configuration-";
 
-    /// <summary>The prefix of the generation in a second folder name under <c>rule_files</c>.</summary>
+    /// <summary>The prefix of the dummy folder name in <c>rule_files</c> that contains the configuration's generation marker.</summary>
     public const string GenerationPrefix = "gitops-operator-generation-";
 
     /// <summary>
-    /// The name of the marker rule group. Its only rule produces no samples and has the digest as a label. The name is constant, so that a
-    /// rule change does not create new series in Prometheus' own metrics.
+    /// The name of the rule group that serves as a digest marker. The group's only rule produces no samples and has the digest as a label.
+    /// The name is constant, so that a rule change does not create new series in Prometheus' own metrics.
     /// </summary>
     public const string RuleGroup = "gitops-operator-rules";
 
     /// <summary>The name of the file that contains the marker rule group.</summary>
     public const string RuleFile = "gitops-operator-digest.yaml";
 
-    /// <summary>The name prefix of the marker job in a job file. The marker job has no targets.</summary>
+    /// <summary>The name prefix of the dummy job that marks a scrape job file with its digest. The dummy job has no targets.</summary>
     public const string JobPrefix = "gitops-operator-jobs-";
 
     /// <summary>
-    /// The name of the marker job for agents, which do not accept <c>rule_files</c>. The name is constant, so that a configuration change
-    /// does not create new series in Prometheus' own metrics.
+    /// The name of the dummy job that holds the digest marker for agents, because agents do not accept <c>rule_files</c>. The name is
+    /// constant, so that a configuration change does not create new series in Prometheus' own metrics.
     /// </summary>
     public const string AgentJob = "gitops-operator-files";
 
@@ -38,8 +38,8 @@ public static class PrometheusMarkers
     public const string GenerationLabel = "gitops_operator_generation";
 
     /// <summary>
-    /// Returns the marker folder name, which contains the configuration's digest and the number of shards that share the targets. The
-    /// number is 0 for a shard that scrapes no targets.
+    /// Returns the dummy folder name that marks a configuration. The name contains the configuration's digest and the number of shards that
+    /// share the targets. The number is 0 for a shard that scrapes no targets.
     /// </summary>
     public static string Configuration(string digest, int scrapingShards) =>
         string.Create(CultureInfo.InvariantCulture, $"{ConfigurationPrefix}{digest}-of-{scrapingShards}");

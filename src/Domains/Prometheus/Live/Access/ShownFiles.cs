@@ -6,15 +6,15 @@ using System.Text.Json;
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 
 /// <summary>
-/// Computes a digest of the configuration and rules that a process reports. Prometheus normalizes its input by adding defaults,
-/// reformatting expressions and masking secrets, and the result differs between releases. The digest is therefore comparable only between
-/// processes that were started in the same way.
+/// Computes a digest of the configuration and rules that a Prometheus process reports. Prometheus adds defaults, reformats expressions and
+/// masks secrets in this output, and the details differ between releases. Two digests are therefore comparable only if both processes have
+/// the same version and pod template.
 /// </summary>
 internal static class ShownFiles
 {
     private static readonly string[] GroupFields = ["file", "name", "interval", "limit"];
 
-    /// <summary>The fields that come from the rule file. The other fields in the API response change with each evaluation.</summary>
+    /// <summary>The fields in the rules API response that come from the rule file. The other fields change with each evaluation.</summary>
     private static readonly string[] RuleFields = ["type", "name", "query", "duration", "keepFiringFor", "labels", "annotations"];
 
     /// <param name="configuration">The response from <c>/api/v1/status/config</c>.</param>
